@@ -191,8 +191,9 @@ class LateFollowerIT {
     long snapshot = Figures.of(node, "lockstep_snapshot_index");
     node.kill9();
     node.start().awaitReady(PATIENCE);
-    long index = Http.get(node.uri("/v1/cluster"), PATIENCE).number("applied_index");
+    // In this order, because the node may apply another entry in between.
     long replayed = Figures.of(node, "lockstep_apply_entries_total");
+    long index = Http.get(node.uri("/v1/cluster"), PATIENCE).number("applied_index");
     assertTrue(snapshot > 0, "it has one");
     assertTrue(replayed <= index - snapshot, () -> replayed + " were replayed, from " + snapshot);
     cluster.local.awaitEqualHashes();
