@@ -78,7 +78,7 @@
       -Dchronicle.analytics.disable=true
     </jvm.access>
     <!-- Simulations run for long enough to need the optimizing compiler, but it may spend less on inlining. -->
-    <jvm.speed>-XX:+UseParallelGC -XX:InlineSmallCode=500 -XX:MaxRecursiveInlineLevel=0</jvm.speed>
+    <jvm.speed>-XX:+UseParallelGC -XX:+UseTransparentHugePages -XX:InlineSmallCode=500 -XX:MaxRecursiveInlineLevel=0</jvm.speed>
     <!-- Late-bound hook for JaCoCo: empty unless its profile is on. -->
     <jvm.agent/>
   </properties>
@@ -479,7 +479,10 @@
           <compilerArgs>
             <!-- A short-lived javac: the optimizing JIT compiler would cost more than it saves (26 s of processor time against 15). -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
+            <!-- Few collections and few page faults. -->
+            <arg>-J-XX:+UseParallelGC</arg>
+            <arg>-J-Xmn512m</arg>
+            <arg>-J-XX:+UseTransparentHugePages</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -562,6 +565,7 @@
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseParallelGC</argument>
+                <argument>-XX:+UseTransparentHugePages</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
