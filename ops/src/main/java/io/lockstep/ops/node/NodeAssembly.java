@@ -34,6 +34,7 @@ import io.lockstep.raft.node.NodeParts;
 import io.lockstep.raft.node.PeerRepairPolicy;
 import io.lockstep.raft.node.RaftNode;
 import io.lockstep.raft.node.RecoveryRefusedException;
+import io.lockstep.raft.node.ThreadLoop;
 import io.lockstep.raft.peer.PeerOptions;
 import io.lockstep.raft.peer.PeerTransport;
 import io.lockstep.raft.spi.SnapshotStore;
@@ -124,9 +125,10 @@ final class NodeAssembly {
     StartingService starting =
         awaitPort(StartingService.listen(vertx, httpOptions(), config.id(), () -> waiting.get()));
     // 2. Become a member: join a cluster, or form it together with the other founders.
-    NodeThreads threads = new NodeThreads(clock, this::fatal);
+    ThreadLoop transfers = new ThreadLoop("transfers", clock, this::fatal);
     JoinedCluster joined = joined(directory);
-    PeerTransport transport = listen(vertx, directory, joined, threads);
+    PeerTransport transport = listen(vertx, directory, joined, transfers);
+    NodeThreads threads = new NodeThreads(transport.eventLoop(), transfers, clock, this::fatal);
     Identity identity = identity(vertx, directory, joined, transport);
     KnownMembers members = new KnownMembers(config, identity, joined);
     // 3. Create the state machine and the coordinator. Each calls the other, so the state machine
@@ -164,9 +166,8 @@ final class NodeAssembly {
     threads.start();
     coordinator.start();
     raft.start(() -> transport.start(new PeerMessageRouter(raft, coordinator)));
-    RaftMeters.bind(metrics, raft::status, raft::stats, raft::room);
     ServiceMeters.bind(metrics, machine::view, transport::stats, coordinator::openRequests);
-    bindNodeMeters(metrics, http);
+    bindNodeMeters(metrics, raft, http);
     checks.log(LogQueue.ofProcess());
     checks.limits(transport, machine, config, raftOptions());
     checks.signingKeys(keys, machine, config);
@@ -178,7 +179,8 @@ final class NodeAssembly {
         found -> threads.log().execute(() -> NodeStorage.markDiverged(directory, found)));
   }
 
-  private void bindNodeMeters(NodeMetrics metrics, HttpService http) {
+  private void bindNodeMeters(NodeMetrics metrics, RaftNode<?> raft, HttpService http) {
+    RaftMeters.bind(metrics, raft::status, raft::stats, raft::room);
     metrics.gauge("lockstep.watchers", "Open watches", http::stats, HttpService.Stats::watches);
     metrics.gauge(
         "lockstep.http.connections",
@@ -205,7 +207,7 @@ final class NodeAssembly {
   }
 
   private PeerTransport listen(
-      Vertx vertx, DataDirectory directory, @Nullable JoinedCluster joined, NodeThreads threads)
+      Vertx vertx, DataDirectory directory, @Nullable JoinedCluster joined, ThreadLoop transfers)
       throws StartupException {
     PeerOptions options = PeerOptions.of(config.peer(), KnownMembers.addresses(config, joined));
     PeerTransport transport =
@@ -213,7 +215,7 @@ final class NodeAssembly {
             vertx,
             certificates == null ? options : options.withTls(certificates.node()),
             directory.identity(),
-            threads.transfers()::execute);
+            transfers::execute);
     await(transport.listen(), ExitCode.PORT_REFUSED);
     return transport;
   }

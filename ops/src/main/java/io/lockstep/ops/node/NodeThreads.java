@@ -1,30 +1,39 @@
 package io.lockstep.ops.node;
 
 import io.lockstep.raft.node.FatalHandler;
+import io.lockstep.raft.node.Loop;
 import io.lockstep.raft.node.NodeClock;
 import io.lockstep.raft.node.ThreadLoop;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 
-/** The threads of one node, other than the event loops. */
+/** The loops of one node, other than those that serve clients. */
 final class NodeThreads {
-  private final ThreadLoop raft;
+  private final PeerLoop raft;
   private final ThreadLoop log;
   private final ThreadLoop apply;
   private final ThreadLoop snapshots;
   private final ThreadLoop transfers;
   private final ThreadLoop service;
 
-  NodeThreads(NodeClock clock, FatalHandler fatal) {
-    this.raft = new ThreadLoop("raft", clock, fatal);
+  /**
+   * Creates the loops.
+   *
+   * @param peers the event loop of the connections to the other members
+   * @param transfers reads and writes the snapshots that are transferred between members. It is
+   *     separate from {@link #snapshots}, where taking a snapshot may last for seconds
+   */
+  NodeThreads(
+      ScheduledExecutorService peers, ThreadLoop transfers, NodeClock clock, FatalHandler fatal) {
+    this.raft = new PeerLoop("raft", peers, fatal);
     this.log = new ThreadLoop("log", clock, fatal);
     this.apply = new ThreadLoop("apply", clock, fatal);
     this.snapshots = new ThreadLoop("snapshots", clock, fatal);
-    this.transfers = new ThreadLoop("transfers", clock, fatal);
+    this.transfers = transfers;
     this.service = new ThreadLoop("service", clock, fatal);
   }
 
   void start() {
-    raft.start();
     log.start();
     apply.start();
     snapshots.start();
@@ -43,7 +52,7 @@ final class NodeThreads {
     raft.stop();
   }
 
-  ThreadLoop raft() {
+  Loop raft() {
     return raft;
   }
 
@@ -58,14 +67,6 @@ final class NodeThreads {
   /** Takes snapshots and hashes the state, with low priority. */
   ThreadLoop snapshots() {
     return snapshots;
-  }
-
-  /**
-   * Reads and writes the snapshots that are transferred between members, with low priority. It is
-   * separate from {@link #snapshots}, where taking a snapshot may last for seconds.
-   */
-  ThreadLoop transfers() {
-    return transfers;
   }
 
   /** Runs the tasks of the {@code Coordinator}. */

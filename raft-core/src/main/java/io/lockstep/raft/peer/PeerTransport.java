@@ -14,11 +14,13 @@ import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -187,12 +189,22 @@ public final class PeerTransport implements Transport {
     return id == null ? Future.succeededFuture() : vertx.undeploy(id);
   }
 
+  /** The event loop that owns the connections. Available when {@link #listen} has ended. */
+  public ScheduledExecutorService eventLoop() {
+    return ((ContextInternal) connections().loop()).nettyEventLoop();
+  }
+
   private void onLoop(Consumer<PeerConnections> task) {
+    PeerConnections opened = connections();
+    opened.loop().runOnContext(turn -> task.accept(opened));
+  }
+
+  private PeerConnections connections() {
     PeerConnections opened = peerConnections;
     if (opened == null) {
       throw new IllegalStateException("listen() has not ended");
     }
-    opened.loop().runOnContext(turn -> task.accept(opened));
+    return opened;
   }
 
   private @Nullable OutgoingLink link(NodeId peer) {
