@@ -24,6 +24,11 @@ final class CoalescedTask {
     }
   }
 
+  /** Calls {@link #schedule} after at least {@code delayNanos}. */
+  void scheduleAfter(long delayNanos) {
+    loop.executeAfter(delayNanos, this::schedule);
+  }
+
   private void run() {
     scheduled.set(false);
     task.run();

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 
 /**
  * Proposals that wait for the core, in order of arrival. The queue is full when it has too many
@@ -17,24 +18,45 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>While the previous batch is not committed, new proposals wait and form the next batch, so that
  * they share messages and forces (Nagle's algorithm, RFC 896). They wait at most {@link
  * #BATCH_NANOS}, and then for the next turn.
+ *
+ * <p>With many clients, those that have just got their results soon send again. So the next batch
+ * also waits until it has as many proposals as were open when the previous one was committed, but
+ * at most until {@link #GATHER_NANOS} after that one began.
  */
 final class ProposalQueue<R> {
   private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /** With fewer open proposals than this, a batch does not wait for more. */
+  static final int GATHER_PROPOSALS_MIN = 8;
 
   private final Queue<OpenProposal<R>> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger size = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
   private final NodeClock clock;
+  private final LongConsumer wakeUpAfter;
   private final int sizeMax;
   private final long bytesMax;
   private final long ageNanosMax;
   private long proposedNanos;
 
-  /** Whether new proposals wait for the previous batch. */
-  private volatile boolean batching;
+  /** The size of the previous batch; 0 once this queue has seen that it is committed. */
+  private int uncommitted;
 
-  ProposalQueue(NodeOptions options, NodeClock clock) {
+  /** The number of proposals for which the next batch waits; 0 for none. */
+  private int expected;
+
+  /** From this size of the queue on, an offer must wake the raft loop. */
+  private volatile int wakeUpSize;
+
+  /**
+   * Creates an empty queue.
+   *
+   * @param wakeUpAfter starts a turn of the raft loop after the given nanoseconds
+   */
+  ProposalQueue(NodeOptions options, NodeClock clock, LongConsumer wakeUpAfter) {
+    this.wakeUpAfter = wakeUpAfter;
     this.clock = clock;
     this.sizeMax = options.proposalsMax();
     this.bytesMax = options.proposalBytesMax();
@@ -68,29 +90,55 @@ final class ProposalQueue<R> {
    * batch, the next turn of the loop comes anyway.
    */
   boolean needsWakeup() {
-    return !batching;
+    return size.get() >= wakeUpSize;
   }
 
   /**
-   * The next batch; empty while proposals wait for the previous batch.
+   * The next batch; empty while proposals wait for the previous batch or for more proposals.
    *
    * @param inFlight the number of proposals that the core has not completed
    * @param limit the most proposals to take
    */
   List<OpenProposal<R>> take(int inFlight, int limit) {
-    batching = inFlight > 0 && clock.nanoTime() - proposedNanos < BATCH_NANOS;
-    return batching ? List.of() : poll(limit);
+    long elapsed = clock.nanoTime() - proposedNanos;
+    if (inFlight > 0 && elapsed < BATCH_NANOS) {
+      wakeUpSize = Integer.MAX_VALUE;
+      return List.of();
+    }
+    if (inFlight == 0 && uncommitted > 0) {
+      onCommitted(elapsed);
+    }
+    if (elapsed < GATHER_NANOS) {
+      // Set before the size is read, so that a later offer wakes the loop if it fills the batch.
+      wakeUpSize = expected;
+      if (size.get() < expected) {
+        return List.of();
+      }
+    }
+    expected = 0;
+    wakeUpSize = 0;
+    return poll(limit);
+  }
+
+  private void onCommitted(long elapsedNanos) {
+    int open = uncommitted + size.get();
+    uncommitted = 0;
+    if (open >= GATHER_PROPOSALS_MIN && elapsedNanos < GATHER_NANOS) {
+      expected = open;
+      wakeUpAfter.accept(GATHER_NANOS - elapsedNanos);
+    }
   }
 
   /** To be called when the core has the batch. {@code inFlight} is as in {@link #take}. */
   void proposed(long nowNanos, int inFlight) {
     proposedNanos = nowNanos;
-    batching = inFlight > 0;
+    uncommitted = inFlight;
+    wakeUpSize = inFlight > 0 ? Integer.MAX_VALUE : 0;
   }
 
   /** Empties the queue of a node that has stopped. Later offers wake the raft loop again. */
   List<OpenProposal<R>> takeAll() {
-    batching = false;
+    wakeUpSize = 0;
     return poll(Integer.MAX_VALUE);
   }
 

@@ -89,7 +89,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
     this.applier = new Applier<>(context, taker);
     this.transfers = new SnapshotTransfers(context, this::status, taker::request);
     this.tickNanos = TimeUnit.MILLISECONDS.toNanos(parts.nodeOptions().tickMillis());
-    this.proposals = new ProposalQueue<>(parts.nodeOptions(), clock);
+    this.proposals = new ProposalQueue<>(parts.nodeOptions(), clock, nextTurn::scheduleAfter);
     this.reads = new ReadQueue(parts.nodeOptions());
     this.messages = new MessageQueue(parts.nodeOptions());
     this.status = statusBeforeStart(parts.self(), parts.founders());

@@ -58,6 +58,44 @@ class ProposalQueueTest {
   }
 
   @Test
+  void withManyClientsABatchWaitsForThoseThatHaveJustGotTheirResults() {
+    commitOneWhileWaiting(ProposalQueue.GATHER_PROPOSALS_MIN - 1);
+    assertEquals(List.of(1), batches());
+    propose("the first client again");
+    assertEquals(List.of(1, ProposalQueue.GATHER_PROPOSALS_MIN), batches());
+  }
+
+  @Test
+  void aBatchWaitsAtMostAMillisecondForMoreProposals() {
+    commitOneWhileWaiting(ProposalQueue.GATHER_PROPOSALS_MIN - 1);
+    node.time.passMillis(1);
+    assertEquals(List.of(1, ProposalQueue.GATHER_PROPOSALS_MIN - 1), batches());
+  }
+
+  @Test
+  void withFewClientsABatchDoesNotWaitForMoreProposals() {
+    commitOneWhileWaiting(ProposalQueue.GATHER_PROPOSALS_MIN - 2);
+    assertEquals(List.of(1, ProposalQueue.GATHER_PROPOSALS_MIN - 2), batches());
+  }
+
+  @Test
+  void afterASlowCommitABatchDoesNotWaitForMoreProposals() {
+    for (int i = 0; i < ProposalQueue.GATHER_PROPOSALS_MIN; i++) {
+      propose("p" + i);
+    }
+    node.time.passMillis(1);
+    node.effectsNow(committed(first(), 1));
+    assertEquals(List.of(1, ProposalQueue.GATHER_PROPOSALS_MIN - 1), batches());
+  }
+
+  private void commitOneWhileWaiting(int waiting) {
+    for (int i = 0; i <= waiting; i++) {
+      propose("p" + i);
+    }
+    node.effectsNow(committed(first(), 1));
+  }
+
+  @Test
   void waitingProposalsAreRefusedWhenTheNodeStops() {
     propose("a");
     propose("b");
