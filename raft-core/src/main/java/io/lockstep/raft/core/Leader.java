@@ -152,6 +152,15 @@ final class Leader extends Role {
   }
 
   @Override
+  long replicatedTo() {
+    long lowest = Long.MAX_VALUE;
+    for (Peer peer : replication.peers()) {
+      lowest = Math.min(lowest, peer.progress.match());
+    }
+    return lowest;
+  }
+
+  @Override
   long wantedFrom() {
     return replication.wantedFrom();
   }
@@ -192,7 +201,11 @@ final class Leader extends Role {
 
   @Override
   int membersDiverged() {
-    return (int) replication.peers().stream().filter(peer -> peer.diverged).count();
+    int diverged = 0;
+    for (Peer peer : replication.peers()) {
+      diverged += peer.diverged ? 1 : 0;
+    }
+    return diverged;
   }
 
   void readIndexRequested(NodeId from, Message.ReadIndex message) {

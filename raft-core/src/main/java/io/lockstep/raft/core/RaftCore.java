@@ -69,6 +69,7 @@ public class RaftCore {
       case Input.Applied applied -> {
         member.applying.applied(applied.index(), applied.nextDueMillis());
         member.confirmedReads.release();
+        member.log.evictUpTo(Math.min(member.log.applied(), role().replicatedTo()));
       }
       case Input.StateHashed hashed -> {
         member.stateCheck.hashed(hashed.checkpoint());

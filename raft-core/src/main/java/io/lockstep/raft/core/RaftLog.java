@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * #start} are compacted: they are only in a snapshot (thesis 5.1).
  */
 class RaftLog {
+  /** {@link #evictUpTo} keeps this much, so that a new leader seldom has to read from its disk. */
+  static final int UNNEEDED_BYTES_KEPT = 512 << 10;
+
   private final int tailBytesMax;
   private final TermStarts terms;
   private LogTail tail;
@@ -237,9 +240,21 @@ class RaftLog {
     return snapshot == null ? 0 : snapshot.clusterTimeMillis();
   }
 
+  /**
+   * Evicts entries that neither the state machine nor a follower needs. If they stayed until the
+   * memory is full, the garbage collector would have to copy each of them.
+   */
+  void evictUpTo(long index) {
+    evict(index, UNNEEDED_BYTES_KEPT);
+  }
+
   private void evict() {
-    long keptFrom = Math.min(Math.min(committed, flushed) + 1, lastIndex());
-    while (tail.bytes() > tailBytesMax && tail.first() < keptFrom) {
+    evict(committed, tailBytesMax);
+  }
+
+  private void evict(long upTo, int bytesKept) {
+    long keptFrom = Math.min(Math.min(upTo, flushed) + 1, lastIndex());
+    while (tail.bytes() > bytesKept && tail.first() < keptFrom) {
       tail.dropFirst();
     }
   }

@@ -108,6 +108,11 @@ abstract sealed class Role
    */
   void close() {}
 
+  /** The highest index that this node does not have to send to any peer. */
+  long replicatedTo() {
+    return Long.MAX_VALUE;
+  }
+
   /** See {@link Replication#wantedFrom}. */
   long wantedFrom() {
     return Long.MAX_VALUE;

@@ -17,6 +17,7 @@ import io.lockstep.raft.EntryId;
 import io.lockstep.raft.HardState;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.Message;
+import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.core.RaftCore;
 import java.util.Arrays;
@@ -139,6 +140,38 @@ class LogTailTest {
     Message.Append sent = subject.lastSent(C, Message.Append.class);
     assertEquals(id(1, 1), sent.previous());
     assertEquals(List.of(2L), indexes(sent));
+  }
+
+  @Test
+  void aLeaderKeepsAppliedEntriesInMemoryForAFollowerThatLacksThem() {
+    Subject subject = leaderWithLargeEntries(B);
+    assertEquals(List.of(), reads(subject.receive(C, appended(1, 1))));
+    assertEquals(id(1, 1), subject.sent(C, Message.Append.class).getFirst().previous());
+  }
+
+  @Test
+  void entriesThatAllMembersHaveLeaveTheMemoryBeforeItIsFull() {
+    Subject subject = leaderWithLargeEntries(B, C);
+    // C has lost its log, as after a repair.
+    subject.receive(C, new Message.AppendRejected(1, id(1, 31), id(1, 1), 99));
+    List<Effect> effects = subject.receive(C, appended(1, 1));
+    // Five entries have less than 512 KiB.
+    assertEquals(List.of(new Effect.ReadLog(2, 27, 1_000)), reads(effects));
+  }
+
+  /** A leader that has applied 3 MB of entries, and may keep 64 MiB in memory. */
+  private static Subject leaderWithLargeEntries(NodeId... followers) {
+    RaftOptions options =
+        new RaftOptions(100, 500, 1_000, 1_000, 4, 4_000, 64 << 20, 4_000, 8, 1_000);
+    Subject subject = new Subject(3, options, RaftCore::new);
+    subject.start();
+    subject.elect();
+    for (int i = 0; i < 30; i++) {
+      subject.propose("x".repeat(100_000));
+      subject.matchAll(followers);
+    }
+    subject.takeSent();
+    return subject.slowDisk();
   }
 
   private static List<Effect> reads(List<Effect> effects) {
