@@ -34,6 +34,9 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
   /** Chronicle indexes one of this many messages. The log does not use the index. */
   private static final int INDEX_SPACING = 64;
 
+  /** The pages that {@link #prefetch} requests at once. Linux may ignore more than this. */
+  private static final int PREFETCH_BYTES = 128 << 10;
+
   private final ChronicleQueue queue;
   private final ExcerptAppender appender;
   private final int limit;
@@ -42,6 +45,9 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
   private final int overhead;
 
   private int position;
+
+  /** The end of the pages that {@link #prefetch} has requested. */
+  private int prefetched;
 
   private ChronicleSegment(
       ChronicleQueue queue,
@@ -106,8 +112,23 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
    * megabytes, and a write to such a piece makes the next force write all of it.
    */
   private static void disableReadAhead(ExcerptAppender appender, int blockBytes) {
+    advise(appender, 0, blockBytes, MAdviseFlag.MADV_RANDOM);
+  }
+
+  /**
+   * Makes Linux load the pages up to {@code end} and some more in the background, as single pages.
+   * Otherwise an append waits for the disk at each page that has left the page cache.
+   */
+  private void prefetch(int end) {
+    while (prefetched < Math.min(limit, end + PREFETCH_BYTES)) {
+      advise(appender, prefetched, PREFETCH_BYTES, MAdviseFlag.MADV_WILLNEED);
+      prefetched += PREFETCH_BYTES;
+    }
+  }
+
+  private static void advise(ExcerptAppender appender, int from, int bytes, MAdviseFlag advice) {
     Bytes<?> mapped = Objects.requireNonNull(appender.wire()).bytes();
-    PosixAPI.posix().madvise(mapped.addressForRead(0), blockBytes, MAdviseFlag.MADV_RANDOM);
+    PosixAPI.posix().madvise(mapped.addressForRead(0) + from, bytes, advice);
   }
 
   /** The smallest index that is large enough if all messages have the smallest size. */
@@ -138,6 +159,7 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
     int bytes = records.remaining();
     Invariant.check(bytes <= remaining(), "the append fits into the segment", bytes, remaining());
     try {
+      prefetch(position + bytes);
       int at = write(appender, records.array(), records.arrayOffset() + records.position(), bytes);
       records.position(records.limit());
       position = at + bytes;
