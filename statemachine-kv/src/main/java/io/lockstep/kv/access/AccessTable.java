@@ -25,6 +25,9 @@ public final class AccessTable {
   private static final OrderedMap<String, Client> NO_CLIENTS =
       OrderedMap.natural((principal, client) -> 0);
 
+  private static final OrderedMap<String, Rights> NO_RIGHTS =
+      OrderedMap.natural((roleNames, rights) -> 0);
+
   /** No users and no roles. */
   public static final AccessTable EMPTY =
       new AccessTable(
@@ -36,9 +39,10 @@ public final class AccessTable {
           0);
 
   private static final long ENTRY_WEIGHT_BYTES = 128;
+  private static final int RECENT_CLIENTS = 1_024;
 
   /** A client's rights until a cluster time. */
-  private record Client(Rights rights, long untilMillis) {}
+  private record Client(String principal, Rights rights, long untilMillis) {}
 
   private final AuthMode mode;
   private final long version;
@@ -55,6 +59,15 @@ public final class AccessTable {
    * replace the map. If two do at the same time, one of the clients is checked again later.
    */
   private volatile OrderedMap<String, Client> known = NO_CLIENTS;
+
+  /**
+   * Some of the {@link #known} clients, by the hash of their principals, because each request needs
+   * its client once on each node. Any thread may replace an element. Null before the first check.
+   */
+  private volatile @Nullable Client @Nullable [] recent;
+
+  /** The rights of the known clients, by the names of their roles. Replaced like {@link #known}. */
+  private volatile OrderedMap<String, Rights> rightsOfRoles = NO_RIGHTS;
 
   private AccessTable(
       AuthMode mode,
@@ -116,43 +129,70 @@ public final class AccessTable {
 
   /** The rights of a client at a cluster time. A client that is not known has none. */
   public Rights rights(String principal, long clusterTimeMillis) {
-    Client client = known.get(principal);
-    if (client == null) {
-      client = client(Principal.parse(principal));
-      if (client.rights() != Rights.NONE) {
-        known = known.put(principal, client);
-      }
+    @Nullable Client[] clients = recent;
+    if (clients == null) {
+      clients = new Client[RECENT_CLIENTS];
+      recent = clients;
+    }
+    int slot = principal.hashCode() & RECENT_CLIENTS - 1;
+    Client client = clients[slot];
+    if (client == null || !client.principal().equals(principal)) {
+      client = knownClient(principal);
+      clients[slot] = client;
     }
     return clusterTimeMillis <= client.untilMillis() ? client.rights() : Rights.NONE;
   }
 
-  private Client client(Principal principal) {
+  private Client knownClient(String principal) {
+    Client client = known.get(principal);
+    if (client == null) {
+      client = client(principal);
+      if (client.rights() != Rights.NONE) {
+        known = known.put(principal, client);
+      }
+    }
+    return client;
+  }
+
+  private Client client(String text) {
+    Principal principal = Principal.parse(text);
     if (principal.isTrusted()) {
-      return new Client(Rights.ALL, AccessToken.FOREVER);
+      return new Client(text, Rights.ALL, AccessToken.FOREVER);
     }
     User user = users.get(principal.user());
     AccessToken token = user == null ? null : user.token(principal.token());
     if (user == null || token == null && !principal.token().isEmpty()) {
-      return new Client(Rights.NONE, AccessToken.FOREVER);
+      return new Client(text, Rights.NONE, AccessToken.FOREVER);
     }
+    List<String> names =
+        user.roles().stream()
+            .filter(
+                name -> token == null || token.roles().isEmpty() || token.roles().contains(name))
+            .toList();
     return new Client(
-        rights(user, token), token == null ? AccessToken.FOREVER : token.untilMillis());
+        text, rightsOf(names), token == null ? AccessToken.FOREVER : token.untilMillis());
   }
 
-  private Rights rights(User user, @Nullable AccessToken token) {
+  /** All clients with the same roles share the result. */
+  private Rights rightsOf(List<String> roleNames) {
+    if (roleNames.contains(Role.ROOT)) {
+      return Rights.ALL;
+    }
+    StringBuilder key = new StringBuilder();
     List<Permission> permissions = new ArrayList<>();
-    for (String name : user.roles()) {
-      if (token == null || token.roles().isEmpty() || token.roles().contains(name)) {
-        if (name.equals(Role.ROOT)) {
-          return Rights.ALL;
-        }
-        Role role = roles.get(name);
-        if (role != null) {
-          permissions.addAll(role.permissions());
-        }
+    for (String name : roleNames) {
+      Role role = roles.get(name);
+      if (role != null) {
+        key.append(name.length()).append(':').append(name);
+        permissions.addAll(role.permissions());
       }
     }
-    return Rights.of(permissions);
+    Rights rights = rightsOfRoles.get(key.toString());
+    if (rights == null) {
+      rights = Rights.of(permissions);
+      rightsOfRoles = rightsOfRoles.put(key.toString(), rights);
+    }
+    return rights;
   }
 
   public AccessTable with(AuthMode changed, long index) {

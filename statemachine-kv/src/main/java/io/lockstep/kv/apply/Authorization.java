@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class Authorization {
   private final AccessState access;
   private final LeaseTable leases;
-  private final String user;
+  private final String principal;
   private final Rights rights;
 
-  private Authorization(AccessState access, LeaseTable leases, String user, Rights rights) {
+  private Authorization(AccessState access, LeaseTable leases, String principal, Rights rights) {
     this.access = access;
     this.leases = leases;
-    this.user = user;
+    this.principal = principal;
     this.rights = rights;
   }
 
@@ -41,10 +41,7 @@ public final class Authorization {
   static Authorization of(
       AccessState access, LeaseTable leases, String principal, long clusterTimeMillis) {
     return new Authorization(
-        access,
-        leases,
-        Principal.parse(principal).user(),
-        access.table().rights(principal, clusterTimeMillis));
+        access, leases, principal, access.table().rights(principal, clusterTimeMillis));
   }
 
   /** As {@link #of(AccessState, LeaseTable, String, long)}, by a whole state. */
@@ -110,7 +107,7 @@ public final class Authorization {
    * see only those that it may read.
    */
   public boolean seesAllOf(Lease lease) {
-    return rights.isUnlimited() || isKnown() && user.equals(access.leaseOwners().get(lease.id()));
+    return rights.isUnlimited() || isKnown() && user().equals(access.leaseOwners().get(lease.id()));
   }
 
   /**
@@ -128,12 +125,16 @@ public final class Authorization {
     }
     String owner = access.leaseOwners().get(id);
     if (owner != null) {
-      return owner.equals(user);
+      return owner.equals(user());
     }
     if (lease.keys().isEmpty() && !lease.isInLocks()) {
-      return user.equals(Principal.ANONYMOUS.user()) || allowsLeases(Verb.WRITE);
+      return user().equals(Principal.ANONYMOUS.user()) || allowsLeases(Verb.WRITE);
     }
     return allowsAllOf(lease);
+  }
+
+  private String user() {
+    return Principal.parse(principal).user();
   }
 
   private boolean allowsLeases(Verb verb) {

@@ -1,0 +1,64 @@
+package io.lockstep.kv.access;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Permission;
+import io.lockstep.kv.command.Role;
+import io.lockstep.kv.command.User;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A table remembers the rights of clients, and must never give one the rights of another. */
+class AccessTableTest {
+  private final AccessTable roles =
+      AccessTable.EMPTY.with(reader("a"), 1).with(reader("b"), 2).with(reader("ab"), 3);
+
+  @Test
+  void usersWhoseNamesHaveTheSameHashKeepTheirOwnRights() {
+    assertEquals("AaAa".hashCode(), "BBBB".hashCode());
+    assertEquals("AaAa".hashCode(), "AaBB".hashCode());
+    AccessTable table = roles.with(user("AaAa", "a"), 4).with(user("BBBB", "b"), 5);
+    for (int round = 0; round < 2; round++) {
+      assertEquals(List.of("a"), readable(table, "AaAa"));
+      assertEquals(List.of(), readable(table, "AaBB"));
+      assertEquals(List.of("b"), readable(table, "BBBB"));
+    }
+  }
+
+  @Test
+  void listsOfRolesWithTheSameLettersGiveDifferentRights() {
+    AccessTable table = roles.with(user("two", "a", "b"), 4).with(user("one", "ab"), 5);
+    assertEquals(List.of("a", "b"), readable(table, "two"));
+    assertEquals(List.of("ab"), readable(table, "one"));
+  }
+
+  @Test
+  void aChangedRoleReplacesTheRememberedRights() {
+    AccessTable table = roles.with(user("alice", "a"), 4);
+    assertEquals(List.of("a"), readable(table, "alice"));
+    AccessTable changed = table.with(new Role("a", reader("b").permissions()), 5);
+    assertEquals(List.of("b"), readable(changed, "alice"));
+  }
+
+  /** A role that may read the keys below its name. */
+  private static Role reader(String name) {
+    KeyRange keys = KeyRange.prefix(Bytes.utf8(name + "/"));
+    return new Role(name, List.of(new Permission(ObjectKind.KEY, keys, true, false, false)));
+  }
+
+  private static User user(String name, String... roles) {
+    return new User(name, List.of(roles), Bytes.EMPTY, List.of());
+  }
+
+  private static List<String> readable(AccessTable table, String user) {
+    Rights rights = table.rights(user, 0);
+    return Stream.of("a", "b", "ab")
+        .filter(name -> rights.allows(ObjectKind.KEY, Verb.READ, Bytes.utf8(name + "/key")))
+        .toList();
+  }
+}
