@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -83,7 +84,7 @@ public final class NodeMetrics implements NodeListener, RequestListener, Metrics
   private final Timer apply = timer("lockstep.apply", "Time to apply and publish one batch");
   private final Timer snapshot = timer("lockstep.snapshot", "Time to write one snapshot");
   private final Counter damages;
-  private final ConcurrentHashMap<String, Timer> requests = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Response, Timer> requests = new ConcurrentHashMap<>();
 
   private final Consumer<DivergenceFile.Found> diverged;
 
@@ -225,16 +226,19 @@ public final class NodeMetrics implements NodeListener, RequestListener, Metrics
 
   @Override
   public void answered(String route, int status, long nanos) {
-    requests
-        .computeIfAbsent(route + " " + status, key -> request(route, status))
-        .record(Duration.ofNanos(nanos));
+    Response response = new Response(route, status);
+    Timer known = requests.get(response);
+    Timer timer = known == null ? requests.computeIfAbsent(response, this::request) : known;
+    timer.record(nanos, TimeUnit.NANOSECONDS);
   }
 
-  private Timer request(String route, int status) {
+  private record Response(String route, int status) {}
+
+  private Timer request(Response response) {
     return Timer.builder("lockstep.http.requests")
         .description("Time from the request headers to the end of the response")
-        .tag("route", route)
-        .tag("status", Integer.toString(status))
+        .tag("route", response.route())
+        .tag("status", Integer.toString(response.status()))
         .serviceLevelObjectives(TIMES)
         .register(registry);
   }

@@ -1,5 +1,6 @@
 package io.lockstep.ops.node;
 
+import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.raft.node.NodeClock;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -19,22 +20,23 @@ final class BootTimeClock implements NodeClock {
   private static final Logger LOG = LoggerFactory.getLogger(BootTimeClock.class);
   private static final int CLOCK_BOOTTIME = 7;
 
-  private final MethodHandle clockGettime;
-
-  private BootTimeClock(MethodHandle clockGettime) {
-    this.clockGettime = clockGettime;
+  /** Holds the function in a constant, so that the compiler can call it directly. */
+  private static final class Function {
+    static final MethodHandle CLOCK_GETTIME = link();
   }
+
+  private BootTimeClock() {}
 
   /** Returns this clock, or {@link System#nanoTime} if it is not available. */
   static NodeClock orNanoTime() {
     try {
-      BootTimeClock clock = new BootTimeClock(link());
+      BootTimeClock clock = new BootTimeClock();
       clock.nanoTime();
       return clock;
     } catch (RuntimeException | LinkageError missing) {
       LOG.warn(
           "cannot read CLOCK_BOOTTIME ({}): do not suspend this machine while the node runs",
-          missing.getMessage());
+          ErrorMessage.of(missing));
       return System::nanoTime;
     }
   }
@@ -53,7 +55,8 @@ final class BootTimeClock implements NodeClock {
     long[] time = new long[2];
     int result;
     try {
-      result = (int) clockGettime.invokeExact(CLOCK_BOOTTIME, MemorySegment.ofArray(time));
+      result =
+          (int) Function.CLOCK_GETTIME.invokeExact(CLOCK_BOOTTIME, MemorySegment.ofArray(time));
     } catch (Throwable unexpected) {
       throw new IllegalStateException("cannot call clock_gettime", unexpected);
     }

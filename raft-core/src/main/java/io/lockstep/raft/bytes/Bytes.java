@@ -1,12 +1,18 @@
 package io.lockstep.raft.bytes;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** An immutable byte string, ordered as unsigned bytes. */
 public final class Bytes implements Comparable<Bytes> {
   public static final Bytes EMPTY = new Bytes(new byte[0]);
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private final byte[] array;
   private int hash;
@@ -38,6 +44,11 @@ public final class Bytes implements Comparable<Bytes> {
 
   public byte at(int position) {
     return array[position];
+  }
+
+  /** The eight bytes from {@code position} on, with the most significant one first. */
+  public long longAt(int position) {
+    return (long) LONGS.get(array, position);
   }
 
   /** A copy that the caller may change. */

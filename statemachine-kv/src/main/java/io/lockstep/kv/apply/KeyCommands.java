@@ -74,9 +74,11 @@ final class KeyCommands {
       draft.leases = draft.leases.with(draft.leases.require(lease).withKey(put.key()));
     }
     KeyMeta meta = metaAfter(draft.nextRevision(), previous, lease);
-    KeyRecord record = new KeyRecord(put.key(), put.value(), put.contentType(), meta);
+    // All versions of a key share its bytes.
+    Bytes key = previous == null ? put.key() : previous.key();
+    KeyRecord record = new KeyRecord(key, put.value(), put.contentType(), meta);
     draft.keys = draft.keys.put(record, previous);
-    draft.keyChanged(KeyChange.PUT, put.key(), record, previous);
+    draft.keyChanged(KeyChange.PUT, key, record, previous);
     return put.lease() instanceof OwnTtl(long ttlMillis, long nonce)
         ? new TtlKeyPut(meta, previous == null, ttlMillis, ttlMillis)
         : new KeyPut(meta, previous == null);

@@ -2,14 +2,47 @@ package io.lockstep.kv.command;
 
 import io.lockstep.kv.map.Digest;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** The state of a key after one put. */
-public record KeyRecord(Bytes key, Bytes value, String contentType, KeyMeta meta) {
+/** The state of a key after one put. Immutable, except that it remembers its digest. */
+public final class KeyRecord {
   /**
    * The memory that a key takes beside its own bytes and its value: objects, and its share of the
    * tree.
    */
   private static final long OVERHEAD_BYTES = 220;
+
+  private final Bytes key;
+  private final Bytes value;
+  private final String contentType;
+  private final KeyMeta meta;
+
+  /** 0 until it is computed. The tree of keys and two events need it. */
+  private volatile long digest;
+
+  public KeyRecord(Bytes key, Bytes value, String contentType, KeyMeta meta) {
+    this.key = key;
+    this.value = value;
+    this.contentType = contentType;
+    this.meta = meta;
+  }
+
+  public Bytes key() {
+    return key;
+  }
+
+  public Bytes value() {
+    return value;
+  }
+
+  public String contentType() {
+    return contentType;
+  }
+
+  public KeyMeta meta() {
+    return meta;
+  }
 
   /** How many bytes this record counts against the quota. */
   public long weightBytes() {
@@ -23,6 +56,15 @@ public record KeyRecord(Bytes key, Bytes value, String contentType, KeyMeta meta
 
   /** A hash of all parts of this record. */
   public long digest() {
+    long known = digest;
+    if (known == 0) {
+      known = computeDigest();
+      digest = known;
+    }
+    return known;
+  }
+
+  private long computeDigest() {
     return new Digest(key.length())
         .add(key)
         .add(value)
@@ -32,5 +74,32 @@ public record KeyRecord(Bytes key, Bytes value, String contentType, KeyMeta meta
         .add(meta.version())
         .addNullable(meta.lease())
         .value();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof KeyRecord that
+        && key.equals(that.key)
+        && value.equals(that.value)
+        && contentType.equals(that.contentType)
+        && meta.equals(that.meta);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(key, value, contentType, meta);
+  }
+
+  @Override
+  public String toString() {
+    return "KeyRecord[key="
+        + key
+        + ", value="
+        + value
+        + ", contentType="
+        + contentType
+        + ", meta="
+        + meta
+        + "]";
   }
 }

@@ -1,7 +1,6 @@
 package io.lockstep.kv.map;
 
 import io.lockstep.raft.bytes.Bytes;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,14 +26,15 @@ public final class Digest {
   }
 
   public Digest add(Bytes value) {
-    ByteBuffer bytes = value.asBuffer();
-    add(bytes.remaining());
-    while (bytes.remaining() >= Long.BYTES) {
-      add(bytes.getLong());
+    int length = value.length();
+    add(length);
+    int position = 0;
+    for (; position <= length - Long.BYTES; position += Long.BYTES) {
+      add(value.longAt(position));
     }
     long rest = 0;
-    while (bytes.hasRemaining()) {
-      rest = rest << Byte.SIZE | bytes.get() & 0xff;
+    for (; position < length; position++) {
+      rest = rest << Byte.SIZE | value.at(position) & 0xff;
     }
     return add(rest);
   }
