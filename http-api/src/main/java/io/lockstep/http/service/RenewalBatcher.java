@@ -20,9 +20,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A renewal is proposed at once if no other one is on its way to the log. Otherwise it waits
  * until that one is applied, but at most {@code renewalWindowMillis}, and shares an entry with all
- * that wait. If many requests renew leases, each one waits for the whole window: with few large
- * entries, the nodes need less processor time for each renewal. A renewal never waits if its lease
- * might expire meanwhile.
+ * that wait. A renewal never waits if its lease might expire meanwhile.
  */
 final class RenewalBatcher {
   /** Detects the renewals that cannot wait. */
@@ -32,9 +30,6 @@ final class RenewalBatcher {
   }
 
   private record PendingRenewal(Proposal proposal, Renew renew, long sinceNanos) {}
-
-  /** With more requests than this in two windows, each one waits for the whole window. */
-  static final int REQUESTS_WITHOUT_WINDOW_MAX = 256;
 
   private final RaftHandle<AppliedResult> raft;
   private final Loop service;
@@ -50,12 +45,6 @@ final class RenewalBatcher {
 
   /** The number of proposed entries that have no outcome yet. */
   private int onTheirWay;
-
-  /** When the requests of {@link #inWindow} began to arrive. */
-  private long windowStartNanos;
-
-  private int inWindow;
-  private int inWindowBefore;
 
   /** Increases with each flush, so that the timer of an earlier batch has no effect. */
   private long batchNumber;
@@ -91,8 +80,7 @@ final class RenewalBatcher {
     }
     batch.add(pending);
     count += more;
-    countRequest(pending.sinceNanos());
-    if (canFlushEarly() || count >= options.renewalsMax() || isUrgent(pending.renew())) {
+    if (onTheirWay == 0 || count >= options.renewalsMax() || isUrgent(pending.renew())) {
       flush();
     } else if (batch.size() == 1) {
       long number = batchNumber;
@@ -104,21 +92,6 @@ final class RenewalBatcher {
             }
           });
     }
-  }
-
-  private void countRequest(long nowNanos) {
-    long window = TimeUnit.MILLISECONDS.toNanos(options.renewalWindowMillis());
-    long elapsed = nowNanos - windowStartNanos;
-    if (elapsed >= window) {
-      inWindowBefore = elapsed < 2 * window ? inWindow : 0;
-      inWindow = 0;
-      windowStartNanos = nowNanos;
-    }
-    inWindow++;
-  }
-
-  private boolean canFlushEarly() {
-    return onTheirWay == 0 && inWindow + inWindowBefore <= REQUESTS_WITHOUT_WINDOW_MAX;
   }
 
   private boolean isUrgent(Renew renew) {
@@ -155,7 +128,7 @@ final class RenewalBatcher {
 
   private void onOutcomeOfEntry() {
     onTheirWay--;
-    if (canFlushEarly() && !batch.isEmpty()) {
+    if (onTheirWay == 0 && !batch.isEmpty()) {
       flush();
     }
   }

@@ -178,23 +178,16 @@ class SubmittingTest {
   }
 
   @Test
-  void manyRenewalsWaitForTheWholeWindow() {
+  void manyRenewalsWaitOnlyForTheEntryOnItsWay() {
     LeaseId lease = lease(20_000);
-    for (int i = 0; i <= RenewalBatcher.REQUESTS_WITHOUT_WINDOW_MAX; i++) {
+    for (int i = 0; i <= 1_000; i++) {
       node.submit(renew(lease), 5_000);
     }
     node.time.advance(0);
-    assertEquals(1, node.proposed.size(), "the first renewal, before there were many");
+    assertEquals(1, node.proposed.size(), "the first renewal");
     node.commit();
-    node.time.advance(40);
-    assertTrue(node.proposed.isEmpty(), "the others wait, although none is on its way");
-    node.time.advance(10);
-    assertEquals(1, node.proposed.size());
-    node.commit();
-    node.time.advance(100);
-    node.submit(renew(lease), 5_000);
-    node.time.advance(0);
-    assertEquals(1, node.proposed.size(), "a later renewal does not wait");
+    assertEquals(1, node.proposed.size(), "one entry for all others");
+    assertEquals(1_000, ((Command.Renew) node.proposed.get(0).command()).renewals().size());
   }
 
   @Test
