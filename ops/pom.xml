@@ -242,6 +242,7 @@
               <executable>${project.basedir}/../bin/lockstep</executable>
               <arguments>
                 <argument>prepare</argument>
+                <argument>--quick</argument>
               </arguments>
             </configuration>
           </execution>

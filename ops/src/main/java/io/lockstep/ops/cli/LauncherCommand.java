@@ -5,6 +5,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -32,6 +33,13 @@ public abstract sealed class LauncherCommand implements Callable<Integer> {
   @Command(
       name = "prepare",
       mixinStandardHelpOptions = true,
-      description = "Creates the class cache, so that later starts are fast.")
-  public static final class Prepare extends LauncherCommand {}
+      description =
+          "Creates the class cache, so that a node starts fast and soon reaches its full speed."
+              + " Runs three temporary nodes under load for half a minute.")
+  public static final class Prepare extends LauncherCommand {
+    @Option(
+        names = "--quick",
+        description = "Leaves out the load. A node then needs longer to reach its full speed.")
+    boolean quick;
+  }
 }

@@ -48,7 +48,7 @@ class LauncherTest {
       #!/bin/bash
       for argument in "$@"; do
         case "$argument" in
-          -XX:AOTCacheOutput=*) echo cache > "${argument#*=}"; exit ;;
+          -XX:AOTCacheOutput=*) echo "${@: -2}" > "${argument#*=}"; exit ${REHEARSAL_STATUS:-0} ;;
           rehearse) exit ;;
         esac
       done
@@ -146,6 +146,36 @@ class LauncherTest {
     writeRelease("25.0.2");
     Run updated = launch(Map.of(), "node");
     assertTrue(updated.output().contains(notice), updated.output());
+  }
+
+  @Test
+  void prepareReplacesAQuickClassCacheByOneThatWasMadeUnderLoad() throws Exception {
+    build();
+    Path cache = checkout.resolve("ops/target/lockstep/lockstep.aot");
+    assertEquals(0, launch(Map.of(), "prepare", "--quick").status());
+    assertEquals(List.of("--load 0"), Files.readAllLines(cache));
+    assertEquals(0, launch(Map.of(), "prepare").status());
+    assertEquals(List.of("--load 30"), Files.readAllLines(cache));
+    for (String command : List.of("prepare", "prepare --quick", "node")) {
+      Run again = launch(Map.of(), command.split(" "));
+      assertFalse(again.output().contains("Preparing"), again.output());
+    }
+  }
+
+  @Test
+  void failedRehearsalIsReportedAndLeavesNoClassCache() throws Exception {
+    build();
+    Run node = launch(Map.of("REHEARSAL_STATUS", "1"), "node");
+    assertEquals(0, node.status(), node.output());
+    assertTrue(node.output().contains("no class cache could be made"), node.output());
+    assertFalse(node.output().contains("-XX:AOTCache="), node.output());
+  }
+
+  @Test
+  void unknownOptionOfPrepareIsRefused() throws Exception {
+    Run prepare = launch(Map.of(), "prepare", "--fast");
+    assertEquals(ExitCode.USAGE.status(), prepare.status(), prepare.output());
+    assertTrue(prepare.output().contains("'--fast'"), prepare.output());
   }
 
   @Test

@@ -71,7 +71,7 @@ class ReadmeTourIT {
   /** Builds the class cache, which is not part of a start. */
   private static void prepareBuild(Path directory) throws Exception {
     Process prepare =
-        new ProcessBuilder(ROOT.resolve("bin/lockstep").toString(), "prepare")
+        new ProcessBuilder(ROOT.resolve("bin/lockstep").toString(), "prepare", "--quick")
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("prepare.log").toFile())
             .start();

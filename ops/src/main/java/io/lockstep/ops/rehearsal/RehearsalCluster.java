@@ -1,0 +1,87 @@
+package io.lockstep.ops.rehearsal;
+
+import io.lockstep.ops.config.Address;
+import io.lockstep.ops.config.NodeConfig;
+import io.lockstep.ops.config.NodeConfig.Journal;
+import io.lockstep.ops.config.TlsFolders;
+import io.lockstep.ops.node.NodeProcess;
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.peer.PeerAddress;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Nodes in this process, on free loopback ports.
+ *
+ * @param ports the client ports
+ */
+record RehearsalCluster(List<NodeProcess> nodes, List<Integer> ports) implements AutoCloseable {
+  private static final String HOST = "127.0.0.1";
+
+  /** The id of the node with this number, from 0 on. */
+  static NodeId id(int node) {
+    return new NodeId("n" + (node + 1));
+  }
+
+  /** Returns when all nodes are ready. */
+  static RehearsalCluster start(Path directory, int size, @Nullable TlsFolders tls)
+      throws IOException, InterruptedException {
+    List<Integer> free = freePorts(2 * size);
+    SortedMap<NodeId, PeerAddress> members = new TreeMap<>();
+    for (int i = 0; i < size; i++) {
+      members.put(id(i), new PeerAddress(HOST, free.get(size + i)));
+    }
+    // A first start waits for the other nodes, so each one needs a thread.
+    CompletionService<NodeProcess> starts =
+        new ExecutorCompletionService<>(task -> Thread.ofPlatform().daemon().start(task));
+    for (int i = 0; i < size; i++) {
+      NodeConfig config =
+          NodeConfig.small(
+              id(i),
+              directory.resolve(id(i).text()),
+              new Address(HOST, free.get(i)),
+              new PeerAddress(HOST, free.get(size + i)),
+              members,
+              Journal.CHRONICLE,
+              null,
+              tls);
+      var _ = starts.submit(() -> NodeProcess.start(config));
+    }
+    List<NodeProcess> nodes = new ArrayList<>();
+    try {
+      while (nodes.size() < size) {
+        nodes.add(starts.take().get());
+      }
+    } catch (ExecutionException failed) {
+      throw new IOException("a node of the rehearsal did not start", failed);
+    }
+    return new RehearsalCluster(nodes, free.subList(0, size));
+  }
+
+  /** Keeps each port open until all are chosen, so that they differ. */
+  private static List<Integer> freePorts(int count) throws IOException {
+    if (count == 0) {
+      return new ArrayList<>();
+    }
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      List<Integer> ports = freePorts(count - 1);
+      ports.add(socket.getLocalPort());
+      return ports;
+    }
+  }
+
+  @Override
+  public void close() {
+    nodes.forEach(NodeProcess::stop);
+  }
+}

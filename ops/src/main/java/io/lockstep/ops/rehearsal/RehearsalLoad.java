@@ -1,0 +1,115 @@
+package io.lockstep.ops.rehearsal;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.SocketFactory;
+
+/** The usual requests of clients: puts, gets, locks, renewals and watches, at all nodes. */
+final class RehearsalLoad {
+  private static final int CLIENTS = 24;
+  private static final int KEYS = 1_000;
+  private static final int PUTS_PER_ROUND = 8;
+  private static final String VALUE = "rehearsal-".repeat(25);
+  private static final String ACQUIRE = "{\"ttl\":\"15s\",\"wait\":\"5s\"}";
+  private static final Pattern TOKEN = Pattern.compile("\"token\":([0-9]+)");
+  private static final Pattern ID = Pattern.compile("\"id\":\"([^\"]+)\"");
+
+  private final RehearsalClient client;
+  private final int number;
+  private final String lease;
+
+  private RehearsalLoad(RehearsalClient client, int number) throws IOException {
+    this.client = client;
+    this.number = number;
+    this.lease = find(ID, client.send("POST", "/v1/leases", "{\"ttl\":\"60s\"}"));
+  }
+
+  /** Returns when the time is over. Throws if a connection fails. */
+  static void run(List<Integer> ports, Duration time) throws IOException, InterruptedException {
+    long endNanos = System.nanoTime() + time.toNanos();
+    List<Callable<Integer>> clients = new ArrayList<>();
+    for (int i = 0; i < CLIENTS; i++) {
+      int number = i;
+      clients.add(() -> repeat(ports.get(number % ports.size()), number, endNanos));
+    }
+    try (ExecutorService threads = Executors.newFixedThreadPool(CLIENTS)) {
+      for (Future<Integer> ended : threads.invokeAll(clients)) {
+        ended.get();
+      }
+    } catch (ExecutionException failed) {
+      throw new IOException("a client of the rehearsal failed", failed);
+    }
+  }
+
+  /** Returns the number of rounds. */
+  private static int repeat(int port, int number, long endNanos) throws IOException {
+    try (RehearsalClient client = new RehearsalClient(SocketFactory.getDefault(), port);
+        RehearsalClient watcher = new RehearsalClient(SocketFactory.getDefault(), port)) {
+      RehearsalLoad load = new RehearsalLoad(client, number);
+      watcher.beginStream(
+          "/v1/watch/rehearsal/watched",
+          number % 2 == 0 ? "application/x-ndjson" : "text/event-stream");
+      int round = 0;
+      do {
+        load.sendRound(round++);
+        watcher.skipArrived();
+      } while (System.nanoTime() - endNanos < 0);
+      return round;
+    }
+  }
+
+  private void sendRound(int round) throws IOException {
+    for (int i = 0; i < PUTS_PER_ROUND; i++) {
+      String path = "/v1/kv/" + randomKey();
+      client.send("PUT", path, VALUE);
+      if (i % 2 == 0) {
+        client.send("GET", path, "");
+      }
+    }
+    client.send("POST", "/v1/leases/" + lease + ":renew", "");
+    lock(round % 2 == 0 ? "own-" + number : "shared-" + number % 2);
+    if (round % 4 == 0) {
+      client.send("PUT", "/v1/kv/rehearsal/watched", "round " + round);
+      String key = "{\"key\":\"" + base64(randomKey()) + "\"";
+      client.send("POST", "/v3/kv/put", key + ",\"value\":\"" + base64(VALUE) + "\"}");
+      client.send("POST", "/v3/kv/range", key + "}");
+    }
+  }
+
+  private void lock(String name) throws IOException {
+    String path = "/v1/locks/" + name;
+    String token = token(client.send("POST", path + ":acquire", ACQUIRE));
+    client.send("POST", path + ":release", "{\"token\":" + token + "}");
+  }
+
+  /** The token in the response to an acquire. */
+  static String token(String grant) {
+    return find(TOKEN, grant);
+  }
+
+  private static String randomKey() {
+    return "rehearsal/" + ThreadLocalRandom.current().nextInt(KEYS);
+  }
+
+  /** Returns "0" if the request failed, as it may on a busy machine. */
+  private static String find(Pattern field, String response) {
+    Matcher found = field.matcher(response);
+    return found.find() ? found.group(1) : "0";
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
+  }
+}
