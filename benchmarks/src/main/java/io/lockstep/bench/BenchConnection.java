@@ -6,6 +6,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
@@ -40,6 +42,13 @@ public final class BenchConnection {
     return client
         .connect(Integer.parseInt(node.substring(colon + 1)), node.substring(0, colon))
         .map(socket -> new BenchConnection(client, node, socket));
+  }
+
+  /** Connects to the Unix socket of a node. */
+  public static Future<BenchConnection> open(NetClient client, Path file) {
+    return client
+        .connect(SocketAddress.domainSocketAddress(file.toString()))
+        .map(socket -> new BenchConnection(client, "localhost", socket));
   }
 
   /** Calls {@code ended} when either side closes the connection. */

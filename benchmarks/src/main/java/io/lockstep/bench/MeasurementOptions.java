@@ -52,8 +52,16 @@ public final class MeasurementOptions {
 
   /** The options for connections to the nodes, with the certificate of {@code --tls}. */
   public NetClientOptions connections() {
+    return connections(tls);
+  }
+
+  /**
+   * The options for connections to nodes.
+   *
+   * @param files the folder with the certificate of a client; null without TLS
+   */
+  public static NetClientOptions connections(@Nullable Path files) {
     NetClientOptions options = new NetClientOptions().setTcpNoDelay(true).setConnectTimeout(30_000);
-    Path files = tls;
     return files == null
         ? options
         : options

@@ -2,7 +2,6 @@ package io.lockstep.bench;
 
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Parses HTTP/1.1 responses with a Content-Length, or in chunks. */
@@ -16,10 +15,12 @@ public final class ResponseParser {
   }
 
   /** The body of a response, and the position after it. */
-  private record Body(Buffer content, int end) {}
+  private record Body(String content, int end) {}
 
   private final Listener listener;
-  private Buffer pending = Buffer.buffer();
+
+  /** One character for each byte, because a string is much faster to search than a buffer. */
+  private String pending = "";
 
   public ResponseParser(Listener listener) {
     this.listener = listener;
@@ -27,74 +28,66 @@ public final class ResponseParser {
 
   /** Adds bytes that arrived, in pieces of any size. */
   public void accept(Buffer bytes) {
-    pending = pending.length() == 0 ? bytes : pending.appendBuffer(bytes);
+    String more = new String(bytes.getBytes(), StandardCharsets.ISO_8859_1);
+    pending = pending.isEmpty() ? more : pending + more;
     int start = 0;
     while (start < pending.length()) {
       int headEnd = endOfLine(start, "\r\n\r\n");
       if (headEnd < 0) {
         break;
       }
-      String head = pending.getString(start, headEnd, StandardCharsets.US_ASCII.name());
-      Body body = body(head.toLowerCase(Locale.ROOT), headEnd);
+      String head = pending.substring(start, headEnd);
+      Body body = body(head, headEnd);
       if (body == null) {
         break;
       }
       start = body.end();
-      listener.answered(new RawResponse(Integer.parseInt(head, 9, 12, 10), head, body.content()));
+      Buffer content = Buffer.buffer(body.content().getBytes(StandardCharsets.ISO_8859_1));
+      listener.answered(new RawResponse(Integer.parseInt(head, 9, 12, 10), head, content));
     }
-    pending =
-        start == pending.length() ? Buffer.buffer() : pending.getBuffer(start, pending.length());
+    pending = pending.substring(start);
   }
 
   /** The position after the next {@code ending}; -1 if it has not arrived. */
   private int endOfLine(int from, String ending) {
-    for (int i = from; i + ending.length() <= pending.length(); i++) {
-      int matching = 0;
-      while (matching < ending.length()
-          && pending.getByte(i + matching) == ending.charAt(matching)) {
-        matching++;
-      }
-      if (matching == ending.length()) {
-        return i + matching;
-      }
-    }
-    return -1;
+    int at = pending.indexOf(ending, from);
+    return at < 0 ? -1 : at + ending.length();
   }
 
   /** The body that begins at {@code start}; null if it is not complete. */
-  private @Nullable Body body(String lowerHead, int start) {
-    int at = lowerHead.indexOf(LENGTH);
-    if (at >= 0) {
-      int from = at + LENGTH.length();
-      String length = lowerHead.substring(from, lowerHead.indexOf("\r\n", from)).trim();
-      int end = start + Integer.parseInt(length);
-      return end > pending.length() ? null : new Body(pending.getBuffer(start, end), end);
+  private @Nullable Body body(String head, int start) {
+    for (int line = 0; line >= 0; line = head.indexOf('\r', line + 1)) {
+      if (head.regionMatches(true, line, LENGTH, 0, LENGTH.length())) {
+        int from = line + LENGTH.length();
+        int end = start + Integer.parseInt(head.substring(from, head.indexOf('\r', from)).trim());
+        return end > pending.length() ? null : new Body(pending.substring(start, end), end);
+      }
+      if (head.regionMatches(true, line, CHUNKED, 0, CHUNKED.length())) {
+        return chunks(start);
+      }
     }
-    if (lowerHead.contains(CHUNKED)) {
-      return chunks(start);
-    }
-    throw new IllegalStateException("a response without a length: " + lowerHead);
+    throw new IllegalStateException("a response without a length: " + head);
   }
 
   private @Nullable Body chunks(int start) {
-    Buffer content = Buffer.buffer();
+    StringBuilder content = new StringBuilder();
     int at = start;
     while (true) {
       int from = endOfLine(at, "\r\n");
       if (from < 0) {
         return null;
       }
-      int size = Integer.parseInt(pending.getString(at, from).trim(), 16);
+      int size = Integer.parseInt(pending.substring(at, from).trim(), 16);
       if (size == 0) {
         // Trailers may follow, which end with an empty line.
         int end = endOfLine(from - 2, "\r\n\r\n");
-        return end < 0 ? null : new Body(content, end);
+        return end < 0 ? null : new Body(content.toString(), end);
       }
       at = from + size + 2;
       if (at > pending.length()) {
         return null;
       }
-      content.appendBuffer(pending, from, size);
+      content.append(pending, from, from + size);
     }
   }
 }

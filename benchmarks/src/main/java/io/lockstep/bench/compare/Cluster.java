@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Three nodes of one product on this machine, with its default durable settings. */
+/** The nodes of one product on this machine, with its default durable settings. */
 interface Cluster {
   int NODES = 3;
 
@@ -15,6 +15,11 @@ interface Cluster {
 
   /** The version of the product. */
   String version() throws IOException;
+
+  /** The number of nodes. */
+  default int nodes() {
+    return NODES;
+  }
 
   /** The command that starts a node. {@code directory} exists and may contain earlier data. */
   List<String> command(int node, Path directory) throws IOException;

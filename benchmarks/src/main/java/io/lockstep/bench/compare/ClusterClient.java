@@ -32,7 +32,7 @@ interface ClusterClient {
   /** Passes each new value of one key to {@code values}. Completes when the watch is active. */
   Future<Void> watch(Consumer<String> values);
 
-  /** Writes the keys from {@code first} on with one request. No other method uses these keys. */
+  /** Writes the keys from {@code first} on with one request. */
   Future<Void> fill(int first);
 
   void close();

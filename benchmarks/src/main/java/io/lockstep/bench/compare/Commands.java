@@ -3,17 +3,21 @@ package io.lockstep.bench.compare;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
+import java.util.List;
 
 /** Runs short commands. */
 final class Commands {
   private Commands() {}
 
-  /** The first line that a command prints; empty if it prints nothing. */
-  static String firstLine(String... command) throws IOException {
+  /** Returns the lines that a command prints. Throws unless its exit status is 0. */
+  static List<String> run(String... command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-      return Objects.requireNonNullElse(output.readLine(), "");
+      List<String> lines = output.lines().toList();
+      if (process.onExit().join().exitValue() != 0) {
+        throw new IOException(String.join(" ", command) + " failed: " + String.join("\n", lines));
+      }
+      return lines;
     }
   }
 }

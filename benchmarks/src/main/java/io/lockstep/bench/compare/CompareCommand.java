@@ -1,39 +1,28 @@
 package io.lockstep.bench.compare;
 
-import io.lockstep.bench.MeasurementOptions;
-import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Compares Lockstep with etcd and ZooKeeper. */
 @Command(
-    name = "lockstep-bench compare",
+    name = "compare",
     mixinStandardHelpOptions = true,
     description =
-        "Starts three nodes of Lockstep, etcd and ZooKeeper in turn, gives each the same work, and"
-            + " prints a table.")
-public final class CompareCommand implements Callable<Integer> {
-  @Spec private @Nullable CommandSpec spec;
+        "Starts three nodes of Lockstep, etcd and ZooKeeper in turn, gives each the same work,"
+            + " prints a table, and writes a plot.")
+final class CompareCommand implements Callable<Integer> {
+  private static final int CLIENT_WARMUP_SECONDS = 10;
 
-  @Option(names = "--home", required = true, hidden = true, description = "Lockstep's checkout")
-  private Path home = Path.of("");
-
-  @Option(names = "--data", required = true, description = "a folder on the disk to measure")
-  private Path data = Path.of("");
+  @Mixin private ClusterOptions options = new ClusterOptions();
 
   @Option(names = "--etcd", defaultValue = "etcd", description = "the program (default: etcd)")
   private String etcd = "etcd";
@@ -45,87 +34,84 @@ public final class CompareCommand implements Callable<Integer> {
   private int seconds = 10;
 
   @Option(
-      names = "--warmup",
-      defaultValue = "30",
-      description = "seconds of puts before other work than FRESH (default: 30)")
-  private int warmup = 30;
-
-  @Option(
       names = "--only",
       split = ",",
       description = "the work to measure: ${COMPLETION-CANDIDATES} (default: all)")
   private List<Work> only = List.of(Work.values());
 
-  public static void main(String[] arguments) {
-    MeasurementOptions.main(new CompareCommand(), arguments);
-  }
-
-  private PrintWriter out() {
-    return Objects.requireNonNull(spec).commandLine().getOut();
-  }
+  @Option(
+      names = "--without",
+      split = ",",
+      description = "the products to leave out: etcd, ZooKeeper")
+  private List<String> without = List.of();
 
   @Override
   public Integer call() throws IOException {
-    List<Cluster> clusters = new ArrayList<>();
-    for (Cluster cluster :
-        List.of(new LockstepCluster(home), new EtcdCluster(etcd), new ZookeeperCluster())) {
-      try {
-        out().printf("%s: %s%n", cluster.product(), cluster.version());
-        clusters.add(cluster);
-      } catch (IOException missing) {
-        out()
-            .printf(
-                "%s is left out, because it cannot be started: %s%n",
-                cluster.product(), missing.getMessage());
-      }
-    }
-    out().flush();
+    options.printMachine();
+    List<Cluster> clusters = availableClusters();
     ComparisonTable table = new ComparisonTable(clusters.stream().map(Cluster::product).toList());
+    Set<Work> together = EnumSet.copyOf(only);
+    boolean restart = together.remove(Work.RESTART);
+    if (together.contains(Work.FRESH)) {
+      warmUpClients(clusters);
+    }
     for (int round = 1; round <= rounds; round++) {
       for (Cluster cluster : clusters) {
-        measure(cluster, table);
+        if (!together.isEmpty()) {
+          measure(cluster, together, !together.contains(Work.FRESH), table);
+        }
+        if (restart) {
+          measure(cluster, Set.of(Work.RESTART), false, table);
+        }
       }
     }
-    out().printf("%n%s", table.text());
-    out().flush();
+    Path plot = Files.writeString(options.data().resolve("compare.svg"), ComparisonPlot.of(table));
+    options.print("\n" + table.text() + "\nPlot: " + plot);
     return 0;
   }
 
-  private void measure(Cluster cluster, ComparisonTable table) throws IOException {
-    Path directory = Files.createTempDirectory(data, "compare");
-    Vertx vertx = MeasurementOptions.vertx();
-    try (NodeProcesses nodes = new NodeProcesses(cluster, directory)) {
-      nodes.start();
-      WorkRunner runner = new WorkRunner(vertx, cluster, nodes, seconds);
-      runner.awaitReady();
-      if (!only.contains(Work.FRESH)) {
-        runner.warmUp(warmup);
+  private List<Cluster> availableClusters() throws IOException {
+    Cluster lockstep = LockstepCluster.of(options.home, Cluster.NODES);
+    options.print(lockstep.product() + ": " + lockstep.version());
+    List<Cluster> clusters = new ArrayList<>(List.of(lockstep));
+    for (Cluster other : List.of(new EtcdCluster(etcd), new ZookeeperCluster())) {
+      if (without.stream().anyMatch(other.product()::equalsIgnoreCase)) {
+        continue;
       }
-      for (Work work : Work.values()) {
-        Figure figure = only.contains(work) ? runner.run(work) : null;
+      try {
+        options.print(other.product() + ": " + other.version());
+        clusters.add(other);
+      } catch (IOException missing) {
+        options.print(
+            other.product() + " is left out, because it cannot start: " + missing.getMessage());
+      }
+    }
+    return clusters;
+  }
+
+  /** Otherwise the first new cluster would share the processors with the clients' compiler. */
+  private void warmUpClients(List<Cluster> clusters) throws IOException {
+    for (Cluster cluster : clusters) {
+      try (RunningCluster running = RunningCluster.start(cluster, options.data())) {
+        running.puts(0, CLIENT_WARMUP_SECONDS);
+      }
+    }
+  }
+
+  private void measure(Cluster cluster, Set<Work> works, boolean warmUp, ComparisonTable table)
+      throws IOException {
+    try (RunningCluster running = RunningCluster.start(cluster, options.data())) {
+      if (warmUp) {
+        running.puts(0, options.warmup);
+      }
+      WorkRunner runner = new WorkRunner(running, seconds);
+      for (Work work : works) {
+        Figure figure = runner.run(work);
         if (figure != null) {
           table.add(work, cluster.product(), figure);
-          out().printf("%s, %s: %s%n", cluster.product(), work.text, figure);
-          out().flush();
+          options.print(cluster.product() + ", " + work.text + ": " + figure);
         }
       }
-    } finally {
-      vertx.close().toCompletionStage().toCompletableFuture().join();
-      delete(directory);
-    }
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      files.sorted(Comparator.reverseOrder()).forEach(CompareCommand::deleteFile);
-    }
-  }
-
-  private static void deleteFile(Path file) {
-    try {
-      Files.delete(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

@@ -28,11 +28,28 @@ final class ComparisonTable {
         .add(figure);
   }
 
-  /** The figure of the median round; of two middle ones, the first. Null without any. */
-  private @Nullable Figure median(Work work, String product) {
+  List<String> products() {
+    return products;
+  }
+
+  /** The works that have figures. */
+  List<Work> works() {
+    return List.copyOf(figures.keySet());
+  }
+
+  /**
+   * The median of all rounds, with the details of the round at or just below it. Null without any
+   * round.
+   */
+  @Nullable Figure median(Work work, String product) {
     List<Figure> rounds = figures.getOrDefault(work, Map.of()).getOrDefault(product, List.of());
     List<Figure> sorted = rounds.stream().sorted(Comparator.comparing(Figure::value)).toList();
-    return sorted.isEmpty() ? null : sorted.get((sorted.size() - 1) / 2);
+    if (sorted.isEmpty()) {
+      return null;
+    }
+    Figure lower = sorted.get((sorted.size() - 1) / 2);
+    Figure upper = sorted.get(sorted.size() / 2);
+    return new Figure((lower.value() + upper.value()) / 2, lower.details());
   }
 
   /** The table in Markdown, with the details below it. */
@@ -53,7 +70,7 @@ final class ComparisonTable {
       table.append("| ").append(work.text).append(" |");
       for (String product : products) {
         Figure figure = median(work, product);
-        table.append(' ').append(figure == null ? "none" : number(figure.value())).append(" |");
+        table.append(' ').append(figure == null ? "none" : figure.number()).append(" |");
         if (figure != null && !figure.details().isEmpty()) {
           details.append(String.format("- %s, %s: %s%n", work.text, product, figure.details()));
         }
@@ -72,9 +89,5 @@ final class ComparisonTable {
     return own == null || compared == null || compared.value() == 0
         ? "none"
         : String.format(Locale.ROOT, "%.2f", own.value() / compared.value());
-  }
-
-  private static String number(double value) {
-    return String.format(Locale.ROOT, value < 100 ? "%.1f" : "%,.0f", value);
   }
 }

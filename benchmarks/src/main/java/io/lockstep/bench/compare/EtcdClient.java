@@ -95,7 +95,7 @@ final class EtcdClient implements ClusterClient {
     for (int key = first; key < first + FILLED_AT_ONCE; key++) {
       puts.append(key == first ? "" : ",")
           .append("{\"request_put\":{\"key\":\"")
-          .append(base64("filled/" + key))
+          .append(base64("bench/" + key))
           .append("\",\"value\":\"")
           .append(filler)
           .append("\"}}");

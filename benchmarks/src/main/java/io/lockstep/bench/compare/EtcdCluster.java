@@ -1,6 +1,7 @@
 package io.lockstep.bench.compare;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.bench.MeasurementOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -26,7 +27,7 @@ final class EtcdCluster implements Cluster {
 
   @Override
   public String version() throws IOException {
-    return Commands.firstLine(program, "--version").replace("etcd Version: ", "");
+    return Commands.run(program, "--version").getFirst().replace("etcd Version: ", "");
   }
 
   @Override
@@ -58,13 +59,13 @@ final class EtcdCluster implements Cluster {
 
   @Override
   public Future<ClusterClient> connect(Vertx vertx, int node, int valueBytes) {
-    return HttpCalls.connect(vertx, PORT + node)
+    return HttpCalls.connect(vertx, MeasurementOptions.connections(null), PORT + node)
         .map(calls -> new EtcdClient(calls, valueBytes, System.nanoTime()));
   }
 
   @Override
   public Future<Boolean> isLeader(Vertx vertx, int node) {
-    return HttpCalls.connect(vertx, PORT + node)
+    return HttpCalls.connect(vertx, MeasurementOptions.connections(null), PORT + node)
         .compose(
             calls ->
                 calls

@@ -1,8 +1,35 @@
 package io.lockstep.bench.compare;
 
+import io.lockstep.bench.compare.OperationLoop.Measurement;
+import java.util.Locale;
+
 /**
  * The result of one work.
  *
  * @param details further values for the table; may be empty
  */
-record Figure(double value, String details) {}
+record Figure(double value, String details) {
+  /** The operations per second, with their latencies and their processor time as details. */
+  static Figure perSecond(Measurement result) {
+    return new Figure(
+        result.perSecond(),
+        String.format(
+            Locale.ROOT,
+            "p50 %.2f ms, p99 %.1f ms, p99.9 %.1f ms, CPU %.0f us%s",
+            result.millis(50),
+            result.millis(99),
+            result.millis(99.9),
+            result.cpuMicros(),
+            result.failures() == 0 ? "" : ", " + result.failures() + " failed"));
+  }
+
+  /** The value with three or more significant digits. */
+  String number() {
+    return String.format(Locale.ROOT, value < 10 ? "%.2f" : value < 100 ? "%.1f" : "%,.0f", value);
+  }
+
+  @Override
+  public String toString() {
+    return details.isEmpty() ? number() : number() + " (" + details + ")";
+  }
+}

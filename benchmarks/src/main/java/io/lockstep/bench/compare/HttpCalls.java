@@ -7,14 +7,12 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClientOptions;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Sends one request at a time over a connection. The future of a request without success fails. */
 final class HttpCalls {
-  private static final NetClientOptions OPTIONS =
-      new NetClientOptions().setTcpNoDelay(true).setConnectTimeout(5_000);
-
   private final BenchConnection connection;
   private @Nullable Promise<RawResponse> response;
   private boolean closed;
@@ -24,9 +22,13 @@ final class HttpCalls {
     connection.onEnd(this::ended);
   }
 
-  static Future<HttpCalls> connect(Vertx vertx, int port) {
-    return BenchConnection.open(vertx.createNetClient(OPTIONS), "127.0.0.1:" + port)
+  static Future<HttpCalls> connect(Vertx vertx, NetClientOptions options, int port) {
+    return BenchConnection.open(vertx.createNetClient(options), "127.0.0.1:" + port)
         .map(HttpCalls::new);
+  }
+
+  static Future<HttpCalls> connect(Vertx vertx, Path socket) {
+    return BenchConnection.open(vertx.createNetClient(), socket).map(HttpCalls::new);
   }
 
   private void ended() {

@@ -16,11 +16,11 @@ final class LockstepClient implements ClusterClient {
   private final RequestGenerator gets;
   private @Nullable Future<String> lease;
 
-  LockstepClient(HttpCalls calls, int valueBytes, long seed) {
+  LockstepClient(HttpCalls calls, int valueBytes, long seed, int keys, String token) {
     this.calls = calls;
     this.etcd = new EtcdClient(calls, valueBytes, seed);
-    this.puts = new RequestGenerator(Kind.PUT, KEYS, valueBytes, 1, seed, "");
-    this.gets = new RequestGenerator(Kind.GET, KEYS, valueBytes, 1, seed, "");
+    this.puts = new RequestGenerator(Kind.PUT, keys, valueBytes, 1, seed, token);
+    this.gets = new RequestGenerator(Kind.GET, keys, valueBytes, 1, seed, token);
   }
 
   @Override

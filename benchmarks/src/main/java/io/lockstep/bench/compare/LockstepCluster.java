@@ -1,20 +1,62 @@
 package io.lockstep.bench.compare;
 
+import io.lockstep.bench.MeasurementOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Three nodes of Lockstep, started by its launcher. */
+/** Nodes of Lockstep, started by its launcher. */
 final class LockstepCluster implements Cluster {
   private static final int PORT = 9_500;
-  private static final String MEMBERS = "n1=127.0.0.1:9510,n2=127.0.0.1:9511,n3=127.0.0.1:9512";
+
+  /** The first port of a cluster with TLS, which can run beside one without. */
+  private static final int PORT_WITH_TLS = 9_550;
+
+  private static final int PEER_PORT_OFFSET = 10;
+  private static final String USER = "bench";
 
   private final String launcher;
+  private final int nodes;
+  private final int port;
 
-  LockstepCluster(Path home) {
+  /** Has a folder for each node and one for the clients; null without TLS. */
+  private final @Nullable Path certificates;
+
+  private LockstepCluster(Path home, int nodes, @Nullable Path certificates) {
     this.launcher = home.resolve("bin").resolve("lockstep").toString();
+    this.nodes = nodes;
+    this.port = certificates == null ? PORT : PORT_WITH_TLS;
+    this.certificates = certificates;
+  }
+
+  static LockstepCluster of(Path home, int nodes) {
+    return new LockstepCluster(home, nodes, null);
+  }
+
+  /** Three nodes with TLS for members and clients. Creates the certificates in an empty folder. */
+  static LockstepCluster withTls(Path home, Path certificates) throws IOException {
+    LockstepCluster cluster = new LockstepCluster(home, NODES, certificates);
+    String launcher = cluster.launcher;
+    String ca = certificates.resolve("ca").toString();
+    Commands.run(launcher, "certs", "ca", "--cluster", "bench", "--dir", ca);
+    for (int node = 0; node < NODES; node++) {
+      String out = certificates.resolve(id(node)).toString();
+      Commands.run(
+          launcher, "certs", "node", id(node), "--host", "127.0.0.1", "--ca", ca, "--out", out);
+    }
+    String out = certificates.resolve(USER).toString();
+    Commands.run(launcher, "certs", "user", USER, "--ca", ca, "--out", out);
+    return cluster;
+  }
+
+  private static String id(int node) {
+    return "n" + (node + 1);
   }
 
   @Override
@@ -24,24 +66,33 @@ final class LockstepCluster implements Cluster {
 
   @Override
   public String version() throws IOException {
-    return Commands.firstLine(launcher, "version");
+    return Commands.run(launcher, "version").getFirst();
+  }
+
+  @Override
+  public int nodes() {
+    return nodes;
   }
 
   @Override
   public List<String> command(int node, Path directory) {
-    return List.of(
-        launcher,
-        "node",
-        "--id",
-        "n" + (node + 1),
-        "--data",
-        directory.toString(),
-        "--client",
-        "127.0.0.1:" + (PORT + node),
-        "--peer",
-        "127.0.0.1:" + (PORT + 10 + node),
-        "--cluster",
-        MEMBERS);
+    String members =
+        IntStream.range(0, nodes)
+            .mapToObj(member -> id(member) + "=" + peerAddress(member))
+            .collect(Collectors.joining(","));
+    List<String> command = new ArrayList<>(List.of(launcher, "node", "--id", id(node)));
+    command.addAll(List.of("--data", directory.toString(), "--cluster", members));
+    command.addAll(List.of("--client", "127.0.0.1:" + (port + node), "--peer", peerAddress(node)));
+    // All clients have one address.
+    command.addAll(List.of("--connections-per-address", "20000"));
+    if (certificates != null) {
+      command.addAll(List.of("--tls", certificates.resolve(id(node)).toString()));
+    }
+    return command;
+  }
+
+  private String peerAddress(int node) {
+    return "127.0.0.1:" + (port + PEER_PORT_OFFSET + node);
   }
 
   @Override
@@ -49,20 +100,34 @@ final class LockstepCluster implements Cluster {
     return true;
   }
 
+  /** Opens a connection to a node. Call on the event loop. */
+  Future<HttpCalls> open(Vertx vertx, int node) {
+    Path tls = certificates == null ? null : certificates.resolve(USER);
+    return HttpCalls.connect(vertx, MeasurementOptions.connections(tls), port + node);
+  }
+
   @Override
   public Future<ClusterClient> connect(Vertx vertx, int node, int valueBytes) {
-    return HttpCalls.connect(vertx, PORT + node)
-        .map(calls -> new LockstepClient(calls, valueBytes, System.nanoTime()));
+    return connect(vertx, node, valueBytes, "");
+  }
+
+  /** Connects a client that sends {@code token} with its puts and gets, unless that is empty. */
+  Future<ClusterClient> connect(Vertx vertx, int node, int valueBytes, String token) {
+    return open(vertx, node)
+        .map(
+            calls ->
+                new LockstepClient(
+                    calls, valueBytes, System.nanoTime(), ClusterClient.KEYS, token));
   }
 
   @Override
   public Future<Boolean> isLeader(Vertx vertx, int node) {
-    return HttpCalls.connect(vertx, PORT + node)
+    return open(vertx, node)
         .compose(
             calls ->
                 calls
                     .send("GET", "/v1/cluster", "")
-                    .map(state -> state.json().path("leader").asText().equals("n" + (node + 1)))
+                    .map(state -> state.json().path("leader").asText().equals(id(node)))
                     .onComplete(ignored -> calls.close()));
   }
 }

@@ -30,8 +30,8 @@ final class NodeProcesses implements AutoCloseable {
   /** Starts all nodes, with the data that they have. */
   void start() throws IOException {
     processes.clear();
-    for (int node = 0; node < Cluster.NODES; node++) {
-      Path data = directory.resolve("n" + (node + 1));
+    for (int node = 0; node < cluster.nodes(); node++) {
+      Path data = data(node);
       Files.createDirectories(data);
       processes.add(
           new ProcessBuilder(cluster.command(node, data))
@@ -41,13 +41,18 @@ final class NodeProcesses implements AutoCloseable {
     }
   }
 
+  /** The data directory of a node. */
+  Path data(int node) {
+    return directory.resolve("n" + (node + 1));
+  }
+
   private Path log(int node) {
     return directory.resolve("n" + (node + 1) + ".log");
   }
 
   /** Throws if a node has ended. The message contains the end of its log. */
   void requireRunning() throws IOException {
-    for (int node = 0; node < Cluster.NODES; node++) {
+    for (int node = 0; node < cluster.nodes(); node++) {
       if (!processes.get(node).isAlive()) {
         List<String> lines = Files.readAllLines(log(node));
         throw new IOException(
@@ -86,6 +91,16 @@ final class NodeProcesses implements AutoCloseable {
       }
     }
     return most;
+  }
+
+  /** The size of the objects that the first node keeps, in MiB. The node must be a JVM. */
+  double liveHeapMebibytes() throws IOException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    // The command collects the garbage first. Its last line is: Total OBJECTS BYTES
+    String total =
+        Commands.run(jcmd, Long.toString(processes.getFirst().pid()), "GC.class_histogram")
+            .getLast();
+    return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1)) / (double) (1 << 20);
   }
 
   private static String read(Process process, String file) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Repeats an operation with many clients and measures it. In a closed loop, each client begins its
@@ -19,6 +20,7 @@ import org.HdrHistogram.Histogram;
 final class OperationLoop {
   private static final long HIGHEST_MICROS = 120_000_000;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
+  private static final long LAST_OPERATIONS_MILLIS = 30_000;
 
   private final Vertx vertx;
   private final Plan plan;
@@ -32,6 +34,13 @@ final class OperationLoop {
   private final long endNanos;
   private final long[] bySecond;
   private long released;
+
+  /** The number of operations that have begun and not ended. */
+  private int open;
+
+  /** Null until the time of the run is over. */
+  private @Nullable Measurement result;
+
   private long failures;
   private long cpuBefore;
   private long lastSuccessNanos;
@@ -117,7 +126,7 @@ final class OperationLoop {
 
   /** Begins all operations that have become due since the last call. */
   private void releaseDue(long timer) {
-    if (done.future().isComplete()) {
+    if (result != null) {
       vertx.cancelTimer(timer);
       return;
     }
@@ -131,13 +140,21 @@ final class OperationLoop {
   }
 
   private void start(ClusterClient client, long dueNanos) {
+    if (result != null) {
+      return;
+    }
+    open++;
     plan.operation()
         .apply(client)
-        .onComplete(result -> ended(client, dueNanos, result.succeeded()));
+        .onComplete(outcome -> ended(client, dueNanos, outcome.succeeded()));
   }
 
   private void ended(ClusterClient client, long dueNanos, boolean succeeded) {
-    if (done.future().isComplete()) {
+    open--;
+    if (result != null) {
+      if (open == 0) {
+        done.tryComplete(result);
+      }
       return;
     }
     long now = System.nanoTime();
@@ -168,16 +185,19 @@ final class OperationLoop {
     }
   }
 
+  /** Waits for the open operations, so that they hold no lock and do not load the next run. */
   private void finish() {
     long operations = latencies.getTotalCount();
     long cpu = cpuMicros.getAsLong() - cpuBefore;
-    done.complete(
+    Measurement measured =
         new Measurement(
             (double) operations / plan.seconds(),
             latencies,
             Arrays.stream(bySecond).boxed().toList(),
             failures,
             operations == 0 ? 0 : (double) cpu / operations,
-            Math.max(longestGapNanos, endNanos - lastSuccessNanos) / 1_000_000));
+            Math.max(longestGapNanos, endNanos - lastSuccessNanos) / 1_000_000);
+    result = measured;
+    vertx.setTimer(open == 0 ? 1 : LAST_OPERATIONS_MILLIS, ignored -> done.tryComplete(measured));
   }
 }
