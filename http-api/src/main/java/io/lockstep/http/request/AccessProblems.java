@@ -20,7 +20,7 @@ public final class AccessProblems {
           Problem.of(
                   ProblemCode.LEVEL_TOO_LOW,
                   "the cluster is at a lower level than this request needs: upgrade it with POST"
-                      + " /v1/cluster:upgrade")
+                      + " /v1/cluster:upgrade, after which earlier versions cannot run in it")
               .with("needed", needed);
       case Failure.AccessHasChanged _ ->
           Problem.of(
@@ -28,14 +28,20 @@ public final class AccessProblems {
                   "users or roles have changed since this request read them: retry")
               .retryAfter(Problems.jittered());
       case Failure.AccessNameNotFound(String name) ->
-          Problem.of(ProblemCode.NAME_NOT_FOUND, "there is no user, role or token '" + name + "'");
+          Problem.of(
+              ProblemCode.NAME_NOT_FOUND,
+              "there is no user, role or token '"
+                  + name
+                  + "': check the name in GET /v1/users or GET /v1/roles");
       case Failure.ReservedName(String name) ->
           Problem.of(
               ProblemCode.NOT_ALLOWED, "the name '" + name + "' has a fixed meaning: use another");
       case Failure.TooManyAccessNames(long limit) ->
           Problem.of(
                   ProblemCode.TOO_MANY_ITEMS,
-                  "there are already " + limit + ": delete some that nobody uses")
+                  "the request would exceed the limit of "
+                      + limit
+                      + " on users, roles, or tokens of one user: delete some that nobody uses")
               .with("limit", limit);
     };
   }

@@ -68,7 +68,9 @@ final class IdProblems {
                 ProblemCode.NAME_IN_USE,
                 retryAfterMillis > 0
                     ? count + " numbers are cooling down after lost leases: retry later"
-                    : count + " still in use: finish the work or revoke the leases, then retry")
+                    : count
+                        + " numbers or periods are still in use: finish the work or revoke the"
+                        + " leases, then retry")
             .with("count", count);
     return retryAfterMillis > 0 ? problem.retryAfter(retryAfterMillis) : problem;
   }

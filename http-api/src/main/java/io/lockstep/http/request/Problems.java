@@ -209,7 +209,8 @@ public final class Problems {
   private static Problem ofQuota(Failure.QuotaExceeded quota) {
     return Problem.of(
             ProblemCode.QUOTA_EXCEEDED,
-            "the state has reached quota_bytes: delete keys, or raise it")
+            "the state has reached quota_bytes: delete keys, or raise it with POST"
+                + " /v1/cluster/limits")
         .with("used", quota.usedBytes())
         .with("limit", quota.quotaBytes());
   }
