@@ -195,6 +195,17 @@ class LauncherTest {
   }
 
   @Test
+  void prepareNamesAQuickClassCacheThatTheUserCannotReplace() throws Exception {
+    Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
+    build();
+    assertEquals(0, launch(Map.of(), "prepare", "--quick").status());
+    String[] asNobody = {"setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"};
+    Run prepare = run(asNobody, Map.of("HOME", "/nonexistent"), "prepare");
+    assertEquals(0, prepare.status(), prepare.output());
+    assertTrue(prepare.output().contains("this user cannot replace"), prepare.output());
+  }
+
+  @Test
   void packageKeepsItsClassCacheWhereItsUserCanWrite() throws Exception {
     Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
     Path jar = Files.createDirectories(checkout.resolve("lib")).resolve("ops-1.jar");
