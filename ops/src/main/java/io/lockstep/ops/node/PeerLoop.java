@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A {@link Loop} on the event loop of the connections to the other members. Its tasks receive and
  * send messages without waking another thread. A task that throws ends the loop and the node.
  *
- * <p>Netty reads from sockets only when it has no task left, or after a second. So that a steady
- * flow of tasks does not delay messages, every few rounds of tasks wait for the next read.
+ * <p>Netty reads from sockets only when it has no task left, or after a second. So tasks run in
+ * rounds of limited size, and after a few rounds Netty reads before the next one.
  */
 final class PeerLoop implements Loop {
   /** Callers schedule one task for all their work, so only a bug can reach this limit. */
@@ -36,7 +36,7 @@ final class PeerLoop implements Loop {
   private int rounds;
 
   /**
-   * Creates a loop that runs tasks at once.
+   * Creates a loop that needs no start.
    *
    * @param name names the loop in the message of a failure
    * @param fatal called once, when a task throws or the queue is full
@@ -94,7 +94,7 @@ final class PeerLoop implements Loop {
     }
   }
 
-  /** Runs the tasks that wait now. Later ones run after the writes that these tasks cause. */
+  /** Runs one round. Tasks that arrive meanwhile run after the writes that this round causes. */
   private void runRound() {
     scheduled.set(false);
     for (int left = Math.min(TASKS_PER_ROUND, queued.get()); left > 0; left--) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 record RehearsalCluster(List<NodeProcess> nodes, List<Integer> ports) implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
 
-  /** The id of the node with this number, from 0 on. */
+  /** Node 0 has the id n1. */
   static NodeId id(int node) {
     return new NodeId("n" + (node + 1));
   }

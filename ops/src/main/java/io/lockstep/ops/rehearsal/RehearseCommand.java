@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Starts a single node, sends it requests of each kind, and stops it; then the same with TLS. The
+ * Starts a single node, sends it common requests, and stops it; then the same with TLS. The
  * launcher records the loaded classes in the class cache, so that later starts are fast.
  *
  * <p>With {@code --load}, three nodes then serve many clients. The cache records the profiles of

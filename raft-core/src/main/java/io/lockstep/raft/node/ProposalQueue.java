@@ -16,8 +16,8 @@ import java.util.function.LongConsumer;
  * raft loop takes.
  *
  * <p>While the previous batch is not committed, new proposals wait and form the next batch, so that
- * they share messages and forces (Nagle's algorithm, RFC 896). They wait at most {@link
- * #BATCH_NANOS}, and then for the next turn.
+ * they share messages and forces (Nagle's algorithm, RFC 896). If the commit is late, the first
+ * turn after {@link #BATCH_NANOS} takes them.
  *
  * <p>With many clients, those that have just got their results soon send again. So the next batch
  * also waits until it has as many proposals as were open when the previous one was committed, but
@@ -41,7 +41,7 @@ final class ProposalQueue<R> {
   private final long ageNanosMax;
   private long proposedNanos;
 
-  /** The size of the previous batch; 0 once this queue has seen that it is committed. */
+  /** The proposals in flight when the last batch began; 0 once all of them are committed. */
   private int uncommitted;
 
   /** The number of proposals for which the next batch waits; 0 for none. */
