@@ -206,16 +206,20 @@ final class ZookeeperClient implements ClusterClient {
     return done.future();
   }
 
+  /** Closing blocks, and may end after the event loop, so nothing waits for it. */
   @Override
   public void close() {
     CuratorFramework used = curator;
-    inThread(
+    Thread.startVirtualThread(
         () -> {
           if (used != null) {
             used.close();
           }
-          zookeeper.close();
-          return null;
+          try {
+            zookeeper.close();
+          } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+          }
         });
   }
 }
