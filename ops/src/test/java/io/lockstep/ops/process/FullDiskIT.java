@@ -42,6 +42,8 @@ class FullDiskIT {
     // More than comes in a minute: what one lacks of that is still in the others' logs.
     cluster.prepareEach(node -> node.argument("--snapshot-entries", "200000"));
     cluster.start();
+    // On a busy machine, nodes whose code is not compiled yet cannot keep up with a fixed rate.
+    BulkWrites.write(cluster.nodes, 1_500, 10, 16);
   }
 
   @AfterAll
