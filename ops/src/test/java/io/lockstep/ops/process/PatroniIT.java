@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Unmodified Patroni keeps two PostgreSQL servers available on three Lockstep nodes, by etcd's
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * nodes that Patroni was given instead of those that Lockstep names. How long a failover took is
  * printed.
  */
+@Isolated("with its shortest times, Patroni waits only one second for a response")
 class PatroniIT {
   private static final int ROUNDS = Integer.getInteger("patroni.rounds", 1);
   private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -58,17 +61,16 @@ class PatroniIT {
     lockstep = PatroniAccess.startCluster(directory);
     Path given = PatroniNode.given(directory);
     for (String settings : PatroniAccess.settings(lockstep, given, times.useProxies())) {
-      servers.add(new PatroniNode("pg" + (servers.size() + 1), times, settings, given));
+      servers.add(new PatroniNode("pg" + (servers.size() + 1), settings, given));
     }
     for (PatroniNode server : servers) {
       server.start();
     }
-    Awaitility.await("one of them leads")
-        .atMost(PATIENCE)
-        .pollInterval(PatroniNode.LOOK)
-        .until(() -> servers.stream().anyMatch(server -> server.is("primary")));
+    await("a server is primary", () -> servers.stream().anyMatch(server -> server.is("primary")));
     PatroniNode first = primary();
     other(first).await("synchronous", PATIENCE);
+    first.configure(times);
+    await("the leader key has the new TTL", () -> leadersTtlMillis() == times.ttl() * 1000L);
     RowWriter.ask(first, "CREATE TABLE rows (n bigint PRIMARY KEY, line text)");
   }
 
@@ -108,21 +110,19 @@ class PatroniIT {
    */
   private SortedSet<Long> rows() {
     SortedSet<Long> there = new TreeSet<>();
-    Awaitility.await("a primary tells its rows")
-        .atMost(PATIENCE)
-        .pollInterval(PatroniNode.LOOK)
-        .until(
-            () -> {
-              for (PatroniNode server : servers) {
-                List<String> rows =
-                    server.is("primary") ? RowWriter.tryAsking(server, "SELECT n FROM rows") : null;
-                if (rows != null) {
-                  rows.forEach(row -> there.add(Long.valueOf(row)));
-                  return true;
-                }
-              }
-              return false;
-            });
+    await(
+        "a primary returns its rows",
+        () -> {
+          for (PatroniNode server : servers) {
+            List<String> rows =
+                server.is("primary") ? RowWriter.tryAsking(server, "SELECT n FROM rows") : null;
+            if (rows != null) {
+              rows.forEach(row -> there.add(Long.valueOf(row)));
+              return true;
+            }
+          }
+          return false;
+        });
     return there;
   }
 
@@ -179,14 +179,10 @@ class PatroniIT {
     }
     lockstep.startAll();
     awaitMoreRows("the fall of all of Lockstep");
-    // A primary that cannot renew its key for too long steps down by itself, after rows that came
-    // yet.
-    Awaitility.await("a primary, and the other behind it")
-        .atMost(PATIENCE)
-        .until(
-            () ->
-                servers.stream()
-                    .anyMatch(server -> server.is("primary") && other(server).is("synchronous")));
+    // A primary that could not renew its key in time may still step down after these rows.
+    await(
+        "a primary has a synchronous standby",
+        () -> servers.stream().anyMatch(one -> one.is("primary") && other(one).is("synchronous")));
   }
 
   /** Ends when the leader key of Patroni is gone. */
@@ -206,6 +202,15 @@ class PatroniIT {
           }
         },
         Executors.newVirtualThreadPerTaskExecutor());
+  }
+
+  /** The TTL of the lease of Patroni's leader key; 0 if there is no such key. */
+  private long leadersTtlMillis() {
+    TestNodeProcess node = lockstep.leader();
+    Http.Answer key = Http.get(node.uri("/v1/kv/" + LEADER), PATIENCE);
+    Http.Answer lease =
+        key.status() == 200 ? Http.get(node.uri("/v1/leases/" + key.text("lease")), PATIENCE) : key;
+    return lease.status() == 200 ? lease.number("ttl_ms") : 0;
   }
 
   private static String leadersLease(TestNodeProcess node) {
@@ -235,17 +240,21 @@ class PatroniIT {
     return RowWriter.ask(server, "SELECT " + RowWriter.TIMELINE).getFirst();
   }
 
-  /** Waits for more acknowledged rows that were sent after this call. */
-  private void awaitMoreRows(String after) {
-    long now = System.nanoTime();
+  /** Waits for a condition. A timeout reports the logs of Patroni and Lockstep. */
+  private void await(String name, Callable<Boolean> condition) {
     try {
-      Awaitility.await("rows after " + after)
-          .atMost(PATIENCE)
-          .pollInterval(Duration.ofMillis(50))
-          .until(() -> acknowledged.stream().filter(row -> row.begin() > now).count() >= 20);
+      Awaitility.await(name).atMost(PATIENCE).pollInterval(PatroniNode.LOOK).until(condition);
     } catch (ConditionTimeoutException late) {
       throw new AssertionError(late.getMessage() + "\n" + logs(), late);
     }
+  }
+
+  /** Waits for more acknowledged rows that were sent after this call. */
+  private void awaitMoreRows(String after) {
+    long now = System.nanoTime();
+    await(
+        "rows after " + after,
+        () -> acknowledged.stream().filter(row -> row.begin() > now).count() >= 20);
   }
 
   /**

@@ -38,7 +38,7 @@ final class PatroniNode {
    *
    * @param etcd how Patroni connects to Lockstep
    */
-  PatroniNode(String name, PatroniTimes times, String etcd, Path directory) throws IOException {
+  PatroniNode(String name, String etcd, Path directory) throws IOException {
     this.name = name;
     this.home = directory;
     List<Integer> ports = LocalCluster.freePorts(2);
@@ -47,7 +47,7 @@ final class PatroniNode {
     this.data = directory.resolve(name);
     this.configuration = directory.resolve(name + ".yml");
     this.log = directory.resolve(name + ".log");
-    Files.writeString(configuration, text(times, etcd));
+    Files.writeString(configuration, text(PatroniTimes.BOOTSTRAP, etcd));
   }
 
   /** Skips the test if a required program is missing. */
@@ -97,7 +97,7 @@ final class PatroniNode {
           use_pg_rewind: true
           # A standby asks for its slot before the new primary has it, and else waits for 5 s.
           parameters: {wal_keep_size: 64MB, wal_retrieve_retry_interval: 200ms}
-      initdb: [{encoding: UTF8}, data-checksums]
+      initdb: [{encoding: UTF8}, data-checksums, no-sync]
       pg_hba:
       - local all all trust
       - host all all 127.0.0.1/32 trust
@@ -108,7 +108,7 @@ final class PatroniNode {
       data_dir: %s
       bin_dir: %s
       pgpass: %s
-      basebackup: [{checkpoint: fast}]
+      basebackup: [{checkpoint: fast}, no-sync]
       authentication:
         superuser: {username: postgres, password: p}
         replication: {username: rep, password: r}
@@ -135,24 +135,30 @@ final class PatroniNode {
     patroni = command("patroni", configuration.toString()).start();
   }
 
-  /** Transfers the primary role with the tool of Patroni. */
+  /** Transfers the primary role. */
   void switchover(PatroniNode to) throws IOException, InterruptedException {
-    Process tool =
-        command(
-                "patronictl",
-                "-c",
-                configuration.toString(),
-                "switchover",
-                SCOPE,
-                "--master",
-                name,
-                "--candidate",
-                to.name,
-                "--force")
-            .start();
+    patronictl("switchover", "--master", name, "--candidate", to.name);
+  }
+
+  /** Changes the times of all servers. */
+  void configure(PatroniTimes times) throws IOException, InterruptedException {
+    patronictl(
+        "edit-config",
+        "--quiet",
+        "--set=ttl=" + times.ttl(),
+        "--set=loop_wait=" + times.loopWait(),
+        "--set=retry_timeout=" + times.retryTimeout());
+  }
+
+  private void patronictl(String action, String... options)
+      throws IOException, InterruptedException {
+    ProcessBuilder builder =
+        command("patronictl", "-c", configuration.toString(), action, SCOPE, "--force");
+    builder.command().addAll(List.of(options));
+    Process tool = builder.start();
     if (!tool.waitFor(60, TimeUnit.SECONDS) || tool.exitValue() != 0) {
       tool.destroyForcibly();
-      throw new AssertionError("no switchover\n" + logTail());
+      throw new AssertionError("patronictl " + action + " failed\n" + logTail());
     }
   }
 
@@ -162,6 +168,7 @@ final class PatroniNode {
             List.of("setpriv", "--reuid=" + USER, "--regid=" + USER, "--init-groups", "--"));
     words.addAll(List.of(program));
     ProcessBuilder builder = new ProcessBuilder(words);
+    builder.environment().keySet().retainAll(List.of("PATH", "LANG"));
     builder.environment().put("HOME", home.toString());
     builder.directory(home.toFile());
     builder.redirectErrorStream(true);

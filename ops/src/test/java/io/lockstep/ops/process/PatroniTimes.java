@@ -9,6 +9,13 @@ package io.lockstep.ops.process;
  * @param useProxies whether Patroni keeps to the nodes that it was given, and does not ask for them
  */
 record PatroniTimes(int ttl, int loopWait, int retryTimeout, boolean useProxies) {
+  /**
+   * The times until the first primary runs. If the put of Patroni's {@code initialize} key times
+   * out and still takes effect, all servers wait for each other forever. So this put gets 20
+   * seconds, a third of the retry timeout.
+   */
+  static final PatroniTimes BOOTSTRAP = new PatroniTimes(121, 1, 60, false);
+
   /** The shortest times that Patroni allows: the TTL covers a loop and two retries. */
   static PatroniTimes ofProperties() {
     return new PatroniTimes(
