@@ -5,15 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.http.fixture.Browser;
+import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
+import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
+import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
+import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,7 +67,7 @@ class ConsoleTest {
     http.post("/v1/locks/backup:acquire", "{\"ttl\":\"60s\",\"keep\":true}");
     http.post("/v1/elections/chief:campaign", "{\"ttl\":\"60s\",\"value\":\"db7\"}");
 
-    String page = browse();
+    String page = browse(trio.follower);
     assertTrue(page.contains("<body data-shown=\"true\">"), page);
     assertTrue(page.contains("class=\"good\">ready<"), page);
     assertEquals(
@@ -87,10 +91,20 @@ class ConsoleTest {
         () -> trio.follower.coordinator.view().revision() >= revision);
     trio.network.disconnect(trio.follower.id);
     Waiting.until("the follower knows no leader", () -> http.get("/readyz").status() == 503);
-    String page = browse();
+    String page = browse(trio.follower);
     assertTrue(matches("id=\"health\" class=\"([^\"]*)", page).contains("bad"), page);
     assertTrue(matches("<button>([^<]*)</button>", page).contains("known"), page);
     assertEquals(2, matches("(as it was [0-9]+ s ago: 50[34])", page).size(), page);
+  }
+
+  @Test
+  void pageOfANodeThatNeverHadALeaderShowsThatTheAgeIsUnknown() throws Exception {
+    List<NodeId> ids = trio.nodes.stream().map(node -> node.id).toList();
+    HttpOptions options = HttpOptions.listen("127.0.0.1", 0);
+    try (HttpTestNode alone = new HttpTestNode(ids.getFirst(), ids, new TestNetwork(), options)) {
+      String page = browse(alone.start());
+      assertEquals(2, matches("(of unknown age: 50[34])", page).size(), page);
+    }
   }
 
   @Test
@@ -145,7 +159,7 @@ class ConsoleTest {
   }
 
   /** Returns the page's DOM after a browser has run its scripts. */
-  private String browse() throws IOException, InterruptedException {
+  private String browse(HttpTestNode node) throws IOException, InterruptedException {
     requireBrowser();
     Path dom = directory.resolve("dom");
     Process browser =
@@ -157,7 +171,7 @@ class ConsoleTest {
                 "--user-data-dir=" + directory.resolve("profile"),
                 "--virtual-time-budget=2500",
                 "--dump-dom",
-                "http://127.0.0.1:" + trio.follower.port() + "/")
+                "http://127.0.0.1:" + node.port() + "/")
             .redirectOutput(dom.toFile())
             .redirectError(directory.resolve("log").toFile())
             .start();

@@ -33,7 +33,7 @@ function keyPath(key, ...parameters) {
   return path + (query.length ? `?${query.join("&")}` : "");
 }
 
-/** The answer, or an error that says what the node says of it. */
+/** Returns the response, or throws an error with the problem that the node reports. */
 async function ask(path, options = {}) {
   const headers = { ...options.headers };
   if (token.value) {
@@ -48,7 +48,7 @@ async function ask(path, options = {}) {
   return response;
 }
 
-/** What is current; where nobody confirms that, what this node has, with a word about its age. */
+/** Reads the current page. If no leader confirms the read, returns this node's page and its age. */
 async function readPage(path) {
   try {
     const headers = { "Request-Timeout": "1s" };
@@ -58,8 +58,8 @@ async function readPage(path) {
     const response = await ask(stale).catch(() => {
       throw failure;
     });
-    const millis = response.headers.get("Lockstep-Staleness-Ms");
-    const age = millis === null ? "of unknown age" : `as it was ${seconds(Number(millis))} ago`;
+    const millis = Number.parseInt(response.headers.get("Lockstep-Staleness-Ms"), 10);
+    const age = Number.isNaN(millis) ? "of unknown age" : `as it was ${seconds(millis)} ago`;
     return { page: await response.json(), age: `${age}: ${failure.message}` };
   }
 }
@@ -72,7 +72,7 @@ function cell(content) {
   return td;
 }
 
-/** What shows all of `path` when it is pressed. */
+/** A button that shows the whole response of `path`. */
 function opener(text, path) {
   const button = document.createElement("button");
   button.textContent = text;
@@ -156,7 +156,7 @@ async function showCluster() {
   part("cluster", "code").textContent = curl(path);
 }
 
-/** The state that a watch of each kind begins with, as far as there are rows for it. */
+/** Reads the initial state of a watch for each kind, up to the limit of rows. */
 async function standing(body) {
   const done = new AbortController();
   const late = setTimeout(() => done.abort(new Error("no answer in time")), ANSWER_MILLIS);
@@ -254,7 +254,7 @@ const PARTS = { cluster: showCluster, holders: showHolders, keys: showKeys, leas
 let running = false;
 let again = false;
 
-/** Each part by itself: without a leader some can be told still. */
+/** Refreshes each part separately, because some parts need no leader. */
 async function refresh() {
   again = running;
   if (running) {
