@@ -33,11 +33,11 @@ enum SystemBug implements PlantedBug {
   /**
    * A progress message covers the newest revision, although earlier events have not been sent yet.
    */
-  WATCH_MARK_OVERTAKES(2, "watches are complete and in order"),
+  WATCH_MARK_OVERTAKES(3, "watches are complete and in order"),
   /** A watch resumes one revision too late. */
-  WATCH_RESUME_SKIPS(2, "watches are complete and in order"),
+  WATCH_RESUME_SKIPS(3, "watches are complete and in order"),
   /** A watch repeats the last revision that it has sent. */
-  WATCH_RESUME_REPEATS(2, "watches are complete and in order"),
+  WATCH_RESUME_REPEATS(3, "watches are complete and in order"),
   /** A node reports that its own state is current, however old it is. */
   AGE_FORGOTTEN(17, "histories are linearizable"),
   /** A restored state has no stored results. */
@@ -45,33 +45,33 @@ enum SystemBug implements PlantedBug {
       3, "apply is a function|one entry has one answer|equal state at equal index"),
   /** Leases last longer in a restored state. */
   DEADLINES_RESET_BY_A_RESTORE(
-      1, "apply is a function|one entry has one answer|equal state at equal index"),
+      2, "apply is a function|one entry has one answer|equal state at equal index"),
   /** The watch hub loses a wake-up. */
   HUB_LOSES_A_WAKEUP(3, "all nodes come to the same state"),
   /** The service is not notified of every publish. */
-  PUBLISH_NOT_TOLD(34, "all nodes come to the same state"),
+  PUBLISH_NOT_TOLD(35, "all nodes come to the same state"),
   /** A full stream drops messages, and never sends them again. */
   FULL_STREAM_LOSES_FRAMES(3, "watches are complete and in order"),
   /** A replayed grant reports the whole time to live as the remaining time. */
-  REPLAYED_GRANT_IS_WHOLE(31, "a lease is safe as long as its holder may think"),
+  REPLAYED_GRANT_IS_WHOLE(194, "a lease is safe as long as its holder may think"),
   /** A stored result is lost to newer ones before a retry can read it. */
   YOUNG_ANSWERS_FORGOTTEN(
       3, "exactly once|a retry gets the first answer|a retry takes the same place up again"),
   /** A full queue refuses a command, but proposes it nevertheless. */
   REFUSED_BUT_TAKEN(21, "what is refused has no effect|exactly once"),
   /** A full queue refuses renewals like all other commands. */
-  RENEWALS_GIVE_WAY(361, "renewals pass when writes give way"),
+  RENEWALS_GIVE_WAY(456, "renewals pass when writes give way"),
   /** A leader returns ids of its block without confirming that it still leads. */
-  IDS_NOT_CONFIRMED(168, "an id is greater than those of calls that ended before"),
+  IDS_NOT_CONFIRMED(358, "an id is greater than those of calls that ended before"),
   /** A node uses a block of ids although another node has reserved ids since. */
-  OUTDATED_BLOCK_GIVEN(17, "an id is greater than those of calls that ended before"),
+  OUTDATED_BLOCK_GIVEN(28, "an id is greater than those of calls that ended before"),
   /** A lock that is requested in exclusive mode is granted in shared mode. */
   EXCLUSIVE_TAKEN_AS_SHARED(3, "one holder at a time|tokens rise"),
   /** The state machine's own check stops the node. */
   PERMITS_OVERCOMMITTED(9, "no part of a node throws"),
   /** A request for two permits counts as one permit. */
   PERMITS_COUNTED_AS_ONE(9, "never more permits than there are"),
-  FORCED_TOKEN_STILL_GUARDS(35, "a guarded write needs the present token"),
+  FORCED_TOKEN_STILL_GUARDS(82, "a guarded write needs the present token"),
   /** A ticket expires much later than its client requested. */
   TICKET_OUTLIVES_ITS_POLLS(3, "no ghost gets a lock"),
   /** A node mixes up the values of two candidates. */
@@ -80,7 +80,7 @@ enum SystemBug implements PlantedBug {
   LATCH_OPENS_EARLY(3, "nobody passes a latch before all are there"),
   /** Each leader has its own record of the work that is done. */
   PERIOD_OF_EACH_LEADER(28, "work of a period is done once|one holder at a time"),
-  WORKER_POOL_OF_EACH_LEADER(14, "one holder at a time|" + WorkerTimes.PROPERTY),
+  WORKER_POOL_OF_EACH_LEADER(22, "one holder at a time|" + WorkerTimes.PROPERTY),
   LOST_WORKER_ID_NOT_RESTED(3, "a worker id that was lost rests"),
   /**
    * The first timestamp of a worker comes from the leader's clock, which may have been set back.

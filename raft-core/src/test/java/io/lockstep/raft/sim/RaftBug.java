@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public enum RaftBug implements PlantedBug {
   VOTES_COUNTED_TWICE(1, "one leader a term", PlantedRules.votesCountedTwice()),
   TWO_VOTES_IN_ONE_TERM(
-      2,
+      5,
       "one vote a term|one leader a term|no vote before the flush"
           + "|a leader has its own vote on disk",
       PlantedRules.twoVotesInOneTerm()),
@@ -46,7 +46,7 @@ public enum RaftBug implements PlantedBug {
           + "|a read sees all that was answered before it",
       PlantedRules.roundsConfirmThemselves()),
   APPENDS_WITHOUT_PREVIOUS_CHECK(
-      2,
+      22,
       "logs match|no part of a node throws" + "|what is committed never changes",
       PlantedRules.appendsWithoutPreviousCheck()),
   REPLIES_BEFORE_FLUSH(1, "no append reply before the flush", PlantedRules.repliesBeforeFlush()),
@@ -176,22 +176,22 @@ public enum RaftBug implements PlantedBug {
   },
 
   NOT_YET_COMMITTED_IS_LOST(
-      2, "a refused command has no effect", PlantedRules.notYetCommittedIsLost()),
+      5, "a refused command has no effect", PlantedRules.notYetCommittedIsLost()),
   MEMBERSHIP_AT_COMMIT(15, "committed is on a majority", PlantedRules.membershipAtCommit()),
   ONE_QUORUM_WHILE_JOINT(1, "committed is on a majority", PlantedRules.oneQuorumWhileJoint()),
   VOTERS_CHANGE_AT_ONCE(1, "voters change through both sets", PlantedRules.votersChangeAtOnce()),
   LEARNERS_COUNT(49, "committed is on a majority", PlantedRules.learnersCount()),
   REMOVED_LEADER_GOES_ON(
-      52, "all nodes come to the same state", PlantedRules.removedLeaderGoesOn()),
+      115, "all nodes come to the same state", PlantedRules.removedLeaderGoesOn()),
   TRUNCATION_KEEPS_MEMBERSHIP(
-      67, "all nodes come to the same state", PlantedRules.truncationKeepsMembership()),
+      168, "all nodes come to the same state", PlantedRules.truncationKeepsMembership()),
 
   LEASE_SURVIVES_A_TRANSFER(336, Stale.READ, PlantedLeases.leaseSurvivesATransfer()),
-  EVERY_ANSWER_IS_A_PLEDGE(196, Stale.READ, PlantedLeases.everyAnswerIsAPledge()),
-  LEASE_FROM_RECEIPT(26, Stale.READ, PlantedLeases.leaseFromReceipt()),
+  EVERY_ANSWER_IS_A_PLEDGE(202, Stale.READ, PlantedLeases.everyAnswerIsAPledge()),
+  LEASE_FROM_RECEIPT(94, Stale.READ, PlantedLeases.leaseFromReceipt()),
   PLEDGES_BY_OWN_OPTIONS(482, Stale.READ, PlantedLeases.pledgesByItsOwnOptions()),
   RESTARTED_VOTER_IS_FREE(482, Stale.READ, PlantedLeases.restartedVoterIsFree()),
-  HINTS_BREAK_PLEDGES(28, Stale.READ, PlantedLeases.trustsHints()),
+  HINTS_BREAK_PLEDGES(72, Stale.READ, PlantedLeases.trustsHints()),
 
   /** Every eighth force does nothing. */
   SKIPS_A_FORCE(7, "a recovery finds all that was forced|a node recovers from what a crash left") {
@@ -232,7 +232,7 @@ public enum RaftBug implements PlantedBug {
    * A start counts all entries that it reads as durable, though some may be only in the page cache.
    */
   TRUSTS_WHAT_IT_READS(
-      4, "a node recovers from what a crash left|a recovery finds all that was forced") {
+      7, "a node recovers from what a crash left|a recovery finds all that was forced") {
     @Override
     public SegmentStore segments(SegmentStore real) {
       return new PlantedStore(real) {
@@ -254,7 +254,7 @@ public enum RaftBug implements PlantedBug {
   },
 
   /** A start reads the term but not the vote. */
-  FORGETS_ITS_VOTE(58, "one vote a term") {
+  FORGETS_ITS_VOTE(312, "one vote a term") {
     @Override
     public HardStateStore hardState(HardStateStore real) {
       return new HardStateStore() {
