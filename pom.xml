@@ -477,10 +477,12 @@
             </path>
           </annotationProcessorPaths>
           <compilerArgs>
-            <!-- A short-lived javac: the optimizing JIT compiler would cost more than it saves (26 s of processor time against 15). -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <!-- javac runs for seconds only, so its optimizing JIT compiler inlines little. -->
+            <arg>-J-XX:InlineSmallCode=500</arg>
+            <arg>-J-XX:MaxRecursiveInlineLevel=0</arg>
             <!-- Few collections and few page faults. -->
             <arg>-J-XX:+UseParallelGC</arg>
+            <arg>-J-Xms768m</arg>
             <arg>-J-Xmn512m</arg>
             <arg>-J-XX:+UseTransparentHugePages</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>

@@ -299,9 +299,10 @@ class LauncherTest {
 
   @Test
   void upWaitsAsLongAsTheNodesMakeProgress() throws Exception {
-    Run up = up("[ $calls -lt 400 ]", "replays entry $calls");
+    // One such line every 10 s, so 13 of them take longer than the timeout of 120 s.
+    String waited = "$(grep -c '^Waiting for n1: ' " + directory.resolve("data.out") + ")";
+    Run up = up("[ " + waited + " -lt 13 ]", "replays entry $calls");
     assertTrue(up.output().contains("Lockstep is up"), up.output());
-    // One such line every 10 s.
     long lines = up.output().lines().filter(line -> line.startsWith("Waiting for n1: ")).count();
     assertTrue(lines > 12, up.output());
   }

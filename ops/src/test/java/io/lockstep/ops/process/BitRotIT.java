@@ -51,7 +51,6 @@ class BitRotIT {
     LocalCluster laidOut = LocalCluster.of(3, directory);
     for (TestNodeProcess node : laidOut.nodes) {
       node.argument("--snapshot-entries", Integer.toString(SNAPSHOT_ENTRIES));
-      node.argument("--segment-mib", "12");
     }
     try (LocalCluster cluster = laidOut) {
       cluster.startAll();

@@ -67,7 +67,6 @@ class DiskFaultIT {
     Tools.requireRoot();
     LocalCluster cluster = LocalCluster.of(1, directory);
     TestNodeProcess node = cluster.nodes.getFirst();
-    node.argument("--segment-mib", "12");
     Files.createDirectories(node.data);
     if (Tools.run("mount", "-t", "tmpfs", "-o", "size=120m", "tmpfs", node.data.toString()) != 0) {
       Tools.skip("needs the right to mount a tmpfs");

@@ -101,7 +101,7 @@ final class FaultyCluster implements AutoCloseable {
     }
   }
 
-  /** Call before the start. Gives every node its own file system and small log segments. */
+  /** Call before the start. Gives every node its own file system. */
   void useDiskImages() throws Exception {
     if (disks.isEmpty()) {
       prepareEach(
@@ -109,7 +109,6 @@ final class FaultyCluster implements AutoCloseable {
             DiskImage disk = DiskImage.behind(node.data, DISK_MEBIBYTES);
             closing.addFirst(disk);
             disks.put(node.id, disk);
-            node.argument("--segment-mib", "12");
           });
     }
   }

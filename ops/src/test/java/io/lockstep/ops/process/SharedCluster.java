@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Provides tests with a running {@link FaultyCluster} of the size in their annotation. Test classes
@@ -55,9 +56,13 @@ final class SharedCluster implements ParameterResolver, AfterEachCallback, After
               Comparator.comparing((ClassDescriptor of) -> size(of.getTestClass()))
                   .reversed()
                   .thenComparing(of -> of.getTestClass().getName()));
-      context
-          .getClassDescriptors()
-          .forEach(of -> last.put(size(of.getTestClass()), of.getTestClass()));
+      for (ClassDescriptor test : context.getClassDescriptors()) {
+        if (test.isAnnotated(Isolated.class)) {
+          LAST.add(test.getTestClass()); // It runs after all others, and starts its own cluster.
+        } else {
+          last.put(size(test.getTestClass()), test.getTestClass());
+        }
+      }
       LAST.addAll(last.values());
     }
   }

@@ -119,6 +119,8 @@ final class TestNodeProcess {
     if (host != null) {
       builder.command(host.command(builder.command()));
     }
+    // A new node fills two segments with zeros. Large ones would delay the fsync of other tests.
+    builder.environment().put("LOCKSTEP_SEGMENT_MIB", "12");
     builder.environment().putAll(environment);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     endKnown = false;

@@ -1,7 +1,10 @@
 package io.lockstep.raft.journal;
 
 import java.util.Random;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
+@Execution(ExecutionMode.CONCURRENT)
 class MemoryLogRepairTest extends LogRepairContract {
   @Override
   protected JournalDisk newDisk() {

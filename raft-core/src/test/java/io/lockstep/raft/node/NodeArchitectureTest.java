@@ -12,8 +12,11 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The node uses clocks and threads only through interfaces, so that it can be simulated. */
+@Execution(ExecutionMode.CONCURRENT)
 class NodeArchitectureTest {
   private static final JavaClasses MAIN = Architecture.mainCode();
   private static final TreeSet<String> QUEUES_AND_UNITS =

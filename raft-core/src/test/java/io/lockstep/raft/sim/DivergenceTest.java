@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.raft.sim.check.Violation;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests that replicas detect a diverged member by comparing their states. */
+@Execution(ExecutionMode.CONCURRENT)
 class DivergenceTest {
   private static final int SEEDS = 60;
   private static final String FOUND = "no replica differs from the majority";
