@@ -6,8 +6,10 @@ import io.lockstep.bench.compare.RunningCluster.Clients;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +17,16 @@ import org.jspecify.annotations.Nullable;
 final class WorkRunner {
   private static final int LARGE_VALUE_BYTES = 64 * 1_024;
   private static final int WARMUP_SECONDS = 3;
+
+  /** A JVM compiles the code of a new kind of request for about this long. */
+  private static final int FIRST_USE_SECONDS = 15;
+
   private static final int FRESH_SECONDS = 50;
   private static final int KEYS_AT_RESTART = 1_000_000;
 
   private final RunningCluster running;
   private final int seconds;
+  private final Set<Work> warmedUp = EnumSet.noneOf(Work.class);
 
   WorkRunner(RunningCluster running, int seconds) {
     this.running = running;
@@ -28,6 +35,11 @@ final class WorkRunner {
 
   /** Returns null if the product has nothing like this work. */
   @Nullable Figure run(Work work) throws IOException {
+    switch (work) {
+      case GET, MIX -> warmUpOnce(Work.GET, ClusterClient::get);
+      case LOCK_1, LOCKS, ONE_LOCK -> warmUpOnce(Work.LOCKS, lockWithSomeWaiters());
+      default -> {} // The cluster has had puts, and renewals need little other code.
+    }
     return switch (work) {
       case FRESH -> fresh();
       case PUT -> throughput(64, ClusterClient::put);
@@ -45,6 +57,20 @@ final class WorkRunner {
       case FAILOVER -> failover();
       case RESTART -> restart();
     };
+  }
+
+  private void warmUpOnce(Work work, Function<ClusterClient, Future<Void>> operation) {
+    if (warmedUp.add(work)) {
+      try (Clients clients = running.connect(64)) {
+        clients.repeat(operation, 0, FIRST_USE_SECONDS);
+      }
+    }
+  }
+
+  /** Most clients get their lock at once, and some wait for it. */
+  private static Function<ClusterClient, Future<Void>> lockWithSomeWaiters() {
+    int[] count = {0};
+    return client -> client.lock("warm-" + count[0]++ % 64);
   }
 
   private Figure fresh() {
