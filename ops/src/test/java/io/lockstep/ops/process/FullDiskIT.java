@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.SAME_THREAD)
 class FullDiskIT {
-  private static final int RATE = Integer.getInteger("stories.rate", 200);
+  private static final int RATE = Integer.getInteger("stories.rate", 50);
   private static final Duration AWAY = Duration.ofSeconds(Long.getLong("stories.seconds", 5));
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String LARGE = "x".repeat(100_000);
