@@ -58,7 +58,7 @@ vars == <<term, role, log, flushed, matched, ledger, committed, winner, granted,
           round, echoed, read, chosen, reads, crashes>>
 
 Nobody == "nobody"
-NoRead == [term |-> 0, round |-> 0, index |-> 0, floor |-> 0]
+NoRead == [term |-> 0, round |-> 0, index |-> 0, floor |-> 0, follower |-> Nobody]
 Term == 1..MaxTerm
 
 \* An entry is a command, or the members from here on (joint while `outgoing' is not empty).
@@ -292,13 +292,35 @@ Ask(l) ==
   /\ OwnTermCommitted(l) \/ Mutation = "reads before the first commit"
   /\ LET t == term[l]
          r == IF Mutation = "joins the round under way" THEN round[t] ELSE round[t] + 1
-     IN /\ read' = [term |-> t, round |-> r, index |-> CommitOf(l), floor |-> Len(chosen)]
+     IN /\ read' = [term |-> t, round |-> r, index |-> CommitOf(l), floor |-> Len(chosen),
+                    follower |-> Nobody]
         /\ round' = [round EXCEPT ![t] = Max(@, r)]
   /\ reads' = reads + 1
   /\ UNCHANGED <<term, role, log, flushed, matched, ledger, committed, winner, granted, acked,
                  echoed, chosen, crashes>>
 
-\* Whoever follows the leader of term t, or hears of it only now, echoes its latest round.
+\* A follower requests a read index from the leader of its term.
+Request(f) ==
+  /\ reads < MaxReads
+  /\ \E t \in Term :
+     /\ winner[t] \notin {Nobody, f}
+     /\ t = term[f] \/ (Mutation = "ignores the term of a request" /\ t < term[f])
+     /\ read' = [NoRead EXCEPT !.term = t, !.floor = Len(chosen), !.follower = f]
+  /\ reads' = reads + 1
+  /\ UNCHANGED <<term, role, log, flushed, matched, ledger, committed, winner, granted, acked,
+                 round, echoed, chosen, crashes>>
+
+\* The leader may answer the request without a round, if the two members are a quorum.
+\* Otherwise the request waits for a round, like a read of the leader.
+AnsweredAtOnce ==
+  /\ read.follower # Nobody
+  /\ LET l == winner[read.term] IN
+     /\ role[l] = "leader"
+     /\ term[l] = read.term
+     /\ OwnTermCommitted(l)
+     /\ Quorum(InForce(l), {l, read.follower})
+
+\* A member that follows the leader of term t, or hears of it only now, echoes its latest round.
 Echo(f, t) ==
   /\ winner[t] \notin {Nobody, f}
   /\ t >= term[f]
@@ -312,6 +334,7 @@ Echo(f, t) ==
 
 Confirmed ==
   /\ read # NoRead
+  /\ read.follower = Nobody
   /\ LET l == winner[read.term] IN
      /\ role[l] = "leader"
      /\ term[l] = read.term
@@ -336,7 +359,7 @@ Next ==
   \/ \E s \in Server :
        \/ Campaign(s) \/ Win(s)
        \/ Propose(s) \/ Commit(s) \/ \E upTo \in 1..MaxLength : Flush(s, upTo)
-       \/ FinishChange(s) \/ Leave(s) \/ Ask(s)
+       \/ FinishChange(s) \/ Leave(s) \/ Ask(s) \/ Request(s)
        \/ \E new \in Targets : Change(s, new)
        \/ \E kept \in 0..MaxLength : Crash(s, kept)
        \/ \E t \in Term :
@@ -369,7 +392,9 @@ StateMachineSafety ==
     IN \A i \in 1..known : i <= Len(chosen) /\ log[s][i] = chosen[i]
 
 \* A read that is confirmed sees all that was acknowledged before it began (6.4).
-ReadsAreCurrent == Confirmed => read.index >= read.floor
+ReadsAreCurrent ==
+  /\ Confirmed => read.index >= read.floor
+  /\ AnsweredAtOnce => committed[read.term] >= read.floor
 
 Symmetry == Permutations(Server)
 =============================================================================

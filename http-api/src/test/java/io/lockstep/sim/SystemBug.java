@@ -45,33 +45,33 @@ enum SystemBug implements PlantedBug {
       3, "apply is a function|one entry has one answer|equal state at equal index"),
   /** Leases last longer in a restored state. */
   DEADLINES_RESET_BY_A_RESTORE(
-      2, "apply is a function|one entry has one answer|equal state at equal index"),
+      3, "apply is a function|one entry has one answer|equal state at equal index"),
   /** The watch hub loses a wake-up. */
   HUB_LOSES_A_WAKEUP(3, "all nodes come to the same state"),
   /** The service is not notified of every publish. */
-  PUBLISH_NOT_TOLD(35, "all nodes come to the same state"),
+  PUBLISH_NOT_TOLD(45, "all nodes come to the same state"),
   /** A full stream drops messages, and never sends them again. */
   FULL_STREAM_LOSES_FRAMES(3, "watches are complete and in order"),
   /** A replayed grant reports the whole time to live as the remaining time. */
-  REPLAYED_GRANT_IS_WHOLE(194, "a lease is safe as long as its holder may think"),
+  REPLAYED_GRANT_IS_WHOLE(353, "a lease is safe as long as its holder may think"),
   /** A stored result is lost to newer ones before a retry can read it. */
   YOUNG_ANSWERS_FORGOTTEN(
       3, "exactly once|a retry gets the first answer|a retry takes the same place up again"),
   /** A full queue refuses a command, but proposes it nevertheless. */
   REFUSED_BUT_TAKEN(21, "what is refused has no effect|exactly once"),
   /** A full queue refuses renewals like all other commands. */
-  RENEWALS_GIVE_WAY(456, "renewals pass when writes give way"),
+  RENEWALS_GIVE_WAY(467, "renewals pass when writes give way"),
   /** A leader returns ids of its block without confirming that it still leads. */
   IDS_NOT_CONFIRMED(358, "an id is greater than those of calls that ended before"),
   /** A node uses a block of ids although another node has reserved ids since. */
-  OUTDATED_BLOCK_GIVEN(28, "an id is greater than those of calls that ended before"),
+  OUTDATED_BLOCK_GIVEN(30, "an id is greater than those of calls that ended before"),
   /** A lock that is requested in exclusive mode is granted in shared mode. */
   EXCLUSIVE_TAKEN_AS_SHARED(3, "one holder at a time|tokens rise"),
   /** The state machine's own check stops the node. */
   PERMITS_OVERCOMMITTED(9, "no part of a node throws"),
   /** A request for two permits counts as one permit. */
   PERMITS_COUNTED_AS_ONE(9, "never more permits than there are"),
-  FORCED_TOKEN_STILL_GUARDS(82, "a guarded write needs the present token"),
+  FORCED_TOKEN_STILL_GUARDS(95, "a guarded write needs the present token"),
   /** A ticket expires much later than its client requested. */
   TICKET_OUTLIVES_ITS_POLLS(3, "no ghost gets a lock"),
   /** A node mixes up the values of two candidates. */
@@ -79,8 +79,8 @@ enum SystemBug implements PlantedBug {
   /** A latch opens when one party is still missing. */
   LATCH_OPENS_EARLY(3, "nobody passes a latch before all are there"),
   /** Each leader has its own record of the work that is done. */
-  PERIOD_OF_EACH_LEADER(28, "work of a period is done once|one holder at a time"),
-  WORKER_POOL_OF_EACH_LEADER(22, "one holder at a time|" + WorkerTimes.PROPERTY),
+  PERIOD_OF_EACH_LEADER(297, "work of a period is done once|one holder at a time"),
+  WORKER_POOL_OF_EACH_LEADER(34, "one holder at a time|" + WorkerTimes.PROPERTY),
   LOST_WORKER_ID_NOT_RESTED(3, "a worker id that was lost rests"),
   /**
    * The first timestamp of a worker comes from the leader's clock, which may have been set back.

@@ -209,7 +209,7 @@ final class Leader extends Role {
   }
 
   void readIndexRequested(NodeId from, Message.ReadIndex message) {
-    reads.requested(from, message);
+    reads.requested(peer(from), message);
   }
 
   /** Returns false if this leader must step down. */
@@ -308,8 +308,12 @@ final class Leader extends Role {
     }
   }
 
+  private Peer peer(NodeId sender) {
+    return Invariant.present(replication.peer(sender), "only messages of peers are accepted");
+  }
+
   private Peer contacted(NodeId from, long round) {
-    Peer peer = Invariant.present(replication.peer(from), "only messages of peers are accepted");
+    Peer peer = peer(from);
     peer.lastContactNanos = member.nowNanos;
     peer.answered = true;
     peer.round = Math.max(peer.round, round);

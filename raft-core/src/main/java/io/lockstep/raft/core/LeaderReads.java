@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
  * of this round or a later one: then no other leader had replaced this one when the round started.
  * A new leader starts rounds for reads after it has committed an entry of its term.
  *
- * <p>While the leader has a {@link LeaderLease}, a read needs no round.
+ * <p>The request of a follower needs no round if that follower and the leader are a majority, as
+ * with three voters. The request shows that the follower was in this term after its reads arrived,
+ * and the leader still is. So no other leader had replaced this one when these reads arrived.
+ *
+ * <p>While the leader has a {@link LeaderLease}, no read needs a round.
  */
 class LeaderReads {
   private final RaftContext member;
@@ -70,16 +74,18 @@ class LeaderReads {
     startIfDue();
   }
 
-  void requested(NodeId from, Message.ReadIndex message) {
+  void requested(Peer from, Message.ReadIndex message) {
+    Request request = new Request(from.id, message);
     if (requests.size() >= member.options.requestsInflightMax()) {
-      refuse(new Request(from, message));
+      refuse(request);
       return;
     }
-    if (servesByLease()) {
-      answer(new Request(from, message), member.log.committed(), moment());
+    if (servesByLease() || (mayServe() && replication.isQuorumWith(from))) {
+      replication.sendCommit(from);
+      answer(request, member.log.committed(), moment());
       return;
     }
-    requests.add(new Request(from, message));
+    requests.add(request);
     startIfDue();
   }
 

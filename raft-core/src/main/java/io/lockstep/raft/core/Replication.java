@@ -82,12 +82,15 @@ class Replication {
 
   /** Sends the commit index to the peers that do not have it yet. */
   void sendCommit() {
-    for (Peer peer : peers) {
-      long commit = knownCommit(peer);
-      if (peer.commitSent < commit) {
-        peer.commitSent = commit;
-        member.send(peer.id, new Message.Committed(member.term(), commit));
-      }
+    peers.forEach(this::sendCommit);
+  }
+
+  /** Sends the commit index to one peer, unless the peer has it. */
+  void sendCommit(Peer peer) {
+    long commit = knownCommit(peer);
+    if (peer.commitSent < commit) {
+      peer.commitSent = commit;
+      member.send(peer.id, new Message.Committed(member.term(), commit));
     }
   }
 
@@ -231,6 +234,11 @@ class Replication {
   /** The time since a quorum was last in contact with this leader. */
   long quorumSilenceNanos() {
     return -quorum.reached(0, peer -> -member.since(peer.lastContactNanos));
+  }
+
+  /** Whether the leader and this peer alone are a quorum. */
+  boolean isQuorumWith(Peer other) {
+    return quorum.reached(1, peer -> peer.id.equals(other.id) ? 1 : 0) == 1;
   }
 
   /** The highest round that a quorum has answered. */

@@ -238,6 +238,18 @@ public final class PlantedRules {
             });
   }
 
+  /** Answers the request of every follower without a round, also if the two are no quorum. */
+  public static CoreFactory everyRequestConfirms() {
+    return withReplication(
+        member ->
+            new Replication(member) {
+              @Override
+              boolean isQuorumWith(Peer other) {
+                return true;
+              }
+            });
+  }
+
   /** Reports the last stamp instead of the cluster time with a confirmed moment. */
   public static CoreFactory confirmsTheLastStamp() {
     return withReads(

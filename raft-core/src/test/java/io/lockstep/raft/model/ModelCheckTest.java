@@ -38,6 +38,7 @@ class ModelCheckTest {
     "reads, appends without the check, StateMachineSafety is violated",
     "reads, reads before the first commit, ReadsAreCurrent is violated",
     "reads, joins the round under way, ReadsAreCurrent is violated",
+    "reads, ignores the term of a request, ReadsAreCurrent is violated",
     "joint, single quorum while joint, a term has one leader"
   })
   void aMistakeIsFound(String bounds, String mutation, String violation) throws Exception {

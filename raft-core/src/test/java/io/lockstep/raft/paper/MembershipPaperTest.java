@@ -259,6 +259,7 @@ class MembershipPaperTest {
     leader.change(observe(D));
     leader.matchAll(B);
     leader.receive(D, new Message.ReadIndex(1, 1, 1));
+    assertTrue(leader.nothingSent(Message.ReadIndexReply.class), "a learner confirms nothing");
     leader.echo(C);
     assertEquals(
         new Message.ReadIndexReply(1, 1, 1, 2, 2, leader.status().clusterTimeMillis()),

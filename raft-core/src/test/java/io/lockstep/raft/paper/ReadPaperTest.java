@@ -23,7 +23,11 @@ import org.junit.jupiter.api.Test;
 class ReadPaperTest {
   /** A leader that has committed an entry of its term, without a round in progress. */
   private static Subject serving() {
-    Subject subject = Subject.leader(3, 1);
+    return serving(3);
+  }
+
+  private static Subject serving(int voters) {
+    Subject subject = Subject.leader(voters, 1);
     subject.matchAll(B, C);
     subject.pass(10);
     subject.echo(B, C);
@@ -365,16 +369,60 @@ class ReadPaperTest {
     assertEquals(new Outcome.NotLeader(null), asking.outcome(ticket));
   }
 
+  /** The leader and the follower are a majority, and both are in the term. */
+  @Test
+  void withThreeVotersTheLeaderRepliesToAFollowerWithoutARound() {
+    Subject subject = serving();
+    subject.receive(B, new Message.ReadIndex(1, 3, 8));
+    assertEquals(
+        new Message.ReadIndexReply(1, 3, 8, 1, 1, subject.status().clusterTimeMillis()),
+        subject.lastSent(B, Message.ReadIndexReply.class));
+    assertTrue(subject.nothingSent(Message.Heartbeat.class));
+  }
+
+  /** Otherwise the follower's reads would wait for the next heartbeat. */
+  @Test
+  void aReplyWithoutARoundComesWithTheCommitIndex() {
+    Subject subject = serving();
+    subject.propose("x");
+    subject.propose("y");
+    subject.receive(B, new Message.Appended(1, 2, 0));
+    assertTrue(subject.nothingSent(Message.Committed.class));
+    subject.receive(B, new Message.ReadIndex(1, 3, 8));
+    assertEquals(2, subject.lastSent(B, Message.ReadIndexReply.class).index());
+    assertEquals(new Message.Committed(1, 2), subject.lastSent(B, Message.Committed.class));
+  }
+
+  @Test
+  void aRequestOfAFollowerWaitsForTheFirstCommitOfTheTerm() {
+    Subject subject = Subject.leader(3, 3, 1, 2);
+    subject.receive(B, new Message.ReadIndex(3, 3, 8));
+    assertTrue(subject.nothingSent(Message.ReadIndexReply.class));
+    subject.matchAll(B);
+    subject.echo(B);
+    assertEquals(3, subject.lastSent(B, Message.ReadIndexReply.class).index());
+  }
+
+  /** The follower may have sent the request before the leader's read arrived. */
+  @Test
+  void aRequestOfAFollowerDoesNotConfirmAReadOfTheLeader() {
+    Subject subject = serving();
+    long ticket = subject.read();
+    subject.receive(B, new Message.ReadIndex(1, 3, 8));
+    assertNull(subject.outcome(ticket));
+  }
+
   /** 6.4: the round starts after the request has arrived. */
   @Test
-  void theLeaderRepliesToAFollowerAfterARound() {
-    Subject subject = serving();
+  void withFiveVotersTheLeaderRepliesToAFollowerAfterARound() {
+    Subject subject = serving(5);
     subject.read();
     long older = round(subject);
     subject.receive(B, new Message.ReadIndex(1, 3, 8));
+    subject.receive(B, reply(1, older));
     subject.receive(C, reply(1, older));
     assertTrue(subject.nothingSent(Message.ReadIndexReply.class));
-    subject.echo(C);
+    subject.echo(B, C);
     assertEquals(
         new Message.ReadIndexReply(1, 3, 8, 1, 1, subject.status().clusterTimeMillis()),
         subject.lastSent(B, Message.ReadIndexReply.class));
@@ -382,7 +430,7 @@ class ReadPaperTest {
 
   @Test
   void aLeaderThatStepsDownRefusesRequests() {
-    Subject subject = serving();
+    Subject subject = serving(5);
     subject.receive(B, new Message.ReadIndex(1, 3, 8));
     subject.receive(C, reply(2, 0));
     assertEquals(

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public enum RaftBug implements PlantedBug {
   VOTES_COUNTED_TWICE(1, "one leader a term", PlantedRules.votesCountedTwice()),
   TWO_VOTES_IN_ONE_TERM(
-      5,
+      15,
       "one vote a term|one leader a term|no vote before the flush"
           + "|a leader has its own vote on disk",
       PlantedRules.twoVotesInOneTerm()),
@@ -45,8 +45,13 @@ public enum RaftBug implements PlantedBug {
       "what is confirmed at a moment holds all answered before it"
           + "|a read sees all that was answered before it",
       PlantedRules.roundsConfirmThemselves()),
+  EVERY_REQUEST_CONFIRMS(
+      1018,
+      "what is confirmed at a moment holds all answered before it"
+          + "|a read sees all that was answered before it",
+      PlantedRules.everyRequestConfirms()),
   APPENDS_WITHOUT_PREVIOUS_CHECK(
-      22,
+      30,
       "logs match|no part of a node throws" + "|what is committed never changes",
       PlantedRules.appendsWithoutPreviousCheck()),
   REPLIES_BEFORE_FLUSH(1, "no append reply before the flush", PlantedRules.repliesBeforeFlush()),
@@ -65,7 +70,7 @@ public enum RaftBug implements PlantedBug {
       1, "a confirmed moment bounds cluster time", PlantedRules.confirmsTheLastStamp()),
   NEW_LEADER_RESTARTS_TIME(1, "no part of a node throws", PlantedRules.newLeaderRestartsTime()),
   CLAIMS_A_SNAPSHOT_TOO_EARLY(
-      17, "no append reply before the flush", PlantedRules.claimsASnapshotTooEarly()),
+      26, "no append reply before the flush", PlantedRules.claimsASnapshotTooEarly()),
   INSTALL_KEEPS_A_CONFLICTING_SUFFIX(
       35, "no part of a node throws", PlantedRules.installKeepsAConflictingSuffix()),
   TIME_RESTARTS_AFTER_A_SNAPSHOT(
@@ -177,24 +182,24 @@ public enum RaftBug implements PlantedBug {
 
   NOT_YET_COMMITTED_IS_LOST(
       5, "a refused command has no effect", PlantedRules.notYetCommittedIsLost()),
-  MEMBERSHIP_AT_COMMIT(15, "committed is on a majority", PlantedRules.membershipAtCommit()),
+  MEMBERSHIP_AT_COMMIT(29, "committed is on a majority", PlantedRules.membershipAtCommit()),
   ONE_QUORUM_WHILE_JOINT(1, "committed is on a majority", PlantedRules.oneQuorumWhileJoint()),
   VOTERS_CHANGE_AT_ONCE(1, "voters change through both sets", PlantedRules.votersChangeAtOnce()),
   LEARNERS_COUNT(49, "committed is on a majority", PlantedRules.learnersCount()),
   REMOVED_LEADER_GOES_ON(
-      115, "all nodes come to the same state", PlantedRules.removedLeaderGoesOn()),
+      117, "all nodes come to the same state", PlantedRules.removedLeaderGoesOn()),
   TRUNCATION_KEEPS_MEMBERSHIP(
-      168, "all nodes come to the same state", PlantedRules.truncationKeepsMembership()),
+      182, "all nodes come to the same state", PlantedRules.truncationKeepsMembership()),
 
   LEASE_SURVIVES_A_TRANSFER(336, Stale.READ, PlantedLeases.leaseSurvivesATransfer()),
-  EVERY_ANSWER_IS_A_PLEDGE(202, Stale.READ, PlantedLeases.everyAnswerIsAPledge()),
-  LEASE_FROM_RECEIPT(94, Stale.READ, PlantedLeases.leaseFromReceipt()),
+  EVERY_ANSWER_IS_A_PLEDGE(290, Stale.READ, PlantedLeases.everyAnswerIsAPledge()),
+  LEASE_FROM_RECEIPT(336, Stale.READ, PlantedLeases.leaseFromReceipt()),
   PLEDGES_BY_OWN_OPTIONS(482, Stale.READ, PlantedLeases.pledgesByItsOwnOptions()),
   RESTARTED_VOTER_IS_FREE(482, Stale.READ, PlantedLeases.restartedVoterIsFree()),
-  HINTS_BREAK_PLEDGES(72, Stale.READ, PlantedLeases.trustsHints()),
+  HINTS_BREAK_PLEDGES(145, Stale.READ, PlantedLeases.trustsHints()),
 
   /** Every eighth force does nothing. */
-  SKIPS_A_FORCE(7, "a recovery finds all that was forced|a node recovers from what a crash left") {
+  SKIPS_A_FORCE(14, "a recovery finds all that was forced|a node recovers from what a crash left") {
     @Override
     public SegmentStore segments(SegmentStore real) {
       return new PlantedStore(real) {
@@ -232,7 +237,7 @@ public enum RaftBug implements PlantedBug {
    * A start counts all entries that it reads as durable, though some may be only in the page cache.
    */
   TRUSTS_WHAT_IT_READS(
-      7, "a node recovers from what a crash left|a recovery finds all that was forced") {
+      22, "a node recovers from what a crash left|a recovery finds all that was forced") {
     @Override
     public SegmentStore segments(SegmentStore real) {
       return new PlantedStore(real) {
@@ -254,7 +259,7 @@ public enum RaftBug implements PlantedBug {
   },
 
   /** A start reads the term but not the vote. */
-  FORGETS_ITS_VOTE(312, "one vote a term") {
+  FORGETS_ITS_VOTE(315, "one vote a term") {
     @Override
     public HardStateStore hardState(HardStateStore real) {
       return new HardStateStore() {
