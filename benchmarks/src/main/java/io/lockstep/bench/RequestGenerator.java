@@ -11,10 +11,14 @@ public final class RequestGenerator {
   public enum Kind {
     PUT,
     GET,
+    /** Reads the node's own state, without the leader. */
+    STALE_GET,
     /** Writes the same keys and values as {@code PUT}, but through the etcd gateway. */
     ETCD_PUT,
     /** Reads the same keys as {@code GET}, but through the etcd gateway. */
     ETCD_GET,
+    /** Like {@code STALE_GET}, but through the etcd gateway. */
+    ETCD_STALE_GET,
     /** Requests ids of one sequence. */
     IDS
   }
@@ -64,14 +68,11 @@ public final class RequestGenerator {
     String name = "bench/" + key;
     return switch (wanted) {
       case GET -> ascii(head("GET /v1/kv/" + name, host) + "\r\n");
+      case STALE_GET -> ascii(head("GET /v1/kv/" + name + "?consistency=stale", host) + "\r\n");
       case IDS ->
           ascii(head("POST /v1/ids/bench:next?count=" + count, host) + "Content-Length: 0\r\n\r\n");
-      case ETCD_GET ->
-          withBody(
-              "POST /v3/kv/range",
-              host,
-              "application/json",
-              ascii("{\"key\":\"" + base64(ascii(name)) + "\"}"));
+      case ETCD_GET -> range(name, "", host);
+      case ETCD_STALE_GET -> range(name, ",\"serializable\":true", host);
       case PUT -> {
         changeValue();
         yield withBody("PUT /v1/kv/" + name, host, "text/plain", value);
@@ -83,6 +84,11 @@ public final class RequestGenerator {
         yield withBody("POST /v3/kv/put", host, "application/json", ascii(body));
       }
     };
+  }
+
+  private byte[] range(String key, String moreFields, String host) {
+    String body = "{\"key\":\"" + base64(ascii(key)) + "\"" + moreFields + "}";
+    return withBody("POST /v3/kv/range", host, "application/json", ascii(body));
   }
 
   /** Replaces one random byte, so that successive puts rarely write the same value. */

@@ -24,8 +24,8 @@ interface Cluster {
   /** The command that starts a node. {@code directory} exists and may contain earlier data. */
   List<String> command(int node, Path directory) throws IOException;
 
-  /** Whether the product has leases that clients renew by requests. */
-  boolean hasLeases();
+  /** The leases in a bulk renewal: 1 if the product has none, and 0 if it has no leases. */
+  int leasesPerRequest();
 
   /** Connects a client to a node. Call on the event loop. */
   Future<ClusterClient> connect(Vertx vertx, int node, int valueBytes);

@@ -20,11 +20,19 @@ interface ClusterClient {
   /** Reads a random key. The read is linearizable. */
   Future<Void> get();
 
+  /** Reads a random key from the node's own state, which may be out of date. */
+  Future<Void> staleGet();
+
   /** Acquires a lock, waits for it if necessary, and releases it. */
   Future<Void> lock(String name);
 
   /** Renews the client's own lease. */
   Future<Void> renew();
+
+  /** Renews {@link Cluster#leasesPerRequest} leases of the client with one request. */
+  default Future<Void> renewInBulk() {
+    return renew();
+  }
 
   /** Writes the key that {@link #watch} observes. */
   Future<Void> publish(String value);

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description =
         "Starts three nodes of Lockstep, etcd and ZooKeeper in turn, gives each the same work,"
-            + " prints a table, and writes a plot.")
+            + " prints a table, and writes a plot. Puts are also compared with the library"
+            + " SOFAJRaft.")
 final class CompareCommand implements Callable<Integer> {
   private static final int CLIENT_WARMUP_SECONDS = 10;
 
@@ -42,16 +43,23 @@ final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--without",
       split = ",",
-      description = "the products to leave out: etcd, ZooKeeper")
+      description = "the products to leave out: etcd, ZooKeeper, SOFAJRaft")
   private List<String> without = List.of();
 
   @Override
   public Integer call() throws IOException {
     options.printMachine();
     List<Cluster> clusters = availableClusters();
-    ComparisonTable table = new ComparisonTable(clusters.stream().map(Cluster::product).toList());
+    List<String> products = new ArrayList<>(clusters.stream().map(Cluster::product).toList());
+    boolean jraft =
+        isWanted(JraftPuts.PRODUCT) && only.stream().anyMatch(JraftPuts.CLIENTS::containsKey);
+    if (jraft) {
+      products.add(JraftPuts.PRODUCT);
+    }
+    ComparisonTable table = new ComparisonTable(products);
     Set<Work> together = EnumSet.copyOf(only);
-    boolean restart = together.remove(Work.RESTART);
+    Set<Work> withManyKeys = EnumSet.of(Work.RESTART, Work.MEMORY);
+    boolean restart = together.removeAll(withManyKeys);
     if (together.contains(Work.FRESH)) {
       warmUpClients(clusters);
     }
@@ -61,8 +69,12 @@ final class CompareCommand implements Callable<Integer> {
           measure(cluster, together, !together.contains(Work.FRESH), table);
         }
         if (restart) {
-          measure(cluster, Set.of(Work.RESTART), false, table);
+          measure(cluster, withManyKeys, false, table);
         }
+      }
+      if (jraft) {
+        JraftPuts.measure(options.data(), options.warmup, seconds)
+            .forEach((work, figure) -> report(table, work, JraftPuts.PRODUCT, figure));
       }
     }
     Path plot = Files.writeString(options.data().resolve("compare.svg"), ComparisonPlot.of(table));
@@ -75,7 +87,7 @@ final class CompareCommand implements Callable<Integer> {
     options.print(lockstep.product() + ": " + lockstep.version());
     List<Cluster> clusters = new ArrayList<>(List.of(lockstep));
     for (Cluster other : List.of(new EtcdCluster(etcd), new ZookeeperCluster())) {
-      if (without.stream().anyMatch(other.product()::equalsIgnoreCase)) {
+      if (!isWanted(other.product())) {
         continue;
       }
       try {
@@ -87,6 +99,10 @@ final class CompareCommand implements Callable<Integer> {
       }
     }
     return clusters;
+  }
+
+  private boolean isWanted(String product) {
+    return without.stream().noneMatch(product::equalsIgnoreCase);
   }
 
   /** Otherwise the first new cluster would share the processors with the clients' compiler. */
@@ -108,10 +124,14 @@ final class CompareCommand implements Callable<Integer> {
       for (Work work : works) {
         Figure figure = runner.run(work);
         if (figure != null) {
-          table.add(work, cluster.product(), figure);
-          options.print(cluster.product() + ", " + work.text + ": " + figure);
+          report(table, work, cluster.product(), figure);
         }
       }
     }
+  }
+
+  private void report(ComparisonTable table, Work work, String product, Figure figure) {
+    table.add(work, product, figure);
+    options.print(product + ", " + work.text + ": " + figure);
   }
 }

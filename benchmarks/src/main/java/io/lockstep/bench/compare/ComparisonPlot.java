@@ -6,7 +6,7 @@ import java.util.Objects;
 
 /** Draws the medians of a comparison as SVG: for each work, one bar for each product. */
 final class ComparisonPlot {
-  private static final List<String> COLORS = List.of("#0072b2", "#e69f00", "#009e73");
+  private static final List<String> COLORS = List.of("#0072b2", "#e69f00", "#009e73", "#cc79a7");
   private static final int WIDTH = 620;
   private static final int BAR_LEFT = 100;
   private static final int BAR_WIDTH_MAX = 440;

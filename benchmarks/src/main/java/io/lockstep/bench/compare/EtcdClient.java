@@ -15,6 +15,7 @@ final class EtcdClient implements ClusterClient {
   private final HttpCalls calls;
   private final RequestGenerator puts;
   private final RequestGenerator gets;
+  private final RequestGenerator staleGets;
   private final String filler;
   private @Nullable Future<String> lease;
 
@@ -22,6 +23,7 @@ final class EtcdClient implements ClusterClient {
     this.calls = calls;
     this.puts = new RequestGenerator(Kind.ETCD_PUT, KEYS, valueBytes, 1, seed, "");
     this.gets = new RequestGenerator(Kind.ETCD_GET, KEYS, valueBytes, 1, seed, "");
+    this.staleGets = new RequestGenerator(Kind.ETCD_STALE_GET, KEYS, valueBytes, 1, seed, "");
     this.filler = base64("x".repeat(valueBytes));
   }
 
@@ -33,6 +35,11 @@ final class EtcdClient implements ClusterClient {
   @Override
   public Future<Void> get() {
     return calls.send(gets.next("localhost")).mapEmpty();
+  }
+
+  @Override
+  public Future<Void> staleGet() {
+    return calls.send(staleGets.next("localhost")).mapEmpty();
   }
 
   private Future<String> lease() {

@@ -20,6 +20,10 @@ final class EtcdCluster implements Cluster {
     this.program = program;
   }
 
+  static int clientPort(int node) {
+    return PORT + node;
+  }
+
   @Override
   public String product() {
     return "etcd";
@@ -32,7 +36,7 @@ final class EtcdCluster implements Cluster {
 
   @Override
   public List<String> command(int node, Path directory) {
-    String client = "http://127.0.0.1:" + (PORT + node);
+    String client = "http://127.0.0.1:" + clientPort(node);
     String peer = "http://127.0.0.1:" + (PORT + 10 + node);
     return List.of(
         program,
@@ -53,19 +57,19 @@ final class EtcdCluster implements Cluster {
   }
 
   @Override
-  public boolean hasLeases() {
-    return true;
+  public int leasesPerRequest() {
+    return 1;
   }
 
   @Override
   public Future<ClusterClient> connect(Vertx vertx, int node, int valueBytes) {
-    return HttpCalls.connect(vertx, MeasurementOptions.connections(null), PORT + node)
+    return HttpCalls.connect(vertx, MeasurementOptions.connections(null), clientPort(node))
         .map(calls -> new EtcdClient(calls, valueBytes, System.nanoTime()));
   }
 
   @Override
   public Future<Boolean> isLeader(Vertx vertx, int node) {
-    return HttpCalls.connect(vertx, MeasurementOptions.connections(null), PORT + node)
+    return HttpCalls.connect(vertx, MeasurementOptions.connections(null), clientPort(node))
         .compose(
             calls ->
                 calls

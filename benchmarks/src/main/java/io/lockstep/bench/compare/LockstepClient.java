@@ -3,24 +3,30 @@ package io.lockstep.bench.compare;
 import io.lockstep.bench.RequestGenerator;
 import io.lockstep.bench.RequestGenerator.Kind;
 import io.vertx.core.Future;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** A client of Lockstep's own API. */
 final class LockstepClient implements ClusterClient {
+  static final int LEASES_PER_REQUEST = 50;
+
   private static final String WATCHED = "bench/watched";
 
   private final HttpCalls calls;
   private final EtcdClient etcd;
   private final RequestGenerator puts;
   private final RequestGenerator gets;
-  private @Nullable Future<String> lease;
+  private final RequestGenerator staleGets;
+  private final List<String> leases = new ArrayList<>();
 
   LockstepClient(HttpCalls calls, int valueBytes, long seed, int keys, String token) {
     this.calls = calls;
     this.etcd = new EtcdClient(calls, valueBytes, seed);
     this.puts = new RequestGenerator(Kind.PUT, keys, valueBytes, 1, seed, token);
     this.gets = new RequestGenerator(Kind.GET, keys, valueBytes, 1, seed, token);
+    this.staleGets = new RequestGenerator(Kind.STALE_GET, keys, valueBytes, 1, seed, token);
   }
 
   @Override
@@ -31,6 +37,11 @@ final class LockstepClient implements ClusterClient {
   @Override
   public Future<Void> get() {
     return calls.send(gets.next("localhost")).mapEmpty();
+  }
+
+  @Override
+  public Future<Void> staleGet() {
+    return calls.send(staleGets.next("localhost")).mapEmpty();
   }
 
   @Override
@@ -48,15 +59,36 @@ final class LockstepClient implements ClusterClient {
 
   @Override
   public Future<Void> renew() {
-    Future<String> known = lease;
-    if (known == null) {
-      known =
-          calls
-              .send("POST", "/v1/leases", "{\"ttl\":\"60s\"}")
-              .map(created -> created.json().path("id").asText());
-      lease = known;
+    return createLeases(1)
+        .compose(ignored -> calls.send("POST", "/v1/leases/" + leases.getFirst() + ":renew", ""))
+        .mapEmpty();
+  }
+
+  /** The status is 200 also if some leases were not renewed, so their results are counted. */
+  @Override
+  public Future<Void> renewInBulk() {
+    return createLeases(LEASES_PER_REQUEST)
+        .map(ignored -> "{\"ids\":[\"" + String.join("\",\"", leases) + "\"]}")
+        .compose(ids -> calls.send("POST", "/v1/leases:renew", ids))
+        .compose(
+            answer ->
+                answer.json().findValues("expires_in_ms").size() == leases.size()
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(new IOException("not all renewed: " + answer.body())));
+  }
+
+  /** Creates leases until the client has {@code count}. */
+  private Future<Void> createLeases(int count) {
+    if (leases.size() >= count) {
+      return Future.succeededFuture();
     }
-    return known.compose(id -> calls.send("POST", "/v1/leases/" + id + ":renew", "")).mapEmpty();
+    return calls
+        .send("POST", "/v1/leases", "{\"ttl\":\"60s\"}")
+        .compose(
+            created -> {
+              leases.add(created.json().path("id").asText());
+              return createLeases(count);
+            });
   }
 
   @Override

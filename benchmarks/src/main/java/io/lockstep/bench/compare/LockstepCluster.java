@@ -96,8 +96,8 @@ final class LockstepCluster implements Cluster {
   }
 
   @Override
-  public boolean hasLeases() {
-    return true;
+  public int leasesPerRequest() {
+    return LockstepClient.LEASES_PER_REQUEST;
   }
 
   /** Opens a connection to a node. Call on the event loop. */

@@ -16,18 +16,20 @@ import org.jspecify.annotations.Nullable;
  * next operation when the last one has ended. In an open loop, operations are due at a fixed rate,
  * and their latency counts from that time, so that it includes the time that they wait for a free
  * client. Owned by the event loop.
+ *
+ * @param <C> the type of the clients
  */
-final class OperationLoop {
+final class OperationLoop<C> {
   private static final long HIGHEST_MICROS = 120_000_000;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final long LAST_OPERATIONS_MILLIS = 30_000;
 
   private final Vertx vertx;
-  private final Plan plan;
+  private final Plan<C> plan;
   private final LongSupplier cpuMicros;
   private final Promise<Measurement> done = Promise.promise();
   private final Histogram latencies = new Histogram(HIGHEST_MICROS, 3);
-  private final ArrayDeque<ClusterClient> idle = new ArrayDeque<>();
+  private final ArrayDeque<C> idle = new ArrayDeque<>();
   private final ArrayDeque<Long> due = new ArrayDeque<>();
   private final long beginNanos = System.nanoTime();
   private final long measureNanos;
@@ -52,9 +54,9 @@ final class OperationLoop {
    * @param ratePerSecond 0 for a closed loop
    * @param warmupSeconds the time before the measurement
    */
-  record Plan(
-      List<ClusterClient> clients,
-      Function<ClusterClient, Future<Void>> operation,
+  record Plan<C>(
+      List<C> clients,
+      Function<C, Future<Void>> operation,
       int ratePerSecond,
       int warmupSeconds,
       int seconds) {}
@@ -89,7 +91,7 @@ final class OperationLoop {
     }
   }
 
-  private OperationLoop(Vertx vertx, Plan plan, LongSupplier cpuMicros) {
+  private OperationLoop(Vertx vertx, Plan<C> plan, LongSupplier cpuMicros) {
     this.vertx = vertx;
     this.plan = plan;
     this.cpuMicros = cpuMicros;
@@ -103,8 +105,8 @@ final class OperationLoop {
    *
    * @param cpuMicros the processor time that the nodes have used so far
    */
-  static Future<Measurement> run(Vertx vertx, Plan plan, LongSupplier cpuMicros) {
-    OperationLoop loop = new OperationLoop(vertx, plan, cpuMicros);
+  static <C> Future<Measurement> run(Vertx vertx, Plan<C> plan, LongSupplier cpuMicros) {
+    OperationLoop<C> loop = new OperationLoop<>(vertx, plan, cpuMicros);
     loop.begin();
     return loop.done.future();
   }
@@ -139,7 +141,7 @@ final class OperationLoop {
     }
   }
 
-  private void start(ClusterClient client, long dueNanos) {
+  private void start(C client, long dueNanos) {
     if (result != null) {
       return;
     }
@@ -149,7 +151,7 @@ final class OperationLoop {
         .onComplete(outcome -> ended(client, dueNanos, outcome.succeeded()));
   }
 
-  private void ended(ClusterClient client, long dueNanos, boolean succeeded) {
+  private void ended(C client, long dueNanos, boolean succeeded) {
     open--;
     if (result != null) {
       if (open == 0) {

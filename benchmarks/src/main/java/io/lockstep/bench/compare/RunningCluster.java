@@ -154,7 +154,7 @@ final class RunningCluster implements AutoCloseable {
     /** Lets each client repeat {@code operation} as fast as it can. */
     Measurement repeat(
         Function<ClusterClient, Future<Void>> operation, int warmupSeconds, int seconds) {
-      return measure(new Plan(all, operation, 0, warmupSeconds, seconds));
+      return measure(new Plan<>(all, operation, 0, warmupSeconds, seconds));
     }
 
     @Override
@@ -167,7 +167,7 @@ final class RunningCluster implements AutoCloseable {
     }
   }
 
-  Measurement measure(Plan plan) {
+  Measurement measure(Plan<?> plan) {
     return await(() -> OperationLoop.run(vertx, plan, nodes::cpuMicros));
   }
 

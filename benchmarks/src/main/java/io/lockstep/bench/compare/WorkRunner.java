@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a running cluster one kind of work after another. Blocks the calling thread. */
@@ -36,7 +37,7 @@ final class WorkRunner {
   /** Returns null if the product has nothing like this work. */
   @Nullable Figure run(Work work) throws IOException {
     switch (work) {
-      case GET, MIX -> warmUpOnce(Work.GET, ClusterClient::get);
+      case GET, GET_256, GET_CPU, STALE_GET, MIX -> warmUpOnce(Work.GET, ClusterClient::get);
       case LOCK_1, LOCKS, ONE_LOCK -> warmUpOnce(Work.LOCKS, lockWithSomeWaiters());
       default -> {} // The cluster has had puts, and renewals need little other code.
     }
@@ -47,15 +48,28 @@ final class WorkRunner {
       case PUT_1 -> oneAtATime(ClusterClient::put);
       case PUT_RATE -> fixedRate();
       case GET -> throughput(64, ClusterClient::get);
+      case GET_256 -> throughput(256, ClusterClient::get);
+      case GET_CPU -> processorTimeOfGets();
+      case STALE_GET -> throughput(64, ClusterClient::staleGet);
       case MIX -> throughput(64, mixed());
       case LOCK_1 -> oneAtATime(WorkRunner::ownLock);
       case LOCKS -> throughput(64, WorkRunner::ownLock);
       case ONE_LOCK -> throughput(16, client -> client.lock("shared"));
-      case RENEWALS -> running.cluster.hasLeases() ? throughput(64, ClusterClient::renew) : null;
-      case WATCHES -> watches();
+      case RENEWALS -> renewals(ClusterClient::renew, 1);
+      case BULK_RENEWALS ->
+          renewals(ClusterClient::renewInBulk, running.cluster.leasesPerRequest());
+      case WATCHES -> {
+        WatchLatencies.Result result = watches(10);
+        yield new Figure(result.millis(99), result.details());
+      }
+      case EVENTS -> {
+        WatchLatencies.Result result = watches(100);
+        yield new Figure(result.eventsPerSecond(), result.details());
+      }
       case PUT_LARGE -> largeValues();
       case FAILOVER -> failover();
       case RESTART -> restart();
+      case MEMORY -> new Figure(running.nodes.memoryMebibytes(), "");
     };
   }
 
@@ -90,13 +104,43 @@ final class WorkRunner {
     }
   }
 
+  /** The gRPC client may limit etcd's rate, so only the processor time is compared. */
+  private Figure processorTimeOfGets() {
+    Measurement result;
+    if (running.cluster instanceof EtcdCluster) {
+      EtcdGrpcClient grpc =
+          running.await(() -> Future.succeededFuture(new EtcdGrpcClient(running.vertx)));
+      List<Integer> ports =
+          IntStream.range(0, 64).mapToObj(i -> EtcdCluster.clientPort(i % Cluster.NODES)).toList();
+      result = running.measure(new Plan<>(ports, grpc::get, 0, WARMUP_SECONDS, seconds));
+      running.await(grpc::close);
+    } else {
+      try (Clients clients = running.connect(64)) {
+        result = clients.repeat(ClusterClient::get, WARMUP_SECONDS, seconds);
+      }
+    }
+    return new Figure(result.cpuMicros(), "gets per second: " + Figure.perSecond(result));
+  }
+
+  private @Nullable Figure renewals(Function<ClusterClient, Future<Void>> request, int leases) {
+    if (running.cluster.leasesPerRequest() == 0) {
+      return null;
+    }
+    try (Clients clients = running.connect(64)) {
+      // The first request of a client creates its leases.
+      running.await(() -> Future.all(clients.all.stream().map(request).toList()));
+      Figure requests = Figure.perSecond(clients.repeat(request, WARMUP_SECONDS, seconds));
+      return new Figure(requests.value() * leases, requests.details());
+    }
+  }
+
   /** Uses the nodes in turn, so that the result does not depend on which one is the leader. */
   private Figure oneAtATime(Function<ClusterClient, Future<Void>> operation) {
     try (Clients clients = running.connect(running.cluster.nodes())) {
       int[] count = {0};
       Measurement result =
           running.measure(
-              new Plan(
+              new Plan<>(
                   clients.all.subList(0, 1),
                   ignored -> operation.apply(clients.all.get(count[0]++ % clients.all.size())),
                   0,
@@ -110,7 +154,7 @@ final class WorkRunner {
     try (Clients clients = running.connect(64)) {
       Measurement result =
           running.measure(
-              new Plan(clients.all, ClusterClient::put, 1_000, WARMUP_SECONDS, seconds));
+              new Plan<>(clients.all, ClusterClient::put, 1_000, WARMUP_SECONDS, seconds));
       return new Figure(result.millis(99), Figure.perSecond(result).details());
     }
   }
@@ -134,12 +178,14 @@ final class WorkRunner {
     return client.lock("own-" + System.identityHashCode(client));
   }
 
-  private Figure watches() {
+  private WatchLatencies.Result watches(int writesPerSecond) {
     try (Clients writers = running.connect(1);
         Clients watchers = running.connect(WatchLatencies.WATCHERS)) {
+      ClusterClient writer = writers.all.getFirst();
       return running.await(
           () ->
-              WatchLatencies.measure(running.vertx, writers.all.getFirst(), watchers.all, seconds));
+              WatchLatencies.measure(
+                  running.vertx, writer, watchers.all, writesPerSecond, seconds));
     }
   }
 
@@ -150,7 +196,7 @@ final class WorkRunner {
     others.remove((Integer) leader);
     // An operation may hang until it times out. There are enough clients to begin others meanwhile.
     try (Clients clients = running.connect(512, RunningCluster.VALUE_BYTES, others)) {
-      Plan plan = new Plan(clients.all, ClusterClient::put, 200, 2, 10);
+      Plan<ClusterClient> plan = new Plan<>(clients.all, ClusterClient::put, 200, 2, 10);
       Measurement result =
           running.await(
               () -> {
@@ -163,9 +209,6 @@ final class WorkRunner {
 
   private Figure restart() throws IOException {
     running.fill(0, KEYS_AT_RESTART);
-    double time = running.restart();
-    return new Figure(
-        time,
-        String.format(Locale.ROOT, "%,d MiB a node at most", running.nodes.memoryMebibytes()));
+    return new Figure(running.restart(), "");
   }
 }

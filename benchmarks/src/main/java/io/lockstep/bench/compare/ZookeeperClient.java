@@ -124,8 +124,17 @@ final class ZookeeperClient implements ClusterClient {
   @Override
   public Future<Void> get() {
     String path = key();
-    Promise<Void> done = Promise.promise();
     zookeeper.sync(path, (code, ignored, context) -> {}, null);
+    return read(path);
+  }
+
+  @Override
+  public Future<Void> staleGet() {
+    return read(key());
+  }
+
+  private Future<Void> read(String path) {
+    Promise<Void> done = Promise.promise();
     zookeeper.getData(path, false, (code, ignored, context, data, stat) -> end(done, code), null);
     return done.future();
   }

@@ -58,8 +58,8 @@ final class ZookeeperCluster implements Cluster {
   }
 
   @Override
-  public boolean hasLeases() {
-    return false;
+  public int leasesPerRequest() {
+    return 0;
   }
 
   @Override
