@@ -1,11 +1,11 @@
 # The image of Lockstep. Build it in the folder of the unpacked lockstep-VERSION.tar.gz:
-#   docker build -t lockstep -f examples/docker/Dockerfile .
+#   tar -c bin lib native LICENSE examples/docker/Dockerfile | docker build -t lockstep -f examples/docker/Dockerfile -
 FROM eclipse-temurin:25-jre
 
 RUN apt-get update \
   && apt-get install -y --no-install-recommends curl \
   && rm -rf /var/lib/apt/lists/* \
-  && useradd --system --uid 10001 --user-group --home-dir /var/lib/lockstep --shell /usr/sbin/nologin lockstep \
+  && useradd --uid 10001 --user-group --home-dir /var/lib/lockstep --shell /usr/sbin/nologin lockstep \
   && install -d -o 10001 -g 10001 -m 0750 /var/lib/lockstep
 
 COPY bin /opt/lockstep/bin

@@ -1,5 +1,7 @@
 # Three nodes with TLS on one Docker host, for tests. To survive the loss of a machine, a cluster needs three hosts.
 # docs/how-to/install.md has the commands that create the image and the folder tls.
+name: lockstep
+
 x-node: &node
   image: lockstep
   read_only: true
