@@ -420,6 +420,8 @@
             </goals>
             <configuration>
               <version>${jdk.range}</version>
+              <!-- Selects a toolchain even if Maven runs on a fitting JDK. Without one, the formatter would run on the java of the PATH. -->
+              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
