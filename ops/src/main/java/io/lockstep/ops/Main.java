@@ -47,6 +47,9 @@ public final class Main {
     // Java caches the address of a host name for 30 s. Cache it for 1 s, because it may change.
     Security.setProperty("networkaddress.cache.ttl", "1");
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    // Only the operating system resolves names. The DNS client of Vert.x would ask public name
+    // servers if /etc/resolv.conf lists none.
+    System.setProperty("vertx.disableDnsResolver", "true");
     // Reading the options of all commands takes a node a tenth of its time to start.
     boolean node = arguments.length > 0 && arguments[0].equals("node");
     CommandLine program = node ? program(List.of(NodeCommand.class)) : program();

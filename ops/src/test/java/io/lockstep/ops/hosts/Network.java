@@ -145,7 +145,8 @@ public final class Network implements AutoCloseable {
         Path directory = CONFIGURATION.resolve(host.namespace());
         Files.createDirectories(directory);
         Files.writeString(directory.resolve("hosts"), names);
-        Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
+        // Without a name server in this file, the C library asks the host itself.
+        Files.writeString(directory.resolve("resolv.conf"), "");
       }
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);

@@ -1,6 +1,7 @@
 package io.lockstep.ops.hosts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -80,6 +81,9 @@ class ThreeMachinesIT {
       assertEquals(
           "green",
           machines.get(OWN).run("curl -sK alice.curl https://n4.example:8400/v1/kv/color?raw"));
+      String log = machines.get("n4").run("cat " + NODE + ".log");
+      assertTrue(log.contains("is ready"), log);
+      assertFalse(log.contains("Public DNS"), "only the system's resolver may be used:\n" + log);
     }
   }
 
