@@ -85,8 +85,7 @@ final class SigningKeys {
     ring.keys().stream().limit(KEPT - 1L).forEach(next::add);
     file.save(encode(next));
     ring.replace(next);
-    LOG.info(
-        "created the key {}; grants are signed with it after it is published", next.getFirst());
+    LOG.info("created {}; grants are signed with it after it is published", next.getFirst());
   }
 
   private static Bytes encode(List<SigningKey> keys) {

@@ -103,7 +103,7 @@ final class Discovery {
 
   private String text(FirstStart.Wait wait) {
     return wait.unreachable().isEmpty()
-        ? "waits until " + list(wait.incomplete()) + " have reached all other nodes"
+        ? "waits for " + list(wait.incomplete()) + " to reach all other nodes"
         : "waits for "
             + list(wait.unreachable())
             + ": no answer from "
