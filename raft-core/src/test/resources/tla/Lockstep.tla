@@ -1,27 +1,27 @@
 ------------------------------ MODULE Lockstep ------------------------------
 (***************************************************************************)
-(* The replication protocol of raft-core as it is built: durable terms and *)
-(* votes, asynchronous flushes, pre-vote and leadership transfer, the      *)
-(* own-term commit rule, joint consensus effective at append, and numbered *)
-(* read rounds.  Checked small, with TLC, in the build (ModelCheckTest).   *)
+(* The replication protocol of raft-core: durable terms and votes,         *)
+(* asynchronous flushes, pre-vote and leadership transfer, the commit      *)
+(* rule, joint consensus, and linearizable reads. ModelCheckTest checks it *)
+(* with TLC, within small bounds.                                          *)
 (*                                                                         *)
-(* Messages are not kept one by one.  A leader's log only grows within its *)
-(* term, so whatever it may have sent, in whatever order it arrives and    *)
-(* however often, is a piece of the longest log it had in that term: the   *)
-(* history variable `ledger' holds it, and a follower may take in any      *)
-(* piece at any time.  Answers are kept the same way: `acked' and `echoed' *)
-(* are the highest claims ever made in a term, `granted' the votes; who    *)
-(* reads them may do so at any time, or never.  So loss, delay,            *)
-(* duplication and reordering need no state of their own.                  *)
+(* The model keeps no single messages. A leader's log only grows within    *)
+(* its term, so each of its messages has a part of the longest log that it *)
+(* had in that term. The variable `ledger' holds that log, and a follower  *)
+(* may accept any part of it at any time. Replies work in the same way:    *)
+(* `acked' and `echoed' hold the highest replies of a term, and `granted'  *)
+(* the votes. The receiver may read them at any time, or never. So loss,   *)
+(* delay, duplication and reordering need no state of their own.           *)
 (*                                                                         *)
-(* Time is left out too.  What only time decides (an election timeout, a   *)
-(* leader's check for its quorum, a voter's deafness while it hears a      *)
-(* leader) may happen at any moment here, or not at all: safety must not   *)
-(* depend on it.  Nor must it on pre-votes, whose answers may be old by    *)
-(* the time that they are counted: with PreVotes = FALSE any voter may     *)
-(* campaign, which covers them all.                                        *)
+(* The model has no time either. Election timeouts and a leader's check of *)
+(* its quorum may happen at any moment or never, and a voter may always    *)
+(* ignore a candidate: safety must not depend on time. Nor must it depend  *)
+(* on pre-votes, which may be out of date when a candidate counts them.    *)
+(* With PreVotes = FALSE any voter may campaign, which covers all such     *)
+(* cases.                                                                  *)
 (*                                                                         *)
-(* LockstepTrace tells whether a recorded run is a behaviour of this.      *)
+(* LockstepTrace checks whether a recorded run is a behavior of this       *)
+(* model.                                                                  *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
@@ -71,7 +71,7 @@ Prefix(s, n) == SubSeq(s, 1, n)
 TermAt(s, i) == IF i = 0 THEN 0 ELSE s[i].term
 LastTerm(s) == TermAt(s, Len(s))
 
-\* No voter helps a candidate whose log lacks what its own has (3.6.1).
+\* A voter grants no vote to a candidate whose log is behind its own (3.6.1).
 UpToDate(mine, theirs) ==
   \/ LastTerm(theirs) > LastTerm(mine)
   \/ LastTerm(theirs) = LastTerm(mine) /\ Len(theirs) >= Len(mine)
@@ -87,7 +87,7 @@ MembersAt(s, n) ==
 
 CommitOf(s) == IF role[s] = "leader" THEN committed[term[s]] ELSE 0
 
-\* In force as soon as they are in the log.
+\* A node uses a membership as soon as its log has it.
 InForce(s) == MembersAt(log[s], Len(log[s]))
 
 Majority(of, have) == 2 * Cardinality(of \cap have) > Cardinality(of)
@@ -119,14 +119,14 @@ Init ==
 ----------------------------------------------------------------------------
 \* Elections (3.4, 3.6.1, 9.6, 3.10).
 
-\* A majority says that it would vote, or the leader has asked for the election.
+\* A majority has granted pre-votes, or the leader has requested the election.
 MayCampaign(c) ==
   \/ ~PreVotes
   \/ Quorum(InForce(c), {f \in Server : term[f] <= term[c] /\ UpToDate(log[f], log[c])})
   \/ term[c] > 0 /\ winner[term[c]] \notin {Nobody, c}
 
-\* The vote for itself counts when it is durable, as here it is at once. A leader may
-\* have stepped down just before.
+\* A candidate's own vote counts once it is durable, which is at once in this model. The
+\* candidate may be a leader that has just stepped down.
 Campaign(c) ==
   /\ term[c] < MaxTerm
   /\ LET members == InForce(c) IN c \in members.voters \cup members.outgoing
@@ -138,11 +138,11 @@ Campaign(c) ==
   /\ UNCHANGED <<log, flushed, ledger, committed, winner, acked, round, echoed, read, chosen,
                  reads, crashes>>
 
-\* Whoever campaigns votes for itself: so it is known who asked for votes in a term.
+\* The candidates of a term are the servers that have voted for themselves.
 Asked(t) == {c \in Server : c \in granted[t][c]}
 
-\* One vote a term, first come, first served (3.4). A request may arrive when its candidacy
-\* is over: what that log was like then does not matter, for the vote is of no use.
+\* One vote in a term, for the first request (3.4). A request may arrive after its election
+\* is over. Such a vote has no effect, so the model does not compare the logs for it.
 Vote(f, c, t) ==
   /\ f # c
   /\ c \in Asked(t)
@@ -167,9 +167,9 @@ Learn(s, t) ==
   /\ UNCHANGED <<log, flushed, ledger, committed, winner, granted, acked, round, echoed, read,
                  chosen, reads, crashes>>
 
-\* What of a changed log is durable at once. A flush that takes its time only delays what the
-\* others hear, and they may take notice of that at any time later: so it matters where there are
-\* crashes, and only there.
+\* The part of a changed log that is durable at once. A slow flush only delays messages, and
+\* the model can delay all messages anyway. So slow flushes are modeled only in
+\* configurations with crashes.
 FlushedAtOnce(s, kept) == IF MaxCrashes = 0 THEN Len(log'[s]) ELSE kept
 
 \* A leader begins with an entry of its own term.
@@ -200,13 +200,13 @@ Extend(l, entry) ==
 
 Propose(l) == Extend(l, Command(term[l]))
 
-\* What a follower says that it holds is durable.
+\* A follower acknowledges only durable entries.
 Claim(t, f, holds, durable) ==
   [acked EXCEPT ![t][f] =
      Max(@, IF Mutation = "claims before the flush" THEN holds ELSE Min(holds, durable))]
 
-\* A follower takes in any piece of what the leader of term t may have sent, unless it is known
-\* to hold that. Only an entry that conflicts makes what follows it go (3.5).
+\* A follower accepts any part of the log of the leader of term t, unless it is known to have
+\* that part. It truncates its log only at an entry that conflicts (3.5).
 Receive(f, t, prev, end) ==
   /\ t >= term[f]
   /\ winner[t] \notin {Nobody, f}
@@ -229,7 +229,7 @@ Receive(f, t, prev, end) ==
   /\ role' = [role EXCEPT ![f] = "follower"]
   /\ UNCHANGED <<ledger, committed, winner, granted, round, echoed, read, chosen, reads, crashes>>
 
-\* A leader goes on while its disk is at work, so a flush may end before its log does.
+\* A leader appends during a flush, so a flush may cover only a part of its log.
 Flush(s, upTo) ==
   /\ upTo \in (flushed[s] + 1)..Len(log[s])
   /\ flushed' = [flushed EXCEPT ![s] = upTo]
@@ -256,7 +256,7 @@ Commit(l) ==
 ----------------------------------------------------------------------------
 \* Membership (4.3): joint consensus, one change at a time.
 
-\* Until then nothing is known to be committed (6.4, 3.6.2).
+\* A leader knows the commit index only after it has committed in its own term (6.4, 3.6.2).
 OwnTermCommitted(l) == CommitOf(l) > 0
 
 Change(l, new) ==
@@ -267,14 +267,14 @@ Change(l, new) ==
   /\ OwnTermCommitted(l)
   /\ Extend(l, Members(term[l], new, now.voters))
 
-\* Also a new leader finishes a joint configuration that it finds.
+\* A new leader also completes a joint consensus that an earlier leader has begun.
 FinishChange(l) ==
   LET now == InForce(l) IN
   /\ now.outgoing # {}
   /\ now.index <= CommitOf(l)
   /\ Extend(l, Members(term[l], now.voters, {}))
 
-\* A leader that is no voter any more makes way once that is committed (4.2.2).
+\* A leader that is no longer a voter steps down once that is committed (4.2.2).
 Leave(l) ==
   /\ role[l] = "leader"
   /\ LET now == InForce(l) IN
@@ -341,7 +341,7 @@ Confirmed ==
      /\ Quorum(InForce(l), {l} \cup {f \in Server : echoed[read.term][f] >= read.round})
 
 ----------------------------------------------------------------------------
-\* A crash keeps what was forced, and of the rest any first part.
+\* A crash keeps the flushed entries, and any prefix of the others.
 
 Crash(s, kept) ==
   /\ crashes < MaxCrashes
@@ -372,26 +372,26 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 ----------------------------------------------------------------------------
-\* What must hold.
+\* Invariants.
 
 LogMatching ==
   \A a, b \in Server : \A i \in 1..Min(Len(log[a]), Len(log[b])) :
     log[a][i].term = log[b][i].term => Prefix(log[a], i) = Prefix(log[b], i)
 
-\* All that was ever acknowledged is in the log of the leader of the latest term (3.6.3).
+\* The leader of the latest term has all entries that clients saw committed (3.6.3).
 LeaderCompleteness ==
   \A l \in Server :
     (role[l] = "leader" /\ \A t \in Term : t > term[l] => winner[t] = Nobody)
       => Len(log[l]) >= Len(chosen) /\ Prefix(log[l], Len(chosen)) = chosen
 
-\* Whatever a leader or a follower may apply is what was chosen (3.6.3).
+\* Each entry that a leader or a follower may apply is the committed one (3.6.3).
 StateMachineSafety ==
   \A s \in Server :
     LET known == IF role[s] = "leader" THEN CommitOf(s)
                  ELSE IF term[s] = 0 THEN 0 ELSE Min(committed[term[s]], matched[s])
     IN \A i \in 1..known : i <= Len(chosen) /\ log[s][i] = chosen[i]
 
-\* A read that is confirmed sees all that was acknowledged before it began (6.4).
+\* A confirmed read sees all writes that were acknowledged before it began (6.4).
 ReadsAreCurrent ==
   /\ Confirmed => read.index >= read.floor
   /\ AnsweredAtOnce => committed[read.term] >= read.floor

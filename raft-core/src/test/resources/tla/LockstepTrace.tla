@@ -1,14 +1,14 @@
 --------------------------- MODULE LockstepTrace ---------------------------
 (***************************************************************************)
-(* Whether what nodes of the real protocol did, as the simulator recorded  *)
-(* it, is a behaviour of the model.  Each recorded step tells what one     *)
-(* node is like after something has changed there.  It is explained when   *)
-(* actions of the model at that node lead to just that; messages and what  *)
-(* others answered are not recorded, the model must have had them.         *)
+(* Checks whether a run of the real code, which the simulator has          *)
+(* recorded, is a behavior of the model. Each record has the state of one  *)
+(* node after a change. The model explains the record if its actions at    *)
+(* that node lead to this state. Messages are not recorded: the model must *)
+(* be able to have sent them.                                              *)
 (*                                                                         *)
-(* There is one way at most from a step to the next, so a trace takes as   *)
-(* many states as it needs actions.  A trace that cannot be explained ends *)
-(* early: what is printed tells how far each one came.                    *)
+(* At most one sequence of actions leads from a record to the next, so a   *)
+(* trace needs one state for each action. A trace ends at the first record *)
+(* without an explanation. The output shows how far each trace got.        *)
 (***************************************************************************)
 EXTENDS Lockstep, Recorded
 
@@ -19,7 +19,7 @@ VARIABLES
 
 allVars == <<vars, trace, done, known>>
 
-\* Kept, for TLC would work out the whole of `Traces' for each look at it.
+\* A variable, because TLC would evaluate all of `Traces' again at each use.
 ASSUME TLCSet(1, Traces)
 Steps(n) == TLCGet(1)[n]
 
@@ -27,23 +27,23 @@ TermOfLast(terms) == IF terms = <<>> THEN 0 ELSE terms[Len(terms)]
 Terms(entries) == TLCEval([i \in 1..Len(entries) |-> entries[i].term])
 IsPrefix(short, long) == Len(short) <= Len(long) /\ Prefix(long, Len(short)) = short
 
-\* How far two sequences agree.
+\* The length of the common prefix of two sequences.
 Common(a, b) ==
   LET shorter == Min(Len(a), Len(b))
       parted == {n \in 1..shorter : a[n] # b[n]}
   IN IF parted = {} THEN shorter ELSE (CHOOSE n \in parted : \A m \in parted : n <= m) - 1
 
 ----------------------------------------------------------------------------
-\* Does the model agree with what was recorded of node s?
+\* Whether the model agrees with the record of node s.
 
 VoteOf(s, t) == IF t = 0 THEN {} ELSE granted[t][s]
 VoteAgrees(s, step) == VoteOf(s, step.term) = step.vote
 
-\* Who has given up a candidacy or an office is to the model one who makes no use of it.
+\* The model does not step down within a term: its candidate or leader just stays idle.
 RoleAgrees(s, step) == step.role \in {"follower", role[s]}
 
-\* The model counts what is committed in a leader's own term: until there is something, the
-\* leader must know no more than before its office.
+\* The model counts only commits in a leader's own term. Before the first one, the leader's
+\* commit index must not be higher than that of earlier terms.
 CommitAgrees(s, step) ==
   /\ Terms(Prefix(chosen, Min(Len(step.committed), Len(chosen)))) = step.committed
   /\ step.role = "leader" =>
@@ -51,7 +51,7 @@ CommitAgrees(s, step) ==
        THEN committed[term[s]] = Len(step.committed)
        ELSE committed[term[s]] = 0 /\ known[s] = Len(step.committed)
 
-\* Durable before said.
+\* A node acknowledges only durable entries.
 Held(s, step) == step.holds = 0 \/ acked[step.saidIn][s] >= step.holds
 Voted(s, step) == step.votes = {} \/ step.votes \subseteq granted[step.saidIn][s]
 
@@ -66,7 +66,7 @@ Agrees(s, step) ==
   /\ Voted(s, step)
 
 ----------------------------------------------------------------------------
-\* The action that brings the model nearer to what was recorded of node s.
+\* The action that brings the model closer to the record of node s.
 
 Receives(s, prev, end) ==
   /\ term[s] > 0
@@ -96,9 +96,9 @@ Explained(s, step) ==
   /\ known' = [known EXCEPT ![s] = Len(step.committed)]
   /\ PrintT(<<"explained", trace, done'>>)
 
-\* What the node did last before the crash may show on its disk alone: a term, a vote, and
-\* entries that were taken in, of which only the first may be there, or none in the place of
-\* those that had to go.
+\* The node's last steps before a crash may show only on its disk: a term, a vote, and
+\* appended entries. The disk may have only the first of these entries, or only the
+\* truncation before them.
 Returns(s, step) ==
   IF term[s] # step.term \/ ~VoteAgrees(s, step) THEN Decides(s, step) /\ UNCHANGED <<done, known>>
   ELSE IF ~IsPrefix(step.log, Terms(log[s]))

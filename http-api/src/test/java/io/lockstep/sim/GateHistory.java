@@ -36,7 +36,7 @@ final class GateHistory {
     int arrived = arriving.getOrDefault(latch, Set.of()).size();
     if (arrived < parties) {
       throw new Violation(
-          "nobody passes a latch before all are there",
+          "a latch opens only when all have arrived",
           latch + " opened with " + arrived + " of " + parties);
     }
   }

@@ -125,7 +125,7 @@ class GuestCheckersTest {
     violations.clear();
     changeLock(X, LockChange.ACQUIRED, 6, 1, 30);
     holders.turns().endEntry(LockTable.EMPTY, 30);
-    assertEquals(List.of("what is asked for together is granted together"), violations);
+    assertEquals(List.of("the locks of one request are granted together"), violations);
   }
 
   @Test
@@ -272,6 +272,6 @@ class GuestCheckersTest {
     violations.clear();
     workers.ended(lease(3), true, 1_100);
     workers.leased(NAME, new Result.WorkerLeased(lease(4), 0, 0, 1_000, 1_000), 2_100);
-    assertEquals(List.of("a worker id that was lost rests"), violations);
+    assertEquals(List.of("a lost worker id is not reused at once"), violations);
   }
 }

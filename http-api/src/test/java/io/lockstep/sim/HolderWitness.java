@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class HolderWitness {
-  static final String GHOST = "no ghost gets a lock";
+  static final String GHOST = "no disconnected waiter gets a lock";
 
   private final Map<LeaseId, Long> deadlines;
   private final Check check;

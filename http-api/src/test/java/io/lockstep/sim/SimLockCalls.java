@@ -149,7 +149,7 @@ final class SimLockCalls {
         answer instanceof SubmissionResult.NotApplied(RequestRefusal refusal)
             && refusal == OVERLOADED;
     if (overloaded && workload.renewalsMustPass()) {
-      workload.cluster().fail("renewals pass when writes give way", name + " got " + answer);
+      workload.cluster().fail("renewals succeed under overload", name + " got " + answer);
     }
   }
 

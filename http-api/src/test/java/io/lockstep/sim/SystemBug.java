@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 enum SystemBug implements PlantedBug {
   LEASE_DUE_EARLY(3, "a lease runs for its whole time|nobody is granted a lock in its delay"),
   RETRY_EXECUTED(
-      3, "exactly once|a retry gets the first answer|a retry takes the same place up again"),
+      3, "exactly once|a retry gets the first answer|a retry keeps its place in the queue"),
   GUARD_IGNORED(5, "a guarded write needs the present token"),
   GUARD_ACCEPTS_OLDER(5, "a guarded write needs the present token"),
   /** The state machine's own check stops the node. */
@@ -49,18 +49,18 @@ enum SystemBug implements PlantedBug {
   /** The watch hub loses a wake-up. */
   HUB_LOSES_A_WAKEUP(3, "all nodes come to the same state"),
   /** The service is not notified of every publish. */
-  PUBLISH_NOT_TOLD(45, "all nodes come to the same state"),
+  PUBLISH_NOT_REPORTED(45, "all nodes come to the same state"),
   /** A full stream drops messages, and never sends them again. */
   FULL_STREAM_LOSES_FRAMES(3, "watches are complete and in order"),
   /** A replayed grant reports the whole time to live as the remaining time. */
-  REPLAYED_GRANT_IS_WHOLE(353, "a lease is safe as long as its holder may think"),
+  REPLAYED_GRANT_IS_WHOLE(353, "a lease lasts as long as its response promises"),
   /** A stored result is lost to newer ones before a retry can read it. */
   YOUNG_ANSWERS_FORGOTTEN(
-      3, "exactly once|a retry gets the first answer|a retry takes the same place up again"),
+      3, "exactly once|a retry gets the first answer|a retry keeps its place in the queue"),
   /** A full queue refuses a command, but proposes it nevertheless. */
-  REFUSED_BUT_TAKEN(21, "what is refused has no effect|exactly once"),
+  REFUSED_BUT_TAKEN(21, "a refused request has no effect|exactly once"),
   /** A full queue refuses renewals like all other commands. */
-  RENEWALS_GIVE_WAY(467, "renewals pass when writes give way"),
+  RENEWALS_REFUSED_UNDER_OVERLOAD(467, "renewals succeed under overload"),
   /** A leader returns ids of its block without confirming that it still leads. */
   IDS_NOT_CONFIRMED(358, "an id is greater than those of calls that ended before"),
   /** A node uses a block of ids although another node has reserved ids since. */
@@ -73,15 +73,15 @@ enum SystemBug implements PlantedBug {
   PERMITS_COUNTED_AS_ONE(9, "never more permits than there are"),
   FORCED_TOKEN_STILL_GUARDS(95, "a guarded write needs the present token"),
   /** A ticket expires much later than its client requested. */
-  TICKET_OUTLIVES_ITS_POLLS(3, "no ghost gets a lock"),
+  TICKET_OUTLIVES_ITS_POLLS(3, "no disconnected waiter gets a lock"),
   /** A node mixes up the values of two candidates. */
   ELECTED_WITH_ANOTHERS_VALUE(3, "an elected value is the one campaigned with"),
   /** A latch opens when one party is still missing. */
-  LATCH_OPENS_EARLY(3, "nobody passes a latch before all are there"),
+  LATCH_OPENS_EARLY(3, "a latch opens only when all have arrived"),
   /** Each leader has its own record of the work that is done. */
   PERIOD_OF_EACH_LEADER(297, "work of a period is done once|one holder at a time"),
   WORKER_POOL_OF_EACH_LEADER(34, "one holder at a time|" + WorkerTimes.PROPERTY),
-  LOST_WORKER_ID_NOT_RESTED(3, "a worker id that was lost rests"),
+  LOST_WORKER_ID_NOT_RESTED(3, "a lost worker id is not reused at once"),
   /**
    * The first timestamp of a worker comes from the leader's clock, which may have been set back.
    */
@@ -89,16 +89,16 @@ enum SystemBug implements PlantedBug {
   FENCE_GOES_BACK(9, "sequences and fences only rise"),
   FENCE_OF_EACH_LEADER(9, "a fence never falls"),
   /** Of several requested locks, only the first is granted. */
-  TOGETHER_TAKEN_APART(3, "what is asked for together is granted together"),
-  TOGETHER_OVERTAKES(18, "nobody is granted a lock past one who waits for it"),
+  TOGETHER_TAKEN_APART(3, "the locks of one request are granted together"),
+  TOGETHER_OVERTAKES(18, "no request overtakes a waiter"),
   /** A waiter is granted a lock although its client is not confirmed to be connected. */
-  GRANTED_UNCALLED(3, "no ghost gets a lock"),
+  GRANTED_UNCONFIRMED(3, "no disconnected waiter gets a lock"),
   /** A request for several locks gives way to all requests for one lock. */
-  TOGETHER_STARVES(18, "who is first and finds all free has it"),
+  TOGETHER_STARVES(18, "the first waiter gets its locks when all are free"),
   DELAY_IGNORED(9, "nobody is granted a lock in its delay"),
   /**
-   * Voters that are notified of a leader's end forget their pledges, by which it may still serve
-   * reads.
+   * Voters that are notified of a leader's end elect another one while its lease still lets it
+   * serve reads.
    */
   LEASE_READS_DESPITE_HINTS(
       402,
@@ -142,7 +142,7 @@ enum SystemBug implements PlantedBug {
       case FENCE_GOES_BACK -> new PlantedKvRules.FenceGoesBack();
       case TOGETHER_OVERTAKES -> new PlantedKvRules.OpenLocksOvertakeWaiters();
       case TOGETHER_STARVES -> new PlantedKvRules.SeveralLocksStarve();
-      case GRANTED_UNCALLED -> new PlantedKvRules.GrantsWithoutConfirmation();
+      case GRANTED_UNCONFIRMED -> new PlantedKvRules.GrantsWithoutConfirmation();
       case DELAY_IGNORED -> new PlantedKvRules.DelayIgnored();
       case FORWARD_SENT_TWICE,
           WATCH_MARK_OVERTAKES,
@@ -150,11 +150,11 @@ enum SystemBug implements PlantedBug {
           WATCH_RESUME_REPEATS,
           AGE_FORGOTTEN,
           HUB_LOSES_A_WAKEUP,
-          PUBLISH_NOT_TOLD,
+          PUBLISH_NOT_REPORTED,
           FULL_STREAM_LOSES_FRAMES,
           REPLAYED_GRANT_IS_WHOLE,
           REFUSED_BUT_TAKEN,
-          RENEWALS_GIVE_WAY,
+          RENEWALS_REFUSED_UNDER_OVERLOAD,
           IDS_NOT_CONFIRMED,
           OUTDATED_BLOCK_GIVEN,
           EXCLUSIVE_TAKEN_AS_SHARED,
@@ -217,14 +217,14 @@ enum SystemBug implements PlantedBug {
 
   /** Whether the service is notified of this publish. */
   static boolean isNotified(@Nullable SystemBug bug, int publish) {
-    return bug != PUBLISH_NOT_TOLD || publish % 4 != 0;
+    return bug != PUBLISH_NOT_REPORTED || publish % 4 != 0;
   }
 
   /** Returns the handle through which the service uses the log. */
   static RaftHandle<AppliedResult> handle(@Nullable SystemBug bug, RaftHandle<AppliedResult> real) {
     return switch (bug) {
       case REFUSED_BUT_TAKEN -> new PlantedHandle.RefusesAfterProposing(real);
-      case RENEWALS_GIVE_WAY -> new PlantedHandle.RefusesRenewals(real);
+      case RENEWALS_REFUSED_UNDER_OVERLOAD -> new PlantedHandle.RefusesRenewals(real);
       case null, default -> {
         var rule = bug == null ? null : Misheard.rule(bug);
         yield rule == null ? real : new PlantedHandle.RewritesCommands(real, rule);

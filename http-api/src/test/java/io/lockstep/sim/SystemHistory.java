@@ -82,7 +82,7 @@ final class SystemHistory {
       Long ended = witness.expiredAt(promise.lease());
       if (ended != null && ended < promise.safeUntil()) {
         throw new Violation(
-            "a lease is safe as long as its holder may think", promise + " ended at " + ended);
+            "a lease lasts as long as its response promises", promise + " ended at " + ended);
       }
     }
     Stream.concat(holds.stream(), permits.holds().stream()).forEach(this::endIfForced);

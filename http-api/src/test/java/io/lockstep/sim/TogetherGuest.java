@@ -136,7 +136,7 @@ final class TogetherGuest extends Guest {
       workload
           .cluster()
           .fail(
-              "what is asked for together is granted together",
+              "the locks of one request are granted together",
               acquisition + " got " + grantedNames);
     }
     long safe = workload.safeUntil(sentAt, granted.expiresInMillis());

@@ -144,7 +144,7 @@ final class TurnWitness {
                 .allMatch(
                     event ->
                         event.revision() == first.revision() && event.token() == first.token()),
-        "what is asked for together is granted together",
+        "the locks of one request are granted together",
         request.names() + ": " + events);
     TicketId ticket = new TicketId(lease.index(), lease.nonce());
     for (LockName name : request.names()) {
@@ -154,7 +154,7 @@ final class TurnWitness {
           next == null
               || next.ticket().compareTo(ticket) > 0
               || request.request().mode() == LockMode.SHARED && isConfirmingToShare(next),
-          "nobody is granted a lock past one who waits for it",
+          "no request overtakes a waiter",
           first + " past " + next);
     }
   }
@@ -209,7 +209,9 @@ final class TurnWitness {
             .anyMatch(lock -> !lock.grants().isEmpty() || isDelayed(lock.name(), stamp));
     boolean confirming = oldest.status() instanceof WaiterStatus.Confirming;
     check.holds(
-        blocked || confirming, "who is first and finds all free has it", oldest + " at " + stamp);
+        blocked || confirming,
+        "the first waiter gets its locks when all are free",
+        oldest + " at " + stamp);
   }
 
   private boolean isDelayed(LockName name, long stamp) {

@@ -154,7 +154,7 @@ final class Witness {
       TicketId first = tickets.putIfAbsent(key.scope() + "/" + key.text().utf8(), ticket);
       check(
           first == null || first.equals(ticket),
-          "a retry takes the same place up again",
+          "a retry keeps its place in the queue",
           key + ": " + first + ", then " + ticket);
     }
   }

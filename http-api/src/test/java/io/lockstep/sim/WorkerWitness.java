@@ -39,7 +39,7 @@ final class WorkerWitness {
         number + " of " + before + " is leased to " + worker);
     check.holds(
         before == null || before.reservedUntil() < stamp,
-        "a worker id that was lost rests",
+        "a lost worker id is not reused at once",
         number + " of " + before + " is leased at " + stamp);
   }
 

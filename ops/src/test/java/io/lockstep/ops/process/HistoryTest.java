@@ -128,7 +128,7 @@ class HistoryTest {
   void aRefusedIncrementWithAnEffectIsFound() {
     goodHistory(new Frame(6, List.of(Change.put("n", "3 by c-3"))));
     history.add(new History.KeyedAnswer("c-3", "n", 0));
-    assertViolates("what is refused has no effect");
+    assertViolates("a refused request has no effect");
   }
 
   @Test

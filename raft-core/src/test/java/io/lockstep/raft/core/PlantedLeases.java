@@ -32,8 +32,8 @@ public final class PlantedLeases {
             });
   }
 
-  /** Counts every answer as a pledge, even from a voter that may not know of the lease yet. */
-  public static CoreFactory everyAnswerIsAPledge() {
+  /** Renews the lease by every answer, even from a voter that may not know of the lease yet. */
+  public static CoreFactory everyAnswerRenewsTheLease() {
     return withLease(
         term ->
             new LeaderLease(term) {
@@ -101,7 +101,7 @@ public final class PlantedLeases {
   }
 
   /** Is bound for its own shortest timeout, whatever the lease is, and forgets with the term. */
-  public static CoreFactory pledgesByItsOwnOptions() {
+  public static CoreFactory voterUsesOwnLeaseLength() {
     return withElections(
         (member, seed) ->
             new LeaderElection(member, seed) {

@@ -13,9 +13,7 @@ import java.util.Set;
 final class LeaseCommand {
   /** The properties that a stale read violates. */
   static final Set<String> STALE =
-      Set.of(
-          "a read sees all that was answered before it",
-          "what is confirmed at a moment holds all answered before it");
+      Set.of("a read sees all earlier writes", "a confirmed index covers all earlier writes");
 
   private final int threads;
   private final PrintStream out;

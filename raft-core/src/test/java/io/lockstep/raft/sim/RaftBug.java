@@ -32,39 +32,36 @@ public enum RaftBug implements PlantedBug {
       PlantedRules.twoVotesInOneTerm()),
   VOTES_FOR_OUTDATED_LOGS(
       2,
-      "a leader has all that was committed|what is committed never changes"
+      "a leader has all committed entries|committed entries never change"
           + "|one leader a term|no part of a node throws",
       PlantedRules.votesForOutdatedLogs()),
   COMMITS_OLD_TERMS_BY_COUNTING(
       4,
       "a leader commits by counting only in its own term",
       PlantedRules.commitsOldTermsByCounting()),
-  LEADER_COUNTS_UNFLUSHED(1, "committed is on a majority", PlantedRules.leaderCountsUnflushed()),
+  LEADER_COUNTS_UNFLUSHED(
+      1, "a majority has each committed entry", PlantedRules.leaderCountsUnflushed()),
   ROUNDS_CONFIRM_THEMSELVES(
       17,
-      "what is confirmed at a moment holds all answered before it"
-          + "|a read sees all that was answered before it",
+      "a confirmed index covers all earlier writes" + "|a read sees all earlier writes",
       PlantedRules.roundsConfirmThemselves()),
   EVERY_REQUEST_CONFIRMS(
       1018,
-      "what is confirmed at a moment holds all answered before it"
-          + "|a read sees all that was answered before it",
+      "a confirmed index covers all earlier writes" + "|a read sees all earlier writes",
       PlantedRules.everyRequestConfirms()),
   APPENDS_WITHOUT_PREVIOUS_CHECK(
       30,
-      "logs match|no part of a node throws" + "|what is committed never changes",
+      "logs match|no part of a node throws" + "|committed entries never change",
       PlantedRules.appendsWithoutPreviousCheck()),
   REPLIES_BEFORE_FLUSH(1, "no append reply before the flush", PlantedRules.repliesBeforeFlush()),
   VOTES_BEFORE_FLUSH(2, "no vote before the flush", PlantedRules.votesBeforeFlush()),
   READS_BEFORE_FIRST_COMMIT(
       5,
-      "what is confirmed at a moment holds all answered before it"
-          + "|a read sees all that was answered before it",
+      "a confirmed index covers all earlier writes" + "|a read sees all earlier writes",
       PlantedRules.readsBeforeFirstCommit()),
   READS_BEFORE_APPLY(
       1,
-      "a read is served from its index"
-          + "|what is confirmed at a moment holds all answered before it",
+      "a read is served from its index" + "|a confirmed index covers all earlier writes",
       PlantedRules.readsBeforeApply()),
   CONFIRMS_THE_LAST_STAMP(
       1, "a confirmed moment bounds cluster time", PlantedRules.confirmsTheLastStamp()),
@@ -77,18 +74,18 @@ public enum RaftBug implements PlantedBug {
       26, "no part of a node throws", PlantedRules.timeRestartsAfterASnapshot()),
 
   VOTES_UNDER_REPAIR(
-      41, "no vote without what was lost and is committed", PlantedRules.votesUnderRepair()),
+      41, "no vote before lost committed entries are restored", PlantedRules.votesUnderRepair()),
   FOUNDERS_LIST_LETS_JOINED_ACT(
       68,
-      "one leader a term|logs match|a leader has all that was committed"
-          + "|what is committed never changes|committed is on a majority",
+      "one leader a term|logs match|a leader has all committed entries"
+          + "|committed entries never change|a majority has each committed entry",
       PlantedRules.foundersListLetsJoinedAct()),
   CLAIMS_WHAT_IT_LOST(44, "no append reply before the flush", PlantedRules.claimsWhatItLost()),
 
   /** A node forgets at its next start that it has lost entries. */
   REPAIR_MARK_NOT_DURABLE(
       31,
-      "no vote without what was lost and is committed|a node recovers from what a crash left"
+      "no vote before lost committed entries are restored|a node recovers after a crash"
           + "|a healed cluster makes progress") {
     @Override
     public RepairStore repairs(RepairStore real) {
@@ -114,7 +111,7 @@ public enum RaftBug implements PlantedBug {
   },
 
   /** The log drops more entries than the snapshot covers. */
-  COMPACTS_BEYOND_THE_SNAPSHOT(2, "only what is in a durable snapshot is compacted") {
+  COMPACTS_BEYOND_THE_SNAPSHOT(2, "compaction needs a durable snapshot") {
     @Override
     public LogStore log(LogStore real) {
       return new PlantedLog(real) {
@@ -182,24 +179,26 @@ public enum RaftBug implements PlantedBug {
 
   NOT_YET_COMMITTED_IS_LOST(
       5, "a refused command has no effect", PlantedRules.notYetCommittedIsLost()),
-  MEMBERSHIP_AT_COMMIT(29, "committed is on a majority", PlantedRules.membershipAtCommit()),
-  ONE_QUORUM_WHILE_JOINT(1, "committed is on a majority", PlantedRules.oneQuorumWhileJoint()),
+  MEMBERSHIP_AT_COMMIT(
+      29, "a majority has each committed entry", PlantedRules.membershipAtCommit()),
+  ONE_QUORUM_WHILE_JOINT(
+      1, "a majority has each committed entry", PlantedRules.oneQuorumWhileJoint()),
   VOTERS_CHANGE_AT_ONCE(1, "voters change through both sets", PlantedRules.votersChangeAtOnce()),
-  LEARNERS_COUNT(49, "committed is on a majority", PlantedRules.learnersCount()),
+  LEARNERS_COUNT(49, "a majority has each committed entry", PlantedRules.learnersCount()),
   REMOVED_LEADER_GOES_ON(
       117, "all nodes come to the same state", PlantedRules.removedLeaderGoesOn()),
   TRUNCATION_KEEPS_MEMBERSHIP(
       182, "all nodes come to the same state", PlantedRules.truncationKeepsMembership()),
 
   LEASE_SURVIVES_A_TRANSFER(336, Stale.READ, PlantedLeases.leaseSurvivesATransfer()),
-  EVERY_ANSWER_IS_A_PLEDGE(290, Stale.READ, PlantedLeases.everyAnswerIsAPledge()),
+  EVERY_ANSWER_RENEWS_THE_LEASE(290, Stale.READ, PlantedLeases.everyAnswerRenewsTheLease()),
   LEASE_FROM_RECEIPT(336, Stale.READ, PlantedLeases.leaseFromReceipt()),
-  PLEDGES_BY_OWN_OPTIONS(482, Stale.READ, PlantedLeases.pledgesByItsOwnOptions()),
+  VOTER_USES_OWN_LEASE_LENGTH(482, Stale.READ, PlantedLeases.voterUsesOwnLeaseLength()),
   RESTARTED_VOTER_IS_FREE(482, Stale.READ, PlantedLeases.restartedVoterIsFree()),
-  HINTS_BREAK_PLEDGES(145, Stale.READ, PlantedLeases.trustsHints()),
+  HINTS_IGNORE_THE_LEASE(145, Stale.READ, PlantedLeases.trustsHints()),
 
   /** Every eighth force does nothing. */
-  SKIPS_A_FORCE(14, "a recovery finds all that was forced|a node recovers from what a crash left") {
+  SKIPS_A_FORCE(14, "a recovery finds all forced entries|a node recovers after a crash") {
     @Override
     public SegmentStore segments(SegmentStore real) {
       return new PlantedStore(real) {
@@ -216,8 +215,7 @@ public enum RaftBug implements PlantedBug {
   },
 
   /** A failed force counts as a successful one. */
-  IGNORES_A_FAILED_FORCE(
-      55, "a recovery finds all that was forced|a node recovers from what a crash left") {
+  IGNORES_A_FAILED_FORCE(55, "a recovery finds all forced entries|a node recovers after a crash") {
     @Override
     public SegmentStore segments(SegmentStore real) {
       return new PlantedStore(real) {
@@ -236,8 +234,7 @@ public enum RaftBug implements PlantedBug {
   /**
    * A start counts all entries that it reads as durable, though some may be only in the page cache.
    */
-  TRUSTS_WHAT_IT_READS(
-      22, "a node recovers from what a crash left|a recovery finds all that was forced") {
+  TRUSTS_WHAT_IT_READS(22, "a node recovers after a crash|a recovery finds all forced entries") {
     @Override
     public SegmentStore segments(SegmentStore real) {
       return new PlantedStore(real) {
@@ -248,7 +245,7 @@ public enum RaftBug implements PlantedBug {
   },
 
   /** A recovery that cuts a torn tail also removes the last intact record. */
-  CUTS_ONE_RECORD_TOO_FAR(1, "a recovery finds all that was forced") {
+  CUTS_ONE_RECORD_TOO_FAR(1, "a recovery finds all forced entries") {
     @Override
     public LogStore recovered(LogStore real) throws IOException {
       if (real.last().index() >= real.firstIndex()) {
@@ -311,7 +308,6 @@ public enum RaftBug implements PlantedBug {
   /** The properties that a stale read may violate. */
   private static final class Stale {
     static final String READ =
-        "a read sees all that was answered before it"
-            + "|what is confirmed at a moment holds all answered before it";
+        "a read sees all earlier writes" + "|a confirmed index covers all earlier writes";
   }
 }

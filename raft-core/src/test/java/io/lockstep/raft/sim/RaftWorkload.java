@@ -264,7 +264,7 @@ final class RaftWorkload implements Workload<Long> {
     check(seen >= index, "a read is served from its index", "n" + node + " " + seen + " " + index);
     check(
         seen >= floor,
-        "a read sees all that was answered before it",
+        "a read sees all earlier writes",
         "n" + (node + 1) + " serves at " + seen + ", answered was " + floor);
     recordSeen(seen);
   }
@@ -291,7 +291,7 @@ final class RaftWorkload implements Workload<Long> {
     }
     check(
         machine(node.index()).publishedIndex() >= floor,
-        "what is confirmed at a moment holds all answered before it",
+        "a confirmed index covers all earlier writes",
         node.id() + " confirmed at " + at + " serves less than " + floor);
     long passedNanos = simulation.now() - at;
     long passedMillis =

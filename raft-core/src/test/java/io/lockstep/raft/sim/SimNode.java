@@ -202,7 +202,7 @@ public final class SimNode<R> {
       if (disk.forcesFail()) {
         crash(false);
       } else {
-        cluster.fail("a node recovers from what a crash left", id + ": " + e);
+        cluster.fail("a node recovers after a crash", id + ": " + e);
       }
     } catch (RuntimeException e) {
       cluster.fail("no part of a node throws", id + " at its start: " + stackOf(e));
@@ -302,7 +302,7 @@ public final class SimNode<R> {
   private void damaged(String what) {
     simulation.trace().note(simulation.now(), index, "damaged", lives, 0);
     if (!disk.isUnsound()) {
-      cluster.fail("a node recovers from what a crash left", id + ": " + what);
+      cluster.fail("a node recovers after a crash", id + ": " + what);
     }
   }
 

@@ -98,7 +98,7 @@ class CheckersTest {
     ExactlyOnce refused = new ExactlyOnce();
     refused.refused("m");
     refused.effect("m", 4);
-    assertEquals("what is refused has no effect", property(refused));
+    assertEquals("a refused request has no effect", property(refused));
     ExactlyOnce twice = new ExactlyOnce();
     twice.effect("m", 4);
     twice.effect("m", 5);

@@ -53,7 +53,7 @@ public final class ExactlyOnce {
         throw new Violation("no acknowledged write is lost", name + " " + request.answers);
       }
       if (request.refused && !request.applied && !request.effects.isEmpty()) {
-        throw new Violation("what is refused has no effect", name + " at " + request.effects);
+        throw new Violation("a refused request has no effect", name + " at " + request.effects);
       }
       if (request.answers.stream().distinct().count() > 1) {
         throw new Violation("a retry gets the first answer", name + " " + request.answers);

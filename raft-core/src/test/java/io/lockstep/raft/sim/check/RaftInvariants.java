@@ -190,12 +190,12 @@ public final class RaftInvariants {
     long forced = replaced ? snapshotIndex : log.flushed();
     check(
         rotten || found.last() >= forced,
-        "a recovery finds all that was forced",
+        "a recovery finds all forced entries",
         name(node) + " had forced " + forced + " entries and found " + found.last());
     for (long i = 1; !rotten && !replaced && i <= Math.min(forced, found.last()); i++) {
       check(
           found.digest(i) == log.digest(i),
-          "a recovery finds all that was forced",
+          "a recovery finds all forced entries",
           name(node) + " found another entry at " + i);
     }
     found.forced();
@@ -269,7 +269,7 @@ public final class RaftInvariants {
   public void compacting(int node, long firstKept) {
     check(
         firstKept - 1 <= snapshotOf[node],
-        "only what is in a durable snapshot is compacted",
+        "compaction needs a durable snapshot",
         name(node) + " keeps from " + firstKept + ", has a snapshot of " + snapshotOf[node]);
   }
 
@@ -334,7 +334,7 @@ public final class RaftInvariants {
     long committed = committedUntil(term);
     check(
         fromIndex > committed || logs[node].term(fromIndex) != committedTerms.get(fromIndex - 1),
-        "what is committed never changes",
+        "committed entries never change",
         name(node) + " truncates from " + fromIndex + ", committed are entries up to " + committed);
     logs[node].truncate(fromIndex);
   }
@@ -423,7 +423,7 @@ public final class RaftInvariants {
     long missing = losses.firstMissing(node, logs[node], committedTerms);
     check(
         missing == 0,
-        "no vote without what was lost and is committed",
+        "no vote before lost committed entries are restored",
         name(node) + " votes in " + term + " and has lost entry " + missing);
   }
 
@@ -483,7 +483,7 @@ public final class RaftInvariants {
     long committed = committedUntil(status.term());
     check(
         status.lastLog().index() >= committed,
-        "a leader has all that was committed",
+        "a leader has all committed entries",
         name(node)
             + " in "
             + status.term()
@@ -495,7 +495,7 @@ public final class RaftInvariants {
     for (long i = 1; allWritten && i <= committed; i++) {
       check(
           logs[node].term(i) == committedTerms.get(i - 1),
-          "a leader has all that was committed",
+          "a leader has all committed entries",
           name(node) + " in " + status.term() + " has another entry at " + i);
     }
   }
@@ -529,7 +529,10 @@ public final class RaftInvariants {
         return;
       }
     }
-    check(false, "committed is on a majority", name(node) + " commits " + index + " in " + term);
+    check(
+        false,
+        "a majority has each committed entry",
+        name(node) + " commits " + index + " in " + term);
   }
 
   /**
@@ -564,7 +567,7 @@ public final class RaftInvariants {
     check(known, "applied <= committed", name(node) + " applies " + entry.id());
     check(
         !known || committedDigests.get(entry.index() - 1) == ObservedLog.digest(entry),
-        "what is committed never changes",
+        "committed entries never change",
         name(node) + " applies another entry at " + entry.index());
   }
 
