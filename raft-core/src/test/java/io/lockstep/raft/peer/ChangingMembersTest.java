@@ -179,7 +179,8 @@ class ChangingMembersTest {
   void anInvalidAddressIsIgnored() {
     try (TestNode one = founder(N1);
         TestNode two = founder(N2)) {
-      MemberInfo nowhere = new MemberInfo(N4, storage(4).text(), "8.8.8.8:1", "");
+      // TCP cannot connect to a multicast address, so no packet leaves even if the check fails.
+      MemberInfo nowhere = new MemberInfo(N4, storage(4).text(), "233.252.0.1:1", "");
       Membership membership =
           new Membership(
               FIRST.voters(), List.of(), List.of(new Learner(N4, true, null)), List.of(nowhere));
