@@ -45,12 +45,13 @@ final class PeerAddressBook {
   }
 
   /**
-   * Records a connection that a peer opened from {@code remoteHost}.
+   * Records a connection that a peer opened from {@code remoteHost}. If that host is new, it is
+   * dialed first: caches of name servers may return the peer's old address for a long time.
    *
    * @return whether the peer has moved since its last connection: it announces another address, or
    *     connects from another host
    */
-  boolean recordIncomingLink(Hello hello, String remoteHost) {
+  boolean recordIncomingLink(Hello hello, String remoteHost, Roster roster) {
     NodeId peer = hello.introduction().node();
     PeerAddress address = Roster.parse(hello.address());
     PeerAddress before = address == null ? null : announced.put(peer, address);
@@ -60,6 +61,14 @@ final class PeerAddressBook {
       lastReachedAt.put(peer, address);
       return true;
     }
-    return hostBefore != null && !hostBefore.equals(remoteHost);
+    if (hostBefore == null || hostBefore.equals(remoteHost)) {
+      return false;
+    }
+    log.info("{} now connects from {} instead of {}", peer, remoteHost, hostBefore);
+    List<PeerAddress> known = addresses(peer, roster);
+    if (!known.isEmpty()) {
+      lastReachedAt.put(peer, new PeerAddress(remoteHost, known.getFirst().port()));
+    }
+    return true;
   }
 }

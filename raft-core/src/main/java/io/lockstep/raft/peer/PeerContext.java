@@ -85,7 +85,7 @@ final class PeerContext {
     if (!peer.storage().equals(roster.storage(peer.node()))) {
       roster = roster.with(peer.node(), peer.storage(), hello.address());
     }
-    return addresses.recordIncomingLink(hello, remoteHost);
+    return addresses.recordIncomingLink(hello, remoteHost, roster);
   }
 
   /**
