@@ -6,14 +6,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.PriorityQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Shows where slow writes spend their time. Computes the mean values of the {@code Server-Timing}
- * header over the slowest hundredth of the responses. The phases queue, replicate and apply follow
- * each other; fsync runs during replicate. The rest of the time passes on the network and in the
- * client.
+ * header over the slowest hundredth of the responses, but at most 100,000. The phases queue,
+ * replicate and apply follow each other; fsync runs during replicate. The rest of the time passes
+ * on the network and in the client.
  */
 public final class ServerTimings {
   private static final List<String> NAMES = List.of("queue", "fsync", "replicate", "apply");
@@ -21,7 +22,13 @@ public final class ServerTimings {
       Pattern.compile("\\r\\nserver-timing: *([^\\r]*)\\r", Pattern.CASE_INSENSITIVE);
   private static final Pattern SPAN = Pattern.compile("([a-z]+);dur=([0-9.]+)");
 
-  private final List<Sample> samples = new ArrayList<>();
+  private static final int SAMPLES_MAX = 100_000;
+
+  /** The slowest responses, the fastest of them first. */
+  private final PriorityQueue<Sample> samples =
+      new PriorityQueue<>(Comparator.comparingLong(Sample::micros));
+
+  private long responses;
 
   /**
    * One response.
@@ -50,7 +57,11 @@ public final class ServerTimings {
         millis.set(part, Double.valueOf(span.group(2)));
       }
     }
+    responses++;
     samples.add(new Sample(micros, millis));
+    if (samples.size() > SAMPLES_MAX) {
+      samples.remove();
+    }
   }
 
   /**
@@ -63,7 +74,7 @@ public final class ServerTimings {
     }
     List<Sample> slow = new ArrayList<>(samples);
     slow.sort(Comparator.comparingLong(Sample::micros).reversed());
-    slow = slow.subList(0, Math.max(1, slow.size() / 100));
+    slow = slow.subList(0, Math.clamp(responses / 100, 1, slow.size()));
     StringBuilder text = new StringBuilder();
     text.append(" slowest=").append(slow.size());
     text.append(millis("whole", slow.stream().mapToLong(Sample::micros).average(), 1_000));

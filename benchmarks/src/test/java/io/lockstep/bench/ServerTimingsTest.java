@@ -22,6 +22,17 @@ class ServerTimingsTest {
   }
 
   @Test
+  void longRunKeepsItsSlowestResponses() {
+    String head = head("queue;dur=1");
+    for (int i = 0; i < 200_000; i++) {
+      parts.record(i < 2_000 ? 50_000 : 1_000, head);
+    }
+    assertEquals(
+        " slowest=2000 whole=50.00ms queue=1.00ms fsync=0.00ms replicate=0.00ms apply=0.00ms",
+        parts.slowest());
+  }
+
+  @Test
   void answersWithoutPartsCountForNothing() {
     parts.record(1_000, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
     assertEquals("", parts.slowest());
