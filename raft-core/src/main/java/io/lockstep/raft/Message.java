@@ -74,13 +74,14 @@ public sealed interface Message {
   record ReadIndex(long term, long startNumber, long readId) implements Message {}
 
   /**
-   * The reply to {@link ReadIndex}. After the request arrived, the leader has confirmed by a read
-   * round or by its lease that it still led.
+   * The reply to {@link ReadIndex}. After the request arrived, the leader has confirmed that it led
+   * when the request was sent: by a read round, by its lease, or by the request itself if the two
+   * members are a majority.
    *
    * @param leaderLastIndex the end of the leader's log: earlier runs of the receiver cannot have
    *     acknowledged more
-   * @param clusterTimeMillis the leader's cluster time when the round started, or when the lease
-   *     was checked
+   * @param clusterTimeMillis the leader's cluster time when the round started or, without a round,
+   *     when it replied
    */
   record ReadIndexReply(
       long term,

@@ -403,6 +403,17 @@ class ReadPaperTest {
     assertEquals(3, subject.lastSent(B, Message.ReadIndexReply.class).index());
   }
 
+  /** It does not show that the follower is in the leader's term. */
+  @Test
+  void aRequestOfAnEarlierTermIsRefused() {
+    Subject subject = Subject.leader(3, 3, 1, 2);
+    subject.matchAll(B, C);
+    subject.receive(B, new Message.ReadIndex(2, 3, 8));
+    assertTrue(subject.nothingSent(Message.ReadIndexReply.class));
+    assertEquals(
+        new Message.ReadIndexRefused(3, 3, 8), subject.lastSent(B, Message.ReadIndexRefused.class));
+  }
+
   /** The follower may have sent the request before the leader's read arrived. */
   @Test
   void aRequestOfAFollowerDoesNotConfirmAReadOfTheLeader() {
