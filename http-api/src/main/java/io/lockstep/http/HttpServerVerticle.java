@@ -41,8 +41,8 @@ final class HttpServerVerticle implements Deployable {
       Set.of(HealthResource.LIVE, HealthResource.READY, MetricsResource.PATH, EtcdResource.HEALTH);
 
   /**
-   * The health checks of load balancers and orchestrators, which have no certificate, and the
-   * requests by which a client of etcd exchanges its password for a token.
+   * The paths that need no client certificate. Load balancers and orchestrators have none for their
+   * health checks, and an etcd client logs in with a password to get a token.
    */
   private static final Set<String> WITHOUT_CERTIFICATE =
       Stream.concat(

@@ -140,7 +140,7 @@ public final class HttpService {
    * @param keys the keys with which this node signs grants
    * @param metrics the content of {@code /metrics}
    * @param listener is called after each response
-   * @param access the audit log, and the issuer of other tokens
+   * @param access the audit log, and the verifier for tokens from an external issuer
    */
   public static HttpService create(
       Vertx vertx,
@@ -178,7 +178,7 @@ public final class HttpService {
   public Future<Void> openAdminSocket(Path path) {
     AdminSocket socket = new AdminSocket(path);
     HttpOptions local = options.forLocalSocket();
-    // Its own limit: an administrator can connect when clients have opened too many connections.
+    // A separate limit lets an administrator connect even when clients have used up theirs.
     ConnectionLimit ownLimit = new ConnectionLimit(ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_MAX);
     return vertx
         .executeBlocking(socket::prepare)
@@ -229,7 +229,7 @@ public final class HttpService {
   }
 
   /**
-   * Numbers at one moment.
+   * The counts that {@link #stats} returns.
    *
    * @param unsentBytes the size of the responses that clients have not read yet
    */

@@ -37,8 +37,8 @@ public sealed interface Input {
   /**
    * Change the membership. Answered with one {@link Effect.ChangeAnswered}.
    *
-   * @param known details of members; they are added for each member of which the membership has
-   *     none
+   * @param known contact details of members; the leader uses them to fill in those that the
+   *     membership lacks
    */
   record ChangeMembership(long ticket, MembershipChange change, List<MemberInfo> known)
       implements Input {}

@@ -183,7 +183,7 @@ public final class KvView {
     return state.log().keysAt(atRevision).list(prefix, delimiter, after, limit, bytesMax);
   }
 
-  /** A running lease, with at most {@code keysMax} of its keys; null if it does not run. */
+  /** A live lease, with at most {@code keysMax} of its keys; null if it is not alive. */
   public @Nullable LeaseView lease(LeaseId id, int keysMax) {
     return lease(id, keysMax, null);
   }
@@ -213,7 +213,7 @@ public final class KvView {
   }
 
   /**
-   * A page of the running leases, the oldest first.
+   * A page of the live leases, the oldest first.
    *
    * @param after the page begins after this lease; null for the first page
    * @param labels selects leases by their labels
@@ -265,7 +265,7 @@ public final class KvView {
   }
 
   /**
-   * Why a lease does not run: {@link Failure.LeaseEnded}, or {@link Failure.LeaseNotFound} if it
+   * Why a lease is not alive: {@link Failure.LeaseEnded}, or {@link Failure.LeaseNotFound} if it
    * never existed.
    */
   public Failure leaseAbsence(LeaseId lease) {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /** Submits membership changes to the leader, and responds to the client if they fail. */
 final class MemberChangeRequests {
-  /** The headers that no change of the cluster supports. */
+  /** Requests that change the cluster must not have these headers. */
   static final UnsupportedHeaders UNSUPPORTED =
       new UnsupportedHeaders(
           UnsupportedHeaders.CONDITIONS.guards(),

@@ -11,8 +11,8 @@ import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of this node that the calls of etcd's API use. Also computes the numeric ids that this
- * API has for the cluster and its members.
+ * Gives the handlers of the etcd API access to this node. Also computes the numeric cluster id and
+ * member ids that etcd clients expect.
  */
 final class EtcdNode {
   private final Coordinator coordinator;

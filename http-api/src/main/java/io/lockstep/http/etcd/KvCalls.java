@@ -23,7 +23,9 @@ final class KvCalls {
   /** The most bytes of keys and values in one response. */
   private static final long RESPONSE_BYTES_MAX = 32 << 20;
 
-  /** A worker thread reads a range of more keys, so that the read does not block the loop. */
+  /**
+   * The most keys that a range request reads on the event loop. Larger reads use a worker thread.
+   */
   private static final long KEYS_READ_ON_LOOP_MAX = 2_000;
 
   private KvCalls() {}

@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
 public final class NodeCommand implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
 
-  @SuppressWarnings("UnusedVariable") // Defaults reads the file; this is for the help text.
+  @SuppressWarnings("UnusedVariable") // Only for --help; class Defaults reads the file.
   @Option(names = "--config", paramLabel = "FILE", description = "A file with these options.")
   private @Nullable String config;
 

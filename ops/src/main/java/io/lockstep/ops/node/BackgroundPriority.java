@@ -20,8 +20,9 @@ final class BackgroundPriority {
   private static final int NICENESS = 10;
 
   /**
-   * Added to the nice value of compiler threads. They get a third of the usual time under full
-   * load, because all threads run faster once their code is compiled.
+   * Added to the nice value of JIT compiler threads. Under full load they get a third of the usual
+   * CPU time. This is more than other background threads get, because compiled code makes all
+   * threads faster.
    */
   private static final int COMPILER_NICENESS = 5;
 
@@ -35,7 +36,7 @@ final class BackgroundPriority {
   private BackgroundPriority() {}
 
   /**
-   * Lowers the priority of the calling platform thread for good.
+   * Permanently lowers the priority of the calling platform thread.
    *
    * @return whether this succeeded
    */
@@ -44,7 +45,7 @@ final class BackgroundPriority {
   }
 
   /**
-   * Lowers the priority of the optimizing compiler for good.
+   * Permanently lowers the priority of the optimizing compiler.
    *
    * @return whether this succeeded
    */

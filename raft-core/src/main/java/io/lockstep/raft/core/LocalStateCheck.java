@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * A node's side of the state comparison: its recent digests, the one to report to the leader, and
  * the verdict.
  *
- * <p>A verdict names an index and the digest of the majority there. It is ignored unless this run
- * of the node has a digest of that index. So late and repeated verdicts do no harm.
+ * <p>A verdict names an index and the digest of the majority there. The node ignores it unless it
+ * still has its own digest for that index, computed since it last started. So late and repeated
+ * verdicts do no harm.
  */
 final class LocalStateCheck {
   /** The number of digests kept. Under load there is about one a second. */
@@ -71,7 +72,7 @@ final class LocalStateCheck {
   /**
    * Records the leader's verdict.
    *
-   * @param others the digest of the majority; if undecided, only its index has a meaning
+   * @param others the digest of the majority; for an undecided verdict, only its index is valid
    */
   void judged(Verdict verdict, StateDigest others) {
     StateDigest own = recent.get(others.index());

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * #start} are compacted: they are only in a snapshot (thesis 5.1).
  */
 class RaftLog {
-  /** {@link #evictUpTo} keeps this much, so that a new leader seldom has to read from its disk. */
+  /**
+   * {@link #evictUpTo} leaves this many bytes of entries in memory, so that a new leader seldom has
+   * to read from its disk.
+   */
   static final int UNNEEDED_BYTES_KEPT = 512 << 10;
 
   private final int tailBytesMax;
@@ -158,8 +161,8 @@ class RaftLog {
   }
 
   /**
-   * The log is durable up to an entry that was appended under the leader of {@code leaderTerm}.
-   * This is ignored if a later leader has truncated the log, because the entry may have been
+   * Records that the log is durable up to {@code upTo}, which the leader of {@code leaderTerm}
+   * appended. Does nothing if a later leader has truncated the log, because the entry may have been
    * removed and appended again since. A leader never truncates its own entries.
    */
   void flushed(long leaderTerm, EntryId upTo) {
@@ -212,8 +215,8 @@ class RaftLog {
   }
 
   /**
-   * A snapshot of the leader replaced the state. A log that has the snapshot's last entry keeps the
-   * entries after it, and any other is emptied (thesis 5.3).
+   * A snapshot of the leader replaced the state. If the log contains the snapshot's last entry, it
+   * keeps the entries after it. Otherwise the whole log is discarded (thesis 5.3).
    */
   void restored(SnapshotMeta meta, boolean keepsLog) {
     EntryId last = meta.last();

@@ -60,7 +60,7 @@ public sealed interface FirstStart {
       return new Refuse("--cluster does not list this node: " + own.node() + " is not in " + nodes);
     }
     if (own.cluster() != null) {
-      // --cluster may list the current members. The log has the membership in force.
+      // --cluster may list the current members. The log determines the actual membership.
       return new Adopt(own.cluster(), own.members());
     }
     Refuse refuse = refusal(own, nodes, answers);
@@ -76,8 +76,8 @@ public sealed interface FirstStart {
   }
 
   /**
-   * Returns a refusal if {@code peer} belongs to a cluster that lists the node of {@code own} with
-   * another storage id: that node must not form a cluster. Null otherwise.
+   * Returns a refusal if the cluster of {@code peer} already lists this node under a different
+   * storage id. This node must then not form a cluster. Returns null otherwise.
    */
   static @Nullable Refuse veto(Identity own, Introduction peer) {
     String reason =

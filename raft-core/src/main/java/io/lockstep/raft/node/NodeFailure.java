@@ -19,7 +19,7 @@ final class NodeFailure {
   }
 
   /**
-   * Creates the state of a node that has not failed.
+   * Creates an instance with no failure recorded.
    *
    * @param afterwards called once, after the handler has returned
    */

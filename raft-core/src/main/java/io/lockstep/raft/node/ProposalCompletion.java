@@ -12,6 +12,9 @@ public interface ProposalCompletion<R> {
   /** The command was applied at {@code index}, and readers of this node see its effect. */
   void applied(long index, R result, Timing timing);
 
-  /** The command has no result. After {@code Unknown} it may still be applied, otherwise not. */
+  /**
+   * The proposal ended without a result. If {@code outcome} is {@code Unknown}, the command may
+   * still take effect. With any other outcome it never does.
+   */
   void failed(Outcome outcome);
 }

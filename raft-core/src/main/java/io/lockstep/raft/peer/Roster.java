@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The members that may connect to this node, with the storage id and addresses of each.
  *
- * @param membershipEntry the log entry of this membership; {@link EntryId#NONE} for the first
- *     members, which the identity lists
+ * @param membershipEntry the log entry of this membership; {@link EntryId#NONE} for the founders,
+ *     which the identity lists
  * @param members all members by id, including this node
  */
 record Roster(EntryId membershipEntry, SortedMap<NodeId, Member> members) {
@@ -39,7 +39,7 @@ record Roster(EntryId membershipEntry, SortedMap<NodeId, Member> members) {
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
   }
 
-  /** The first members, at their addresses in {@code --cluster}. */
+  /** The founders, at their addresses in {@code --cluster}. */
   static Roster first(Identity identity, SortedMap<NodeId, PeerAddress> cluster) {
     SortedMap<NodeId, Member> places = new TreeMap<>();
     identity
@@ -51,8 +51,9 @@ record Roster(EntryId membershipEntry, SortedMap<NodeId, Member> members) {
   /**
    * Returns the roster after a change of the membership: this node and {@code others}.
    *
-   * <p>Each node has the address that {@code membership} lists. A first member also has its address
-   * in {@code --cluster}, which is tried first. A node with neither keeps its place in this roster.
+   * <p>Each node gets the address that {@code membership} lists. A founder also gets its address
+   * from {@code --cluster}, which is tried first. A node with neither keeps the storage id and
+   * addresses that it has in this roster.
    */
   Roster next(PeerContext local, EntryId entry, Membership membership, List<NodeId> others) {
     Identity identity = local.identity();

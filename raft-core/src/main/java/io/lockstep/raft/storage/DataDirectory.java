@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * identity    the node, its storage id and its cluster; replaced at each start
  * joined      the members when this node joined its cluster; a founder has no such file
  * hard-state  term and vote
- * repair      exists while lost entries are not replaced
+ * repair      exists until the leader has sent lost log entries again
  * diverged    exists once the state was found to differ from that of a majority
  * secret      the private keys of this node; only its user can read them
  * reserve     blocks that are freed when the disk is full
@@ -89,7 +89,7 @@ public final class DataDirectory implements AutoCloseable {
    * Locks and checks a data directory, and durably increases its number of starts. Creates the
    * directory if it is missing or empty.
    *
-   * @param newStorage draws the storage id of a new directory
+   * @param newStorage generates the random storage id of a new directory
    * @throws DataDirectoryException if the node must not start with this directory
    */
   public static DataDirectory open(

@@ -7,7 +7,7 @@ import io.lockstep.kv.map.OrderedMap;
 /**
  * The part of the state that says who may do what. Immutable.
  *
- * @param leaseOwners the users who created running leases. A lease without an entry has no owner:
+ * @param leaseOwners the users who created the live leases. A lease without an entry has no owner:
  *     an anonymous client created it, or it was made for a key or a lock
  */
 public record AccessState(AccessTable table, OrderedMap<LeaseId, String> leaseOwners) {

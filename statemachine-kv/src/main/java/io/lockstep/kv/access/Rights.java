@@ -45,9 +45,9 @@ public final class Rights {
   }
 
   /**
-   * Whether a permission gives {@code verb}. To use a lock, a latch or another named object shows
-   * its state, so the permission to write it includes the permission to read it. This is not so for
-   * the values of keys.
+   * Whether a permission gives {@code verb}. Write permission on a lock, a latch or another named
+   * object implies read permission, because using the object reveals its state. Write permission on
+   * a key does not.
    */
   private static boolean gives(Permission permission, Verb verb) {
     boolean writeShowsState = permission.on().isNamed() && permission.on() != ObjectKind.KEY;
@@ -72,12 +72,12 @@ public final class Rights {
     return unlimited || ranges(on, verb).contains(name);
   }
 
-  /** Whether {@code verb} is allowed for all names of the range, also for those without object. */
+  /** Whether {@code verb} is allowed for every name in the range, including unused names. */
   public boolean allowsAll(ObjectKind on, Verb verb, KeyRange range) {
     return unlimited || ranges(on, verb).containsAll(range);
   }
 
-  /** For how many names of {@code map} the client has {@code verb}. */
+  /** Counts the names in {@code map} for which {@code verb} is allowed. */
   public int countAllowed(ObjectKind on, Verb verb, OrderedMap<Bytes, ?> map) {
     return unlimited ? map.size() : ranges(on, verb).count(map);
   }

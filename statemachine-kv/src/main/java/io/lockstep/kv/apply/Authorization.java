@@ -111,7 +111,7 @@ public final class Authorization {
   }
 
   /**
-   * Whether the client may use a lease. The id of a lease that does not run gives access to
+   * Whether the client may use a lease. The id of a lease that is not alive gives access to
    * nothing, so every known client may learn that the lease has ended.
    */
   private boolean allows(LeaseId id, Verb verb) {

@@ -143,7 +143,7 @@ public final class InitialStateReader {
         grant -> item(LockEvents.of(state.revision(), 0, LockChange.ACQUIRED, lock, grant, "")));
   }
 
-  /** A running lease, if its end will be reported. */
+  /** A live lease, if its end will be reported. */
   private InitialStateCursor running(Lease lease) {
     boolean reported =
         lease.holdsSomething() || state.latchesAndPeriods().workOf(lease.id()) != null;

@@ -189,7 +189,7 @@ final class LeaseCommands {
     draft.endLease(lease, revision);
   }
 
-  /** Returns why a lease does not run. */
+  /** Returns why a lease is not alive. */
   static Failure absence(Draft draft, LeaseId id) {
     return draft.results().absence(id, draft.index - 1);
   }

@@ -37,9 +37,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes locks, tickets and leases at one moment, as results and views show them.
+ * Builds the descriptions of locks, tickets and leases for command results and views.
  *
- * @param now the cluster time of that moment
+ * @param now the cluster time from which remaining times are computed
  */
 public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable locks, long now) {
   /** Describes {@code state} at {@code now}. */
@@ -116,9 +116,8 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
 
   /**
    * The time until the last lock delay ends, if no current holder renews its lease; 0 without
-   * delays. It is 2 ms longer than lease and delay, because each of them ends in the first
-   * millisecond after its deadline. The cost of this method does not depend on the number of
-   * holders.
+   * delays. The result includes 2 ms extra, because the lease and the delay each end 1 ms after
+   * their deadline. The cost of this method does not depend on the number of holders.
    */
   private long delayAfterExpiryMillis(Lock lock) {
     Grant latest = lock.grants().latest();
@@ -145,7 +144,9 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
     return new LastBusyLock(lock.name(), held(lock, sameLimit ? wanted : Permits.NONE));
   }
 
-  /** The one of these locks that is expected to become free last; null if all of them are free. */
+  /**
+   * Returns the lock in {@code names} with the longest expected wait; null if all of them are free.
+   */
   @Nullable LastBusyLock lastFree(List<LockName> names) {
     LastBusyLock last = null;
     for (LockName name : names) {
@@ -188,8 +189,8 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
   }
 
   /**
-   * Returns why no lease with this id is running. If a waiter will get a lease with this id when
-   * the lock is granted, the lease does not exist yet, so it has not ended.
+   * Returns the failure for an id that names no live lease. The id may belong to a waiter that gets
+   * its lease only with the grant. That lease is reported as not found rather than ended.
    *
    * @param appliedIndex the index of the last applied entry: no lease has a greater index
    */

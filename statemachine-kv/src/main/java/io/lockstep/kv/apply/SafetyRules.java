@@ -30,9 +30,9 @@ public class SafetyRules {
   }
 
   /**
-   * Whether a waiter's lease allows a grant now: the lease must be running, and its deadline must
-   * not have passed. While an entry ends several leases, the table still contains leases whose
-   * deadline has passed.
+   * Whether a waiter's lease allows a grant now: the lease must be alive, and its deadline must not
+   * have passed. While an entry ends several leases, the table still contains leases whose deadline
+   * has passed.
    */
   protected boolean mayBeGranted(Waiter waiter, LeaseTable leases, long clusterTimeMillis) {
     LeaseId id = waiter.lease();

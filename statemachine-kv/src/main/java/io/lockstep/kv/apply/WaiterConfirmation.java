@@ -20,13 +20,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Confirms that the client of the next waiter is still connected before it is granted a free lock.
+ * Before a free lock goes to the next waiter, confirms that the waiter's client is still connected.
  *
  * <p>The waiter gets the status {@code Confirming}. The node that waits on behalf of the client
- * sees this status and proposes a {@link ConfirmWaiter} command, which grants the lock. Without
- * this command within {@link WaiterStatus#CONFIRM_MILLIS} the waiter gets the status {@code
- * Disconnected}. It then keeps its position, but the lock is granted to others until its node
- * confirms the client or the client sends another request.
+ * sees this status and proposes a {@link ConfirmWaiter} command, which grants the lock. If the
+ * command does not arrive within {@link WaiterStatus#CONFIRM_MILLIS}, the waiter gets the status
+ * {@code Disconnected}. It then keeps its position, but the lock is granted to others until its
+ * node confirms the client or the client sends another request.
  */
 final class WaiterConfirmation {
   private WaiterConfirmation() {}

@@ -24,7 +24,7 @@ import io.lockstep.raft.bytes.Bytes;
 
 /**
  * Commands for worker ids. A lease gets the smallest free number of a pool, and holds the number
- * while the lease runs.
+ * while the lease is alive.
  */
 final class WorkerCommands {
   private WorkerCommands() {}

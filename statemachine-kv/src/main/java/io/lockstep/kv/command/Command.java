@@ -100,8 +100,8 @@ public sealed interface Command {
   record NamedLeaseGrant(long ttlMillis, long name) implements Command {}
 
   /**
-   * Renews leases: each runs for its whole time to live from the entry's cluster time on. Returns
-   * one result for each renewal, in order. If a guard does not hold, no lease is renewed.
+   * Renews leases: each deadline becomes the entry's cluster time plus the lease's TTL. Returns one
+   * result for each renewal, in order. If a guard does not hold, no lease is renewed.
    */
   record Renew(List<Renewal> renewals, List<LockGuard> guards) implements Command {
     public Renew {

@@ -22,6 +22,6 @@ public sealed interface Compare {
    */
   record FenceAt(Bytes fence, long token, Operator operator) implements Compare {}
 
-  /** The lease is running; if {@code alive} is false, it is not. */
+  /** Holds if the lease is alive or, with {@code alive} false, if it is not. */
   record LeaseAlive(LeaseId lease, boolean alive) implements Compare {}
 }

@@ -114,7 +114,7 @@ public sealed interface Failure extends Result {
 
   /**
    * The election has no candidate with this owner that can win now: one that is connected and whose
-   * lease is running.
+   * lease is alive.
    */
   record CandidateNotFound(String owner) implements OfLock {}
 

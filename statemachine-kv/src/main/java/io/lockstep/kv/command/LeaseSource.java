@@ -7,7 +7,7 @@ package io.lockstep.kv.command;
  * change {@code toString}.
  */
 public sealed interface LeaseSource {
-  /** A lease that already runs. If it holds the lock or waits for it, it keeps that position. */
+  /** An existing lease. If it holds the lock or waits for it, it keeps that position. */
   record ExistingLease(LeaseId lease) implements LeaseSource {
     @Override
     public String toString() {

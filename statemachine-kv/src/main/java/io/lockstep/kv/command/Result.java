@@ -50,7 +50,7 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
     }
   }
 
-  /** The lease is running. */
+  /** The lease is alive. */
   record LeaseGranted(LeaseId lease, long ttlMillis, long expiresInMillis) implements Success {}
 
   /** One result for each renewal, in order. */
@@ -210,7 +210,7 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   record FenceAdvanced(long token, boolean changed) implements OfPrimitives {}
 
   /**
-   * The client holds this number of a pool while the lease is running.
+   * The client holds this number of a pool while the lease is alive.
    *
    * @param minTimestampMillis the client must use only later wall-clock times in the ids that it
    *     generates

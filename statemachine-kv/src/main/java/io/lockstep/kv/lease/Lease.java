@@ -12,9 +12,9 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 
 /**
- * A running lease, and the keys, grants and waiters that end with it. Immutable.
+ * A live lease, and the keys, grants and waiters that end with it. Immutable.
  *
- * @param deadlineMillis the last moment of cluster time at which the lease runs
+ * @param deadlineMillis the last moment of cluster time at which the lease is alive
  * @param labels in the order of their names, each name once
  * @param keys the keys that are attached to the lease
  * @param locks the locks, elections and semaphores that the lease holds, each with the ticket of
@@ -47,7 +47,7 @@ public record Lease(
   private static final OrderedMap<LockName, SharedGrant> NO_SHARED_LOCKS =
       OrderedMap.natural((name, grant) -> 0);
 
-  /** A lease that starts to run at {@code clusterTimeMillis}. */
+  /** A lease whose TTL starts at {@code clusterTimeMillis}. */
   public static Lease start(
       LeaseId id, long ttlMillis, LeaseKind kind, List<Label> labels, long clusterTimeMillis) {
     return new Lease(
@@ -62,7 +62,7 @@ public record Lease(
         NO_LOCKS);
   }
 
-  /** A lease without labels that starts to run at {@code clusterTimeMillis}. */
+  /** A lease without labels whose TTL starts at {@code clusterTimeMillis}. */
   public static Lease start(LeaseId id, long ttlMillis, LeaseKind kind, long clusterTimeMillis) {
     return start(id, ttlMillis, kind, List.of(), clusterTimeMillis);
   }
@@ -94,7 +94,7 @@ public record Lease(
     return !locks.isEmpty() || !waitingFor.isEmpty();
   }
 
-  /** Returns this lease with its whole time to live from {@code clusterTimeMillis} on. */
+  /** Returns this lease with its deadline reset to {@code clusterTimeMillis} plus its TTL. */
   public Lease renewed(long clusterTimeMillis) {
     return with(clusterTimeMillis + ttlMillis, keys, locks, shared, waitingFor);
   }
@@ -149,8 +149,8 @@ public record Lease(
   }
 
   /**
-   * A hash of all fields except {@code shared}. A field that the first release lacks is added only
-   * if it is set, so that the hash of an old lease stays the same.
+   * A hash of all fields except {@code shared}. Fields introduced after the first release are
+   * hashed only when set, so that the hash of an old lease stays the same.
    */
   long digest() {
     Digest digest =

@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All running leases, by id and by deadline, and the leases that ended last. Immutable; each change
+ * All live leases, by id and by deadline, and the leases that ended last. Immutable; each change
  * takes O(log n).
  */
 public final class LeaseTable {
@@ -138,7 +138,7 @@ public final class LeaseTable {
     return new Digest(end.order).addNullable(id).add(end.revision).value();
   }
 
-  /** The number of running leases. */
+  /** The number of live leases. */
   public int size() {
     return running.size();
   }
@@ -151,24 +151,24 @@ public final class LeaseTable {
     return new Digest(running.digest()).add(ended.digest()).value();
   }
 
-  /** Returns the lease if it is running, else null. */
+  /** Returns the lease if it is alive, else null. */
   public @Nullable Lease get(LeaseId id) {
     return running.get(id);
   }
 
-  /** Returns a lease that must be running. */
+  /** Returns a lease that must be alive. */
   public Lease require(LeaseId id) {
     return running.require(id);
   }
 
-  /** A cursor over the running leases, in the order of their ids. */
+  /** A cursor over the live leases, in the order of their ids. */
   public MapCursor<LeaseId, Lease> running() {
     return running.cursor();
   }
 
   /**
-   * A cursor over the running leases with a greater id than {@code after}, or over all running
-   * leases if {@code after} is null.
+   * A cursor over the live leases with a greater id than {@code after}, or over all live leases if
+   * {@code after} is null.
    */
   public MapCursor<LeaseId, Lease> running(@Nullable LeaseId after) {
     if (after == null) {
@@ -202,13 +202,13 @@ public final class LeaseTable {
     return first == null ? null : running.require(first.id());
   }
 
-  /** A cursor over the ids of the running leases, in the order of their deadlines. */
+  /** A cursor over the ids of the live leases, in the order of their deadlines. */
   public MapCursor<?, LeaseId> byDeadline() {
     return due.cursor();
   }
 
   /**
-   * Returns why a lease is not running.
+   * Returns why a lease is not alive.
    *
    * @param createdUpTo a lease whose id has a greater index was never created
    */

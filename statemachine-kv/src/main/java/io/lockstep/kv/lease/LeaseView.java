@@ -7,7 +7,7 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 
 /**
- * A running lease, as clients see it.
+ * A live lease, as clients see it.
  *
  * @param anonymous whether the lease was created for one key, by a put with a time to live
  * @param keyCount the number of all attached keys

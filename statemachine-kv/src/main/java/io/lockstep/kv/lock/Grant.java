@@ -36,8 +36,8 @@ public record Grant(
   }
 
   /**
-   * A hash of all fields. A field that the first release lacks is added only if it is set, so that
-   * the hash of an old grant stays the same.
+   * A hash of all fields. Fields introduced after the first release are hashed only when set, so
+   * that the hash of an old grant stays the same.
    */
   long digest() {
     Digest digest =

@@ -146,8 +146,8 @@ public record Waiter(
   }
 
   /**
-   * A hash of all fields. A field that the first release lacks is added only if it is set, so that
-   * the hash of an old waiter stays the same.
+   * A hash of all fields. Fields introduced after the first release are hashed only when set, so
+   * that the hash of an old waiter stays the same.
    */
   long digest() {
     Digest digest =

@@ -20,8 +20,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Builds the leases of a snapshot. Add all leases first, then their keys, grants and waiters, each
- * in the order of names.
+ * Builds the leases of a snapshot. Add all leases first. Then attach their keys, grants and
+ * waiters, each kind sorted by name.
  */
 final class LeaseTableBuilder {
   private final SortedMap<LeaseId, Holdings> running = new TreeMap<>();
@@ -84,7 +84,7 @@ final class LeaseTableBuilder {
     holdings(lease).places.add(name, ticket);
   }
 
-  /** Throws {@code Malformed} unless this lease runs. */
+  /** Throws {@code Malformed} unless the snapshot contains this lease as a live lease. */
   void requireRunning(LeaseId lease) {
     holdings(lease);
   }

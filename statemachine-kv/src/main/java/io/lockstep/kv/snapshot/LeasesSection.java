@@ -16,9 +16,9 @@ import io.lockstep.raft.spi.ItemWriter;
 import java.io.IOException;
 
 /**
- * The running leases with their deadlines, in the order of their ids; then the stored ends of
- * leases, in their order. This section does not contain the keys, grants and waiters of a lease,
- * because each of them contains the id of its lease.
+ * The live leases with their deadlines, in the order of their ids; then the stored ends of leases,
+ * in their order. This section does not contain the keys, grants and waiters of a lease, because
+ * each of them contains the id of its lease.
  */
 final class LeasesSection {
   static void write(State state, ItemWriter out) throws IOException {

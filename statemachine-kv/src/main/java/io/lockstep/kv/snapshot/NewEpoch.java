@@ -142,7 +142,7 @@ public final class NewEpoch {
         0);
   }
 
-  /** Users and roles stay, and so do the owners of the leases that still run. */
+  /** Users and roles stay, and so do the owners of the leases that are still alive. */
   private AccessState access(LeaseTable leases) {
     AccessState access = before.access();
     MapCursor<LeaseId, String> owners = access.leaseOwners().cursor();

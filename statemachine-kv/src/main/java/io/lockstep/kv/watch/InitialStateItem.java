@@ -10,6 +10,6 @@ public sealed interface InitialStateItem {
    */
   record AsEvent(Event event) implements InitialStateItem {}
 
-  /** A running lease whose end will be reported. No event reports the start of a lease. */
+  /** A live lease whose end will be reported. No event reports the start of a lease. */
   record Running(LeaseId lease) implements InitialStateItem {}
 }

@@ -108,7 +108,10 @@ final class RevisionChunk {
     return past;
   }
 
-  /** The sum of the revisions' digests: equal logs have equal sums, however chunks divide them. */
+  /**
+   * The sum of the revisions' digests. With a sum, the total for a log does not depend on the chunk
+   * boundaries.
+   */
   long sumOfDigests() {
     long sum = digests;
     if (sum == 0) {

@@ -46,7 +46,8 @@ public final class WatchCursor {
    * Returns the next events. All selected events of one revision are in the same step.
    *
    * @param log the current log; it must not be older than in the previous call
-   * @param bytesMax the step ends after the revision with which its events reach this size
+   * @param bytesMax a soft limit: once the events reach this size, the step reads no further
+   *     revision
    */
   public WatchStep next(EventLog log, long bytesMax) {
     long head = log.latest().number();
