@@ -17,22 +17,26 @@ import picocli.CommandLine.Option;
     name = "compare",
     mixinStandardHelpOptions = true,
     description =
-        "Starts three nodes of Lockstep, etcd and ZooKeeper in turn, gives each the same work,"
-            + " prints a table, and writes a plot. Puts are also compared with the library"
-            + " SOFAJRaft.")
+        "Starts three nodes of Lockstep, etcd and ZooKeeper, gives each cluster the same work in"
+            + " short turns, prints a table, and writes a plot. Puts are also compared with the"
+            + " library SOFAJRaft.")
 final class CompareCommand implements Callable<Integer> {
-  private static final int CLIENT_WARMUP_SECONDS = 10;
-
   @Mixin private ClusterOptions options = new ClusterOptions();
 
   @Option(names = "--etcd", defaultValue = "etcd", description = "the program (default: etcd)")
   private String etcd = "etcd";
 
-  @Option(names = "--rounds", defaultValue = "3", description = "rounds (default: 3)")
-  private int rounds = 3;
+  @Option(names = "--turns", defaultValue = "9", description = "for each work (default: 9)")
+  private int turns = 9;
 
-  @Option(names = "--seconds", defaultValue = "10", description = "for each work (default: 10)")
-  private int seconds = 10;
+  @Option(names = "--seconds", defaultValue = "1", description = "for each turn (default: 1)")
+  private int seconds = 1;
+
+  @Option(
+      names = "--rounds",
+      defaultValue = "3",
+      description = "new clusters for the first puts and for the failover (default: 3)")
+  private int rounds = 3;
 
   @Option(
       names = "--only",
@@ -57,25 +61,23 @@ final class CompareCommand implements Callable<Integer> {
       products.add(JraftPuts.PRODUCT);
     }
     ComparisonTable table = new ComparisonTable(products);
-    Set<Work> together = EnumSet.copyOf(only);
-    Set<Work> withManyKeys = EnumSet.of(Work.RESTART, Work.MEMORY);
-    boolean restart = together.removeAll(withManyKeys);
-    if (together.contains(Work.FRESH)) {
-      warmUpClients(clusters);
+    Comparison comparison = new Comparison(options, clusters, table);
+    Set<Work> inTurns = EnumSet.copyOf(only);
+    boolean newClusters = inTurns.removeAll(Set.of(Work.FRESH, Work.FAILOVER));
+    boolean restarts = inTurns.removeAll(Set.of(Work.RESTART, Work.MEMORY));
+    // This also warms up the clients, whose compiler would slow down the first new cluster.
+    if (!inTurns.isEmpty() || newClusters) {
+      comparison.measureInTurns(inTurns, turns, seconds);
     }
-    for (int round = 1; round <= rounds; round++) {
-      for (Cluster cluster : clusters) {
-        if (!together.isEmpty()) {
-          measure(cluster, together, !together.contains(Work.FRESH), table);
-        }
-        if (restart) {
-          measure(cluster, withManyKeys, false, table);
-        }
-      }
-      if (jraft) {
-        JraftPuts.measure(options.data(), options.warmup, seconds)
-            .forEach((work, figure) -> report(table, work, JraftPuts.PRODUCT, figure));
-      }
+    if (jraft) {
+      JraftPuts.measure(options.data(), options.warmup, turns * seconds)
+          .forEach((work, figure) -> comparison.report(work, JraftPuts.PRODUCT, figure));
+    }
+    if (newClusters) {
+      comparison.measureNewClusters(EnumSet.copyOf(only), rounds);
+    }
+    if (restarts) {
+      comparison.measureRestarts();
     }
     Path plot = Files.writeString(options.data().resolve("compare.svg"), ComparisonPlot.of(table));
     options.print("\n" + table.text() + "\nPlot: " + plot);
@@ -103,35 +105,5 @@ final class CompareCommand implements Callable<Integer> {
 
   private boolean isWanted(String product) {
     return without.stream().noneMatch(product::equalsIgnoreCase);
-  }
-
-  /** Otherwise the first new cluster would share the processors with the clients' compiler. */
-  private void warmUpClients(List<Cluster> clusters) throws IOException {
-    for (Cluster cluster : clusters) {
-      try (RunningCluster running = RunningCluster.start(cluster, options.data())) {
-        running.puts(0, CLIENT_WARMUP_SECONDS);
-      }
-    }
-  }
-
-  private void measure(Cluster cluster, Set<Work> works, boolean warmUp, ComparisonTable table)
-      throws IOException {
-    try (RunningCluster running = RunningCluster.start(cluster, options.data())) {
-      if (warmUp) {
-        running.puts(0, options.warmup);
-      }
-      WorkRunner runner = new WorkRunner(running, seconds);
-      for (Work work : works) {
-        Figure figure = runner.run(work);
-        if (figure != null) {
-          report(table, work, cluster.product(), figure);
-        }
-      }
-    }
-  }
-
-  private void report(ComparisonTable table, Work work, String product, Figure figure) {
-    table.add(work, product, figure);
-    options.print(product + ", " + work.text + ": " + figure);
   }
 }

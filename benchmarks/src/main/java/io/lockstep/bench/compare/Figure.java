@@ -1,6 +1,5 @@
 package io.lockstep.bench.compare;
 
-import io.lockstep.bench.compare.OperationLoop.Measurement;
 import java.util.Locale;
 
 /**
@@ -21,6 +20,11 @@ record Figure(double value, String details) {
             result.millis(99.9),
             result.cpuMicros(),
             result.failures() == 0 ? "" : ", " + result.failures() + " failed"));
+  }
+
+  /** A percentile of the latencies, with the same details. */
+  static Figure millis(Measurement result, double percentile) {
+    return new Figure(result.millis(percentile), perSecond(result).details());
   }
 
   /** The value with three or more significant digits. */

@@ -1,6 +1,5 @@
 package io.lockstep.bench.compare;
 
-import io.lockstep.bench.compare.OperationLoop.Measurement;
 import io.lockstep.bench.compare.RunningCluster.Clients;
 import java.io.IOException;
 import java.util.List;

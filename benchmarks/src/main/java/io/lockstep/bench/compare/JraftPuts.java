@@ -1,7 +1,6 @@
 package io.lockstep.bench.compare;
 
 import io.lockstep.bench.MeasurementOptions;
-import io.lockstep.bench.compare.OperationLoop.Measurement;
 import io.lockstep.bench.compare.OperationLoop.Plan;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the type of the clients
  */
 final class OperationLoop<C> {
-  private static final long HIGHEST_MICROS = 120_000_000;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final long LAST_OPERATIONS_MILLIS = 30_000;
 
@@ -28,7 +27,7 @@ final class OperationLoop<C> {
   private final Plan<C> plan;
   private final LongSupplier cpuMicros;
   private final Promise<Measurement> done = Promise.promise();
-  private final Histogram latencies = new Histogram(HIGHEST_MICROS, 3);
+  private final Histogram latencies = Measurement.emptyLatencies();
   private final ArrayDeque<C> idle = new ArrayDeque<>();
   private final ArrayDeque<Long> due = new ArrayDeque<>();
   private final long beginNanos = System.nanoTime();
@@ -60,36 +59,6 @@ final class OperationLoop<C> {
       int ratePerSecond,
       int warmupSeconds,
       int seconds) {}
-
-  /**
-   * The result of a run.
-   *
-   * @param latencies in microseconds, of successful operations
-   * @param bySecond the successful operations of each second, with those of the warm-up
-   * @param failures the number of operations that failed
-   * @param cpuMicros the processor time of all nodes for one operation
-   * @param longestGapMillis the longest time without a successful operation
-   */
-  record Measurement(
-      double perSecond,
-      Histogram latencies,
-      List<Long> bySecond,
-      long failures,
-      double cpuMicros,
-      long longestGapMillis) {
-    double millis(double percentile) {
-      return latencies.getValueAtPercentile(percentile) / 1e3;
-    }
-
-    /** The mean number of operations per second between two times since the begin. */
-    double perSecond(int from, int to) {
-      long sum = 0;
-      for (int second = from; second < to; second++) {
-        sum += bySecond.get(second);
-      }
-      return (double) sum / (to - from);
-    }
-  }
 
   private OperationLoop(Vertx vertx, Plan<C> plan, LongSupplier cpuMicros) {
     this.vertx = vertx;
@@ -181,7 +150,7 @@ final class OperationLoop<C> {
       bySecond[second]++;
     }
     if (now >= measureNanos && now < endNanos) {
-      latencies.recordValue(Math.min(HIGHEST_MICROS, (now - dueNanos) / 1_000));
+      latencies.recordValue(Math.min(Measurement.HIGHEST_MICROS, (now - dueNanos) / 1_000));
       longestGapNanos = Math.max(longestGapNanos, now - lastSuccessNanos);
       lastSuccessNanos = now;
     }
@@ -189,15 +158,14 @@ final class OperationLoop<C> {
 
   /** Waits for the open operations, so that they hold no lock and do not load the next run. */
   private void finish() {
-    long operations = latencies.getTotalCount();
     long cpu = cpuMicros.getAsLong() - cpuBefore;
     Measurement measured =
         new Measurement(
-            (double) operations / plan.seconds(),
+            plan.seconds(),
             latencies,
             Arrays.stream(bySecond).boxed().toList(),
             failures,
-            operations == 0 ? 0 : (double) cpu / operations,
+            cpu,
             Math.max(longestGapNanos, endNanos - lastSuccessNanos) / 1_000_000);
     result = measured;
     vertx.setTimer(open == 0 ? 1 : LAST_OPERATIONS_MILLIS, ignored -> done.tryComplete(measured));

@@ -1,6 +1,5 @@
 package io.lockstep.bench.compare;
 
-import io.lockstep.bench.compare.OperationLoop.Measurement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

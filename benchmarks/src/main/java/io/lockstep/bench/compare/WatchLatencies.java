@@ -4,110 +4,123 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
-import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a key at a fixed rate while many clients watch it. Each value is the time at which it was
- * sent. Owned by the event loop.
+ * Writes a key at a fixed rate while many clients watch it. Each value is the time at which its
+ * write was due. Owned by the event loop.
  */
 final class WatchLatencies {
   static final int WATCHERS = 1_000;
 
-  private static final int LAST_EVENTS_MILLIS = 2_000;
-  private static final long HIGHEST_MICROS = 60_000_000;
+  private static final int LAST_EVENTS_SECONDS = 30;
+
+  /** A product that has fallen behind gets no write later than this after the time of a run. */
+  private static final long LATE_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final Vertx vertx;
   private final ClusterClient writer;
-  private final int seconds;
-  private final int writes;
-  private final Histogram latencies = new Histogram(HIGHEST_MICROS, 3);
-  private final Promise<Result> done = Promise.promise();
-  private int written;
-  private long eventsInTime;
-  private Future<Void> lastWrite = Future.succeededFuture();
+  private final LongSupplier cpuMicros;
+  private @Nullable Run run;
 
-  /** Values that were sent earlier do not count. */
-  private long beginNanos = Long.MAX_VALUE;
-
-  /**
-   * The result of a run.
-   *
-   * @param latencies of all events that arrived, in microseconds
-   * @param eventsPerSecond without the events that arrived after the time of the run
-   * @param expected the number of events if each watcher gets each write
-   */
-  record Result(Histogram latencies, double eventsPerSecond, long expected) {
-    double millis(double percentile) {
-      return latencies.getValueAtPercentile(percentile) / 1e3;
-    }
-
-    String details() {
-      return String.format(
-          Locale.ROOT,
-          "p50 %.1f ms, %,d of %,d events",
-          millis(50),
-          latencies.getTotalCount(),
-          expected);
-    }
-  }
-
-  private WatchLatencies(Vertx vertx, ClusterClient writer, int writesPerSecond, int seconds) {
+  WatchLatencies(Vertx vertx, ClusterClient writer, LongSupplier cpuMicros) {
     this.vertx = vertx;
     this.writer = writer;
-    this.seconds = seconds;
-    this.writes = seconds * writesPerSecond;
+    this.cpuMicros = cpuMicros;
   }
 
-  /** Call on the event loop. */
-  static Future<Result> measure(
-      Vertx vertx,
-      ClusterClient writer,
-      List<ClusterClient> watchers,
-      int writesPerSecond,
-      int seconds) {
-    WatchLatencies run = new WatchLatencies(vertx, writer, writesPerSecond, seconds);
+  /** Creates the key, and lets the clients watch it. */
+  Future<?> watch(List<ClusterClient> watchers) {
     return writer
-        .publish("0")
+        .publish(Long.toString(System.nanoTime()))
         .compose(
             ignored ->
-                Future.all(watchers.stream().map(client -> client.watch(run::delivered)).toList()))
-        .compose(
-            ignored -> {
-              run.beginNanos = System.nanoTime();
-              vertx.setPeriodic(1_000 / writesPerSecond, run::write);
-              return run.done.future();
-            });
+                Future.all(watchers.stream().map(one -> one.watch(this::delivered)).toList()));
   }
 
-  private void write(long timer) {
-    if (written++ < writes) {
-      // The writer sends one request at a time. The latency includes the time that a write waits.
-      String now = Long.toString(System.nanoTime());
-      lastWrite =
-          lastWrite.compose(ignored -> isOver() ? Future.succeededFuture() : writer.publish(now));
-    } else {
-      vertx.cancelTimer(timer);
-      lastWrite
-          .compose(ignored -> vertx.timer(LAST_EVENTS_MILLIS))
-          .map(
-              ignored ->
-                  new Result(latencies, (double) eventsInTime / seconds, (long) writes * WATCHERS))
-          .onComplete(done);
-    }
-  }
-
-  /** A product that has fallen behind does not get the remaining writes. */
-  private boolean isOver() {
-    return System.nanoTime() - beginNanos > (seconds * 1_000L + LAST_EVENTS_MILLIS) * 1_000_000;
+  /**
+   * Runs until each watcher has the last value. The operations of the result are events, and its
+   * failures are the events that a product has left out.
+   */
+  Future<Measurement> measure(int writesPerSecond, int seconds) {
+    Run started = new Run(writesPerSecond * seconds, seconds);
+    run = started;
+    vertx.setPeriodic(1_000 / writesPerSecond, started::write);
+    return started.done.future();
   }
 
   private void delivered(String value) {
-    long sentNanos = Long.parseLong(value);
-    if (sentNanos >= beginNanos) {
-      long now = System.nanoTime();
-      latencies.recordValue(Math.min(HIGHEST_MICROS, (now - sentNanos) / 1_000));
-      eventsInTime += now - beginNanos <= seconds * 1_000_000_000L ? 1 : 0;
+    if (run != null) {
+      run.delivered(Long.parseLong(value));
+    }
+  }
+
+  private final class Run {
+    private final Histogram latencies = Measurement.emptyLatencies();
+    private final Promise<Measurement> done = Promise.promise();
+    private final long beginNanos = System.nanoTime();
+    private final long cpuBefore = cpuMicros.getAsLong();
+    private final long endNanos;
+    private int remaining;
+    private long written;
+    private Future<Void> writes = Future.succeededFuture();
+    private long lastValue;
+    private int watchersWithLastValue;
+    private Promise<Void> lastValueDelivered = Promise.promise();
+
+    Run(int count, int seconds) {
+      this.remaining = count;
+      this.endNanos = beginNanos + TimeUnit.SECONDS.toNanos(seconds);
+    }
+
+    /** The writer sends one request at a time. The latency includes the time that a write waits. */
+    void write(long timer) {
+      long dueNanos = System.nanoTime();
+      writes = writes.compose(ignored -> publish(dueNanos));
+      if (--remaining == 0) {
+        vertx.cancelTimer(timer);
+        writes
+            .compose(
+                ignored ->
+                    lastValueDelivered.future().timeout(LAST_EVENTS_SECONDS, TimeUnit.SECONDS))
+            .map(ignored -> result())
+            .onComplete(done);
+      }
+    }
+
+    private Future<Void> publish(long dueNanos) {
+      if (written > 0 && System.nanoTime() - endNanos > LATE_WRITE_NANOS) {
+        return Future.succeededFuture();
+      }
+      written++;
+      lastValue = dueNanos;
+      watchersWithLastValue = 0;
+      lastValueDelivered = Promise.promise();
+      return writer.publish(Long.toString(dueNanos));
+    }
+
+    void delivered(long value) {
+      if (value - beginNanos < 0) {
+        return;
+      }
+      long micros = (System.nanoTime() - value) / 1_000;
+      latencies.recordValue(Math.min(Measurement.HIGHEST_MICROS, micros));
+      if (value == lastValue && ++watchersWithLastValue == WATCHERS) {
+        lastValueDelivered.complete();
+      }
+    }
+
+    private Measurement result() {
+      return new Measurement(
+          (System.nanoTime() - beginNanos) / 1e9,
+          latencies.copy(),
+          List.of(),
+          Math.max(0, written * WATCHERS - latencies.getTotalCount()),
+          cpuMicros.getAsLong() - cpuBefore,
+          0);
     }
   }
 }

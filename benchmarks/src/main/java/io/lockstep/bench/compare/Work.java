@@ -1,6 +1,6 @@
 package io.lockstep.bench.compare;
 
-/** The kinds of work that are compared, in the order in which a cluster gets them. */
+/** The kinds of work that are compared, in the order of the table. */
 enum Work {
   FRESH("Puts per second, 64 clients, in the first 10 s of a new cluster"),
   PUT("Puts per second, 64 clients"),
@@ -21,7 +21,6 @@ enum Work {
   EVENTS("Events per second for 1,000 watchers, of 100,000 at most"),
   PUT_LARGE("Puts of 64 KiB per second, 64 clients"),
   FAILOVER("Longest time without a put after the leader is killed, ms"),
-  /** Gets a new cluster, so that the history of the other work does not count. */
   RESTART("Restart with 1,000,000 keys of 100 bytes, s"),
   /** Is measured after the restart. */
   MEMORY("Memory of a node with these keys, MiB");

@@ -2,7 +2,6 @@ package io.lockstep.bench.compare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockstep.bench.compare.OperationLoop.Measurement;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,9 @@ class PairedTurnsTest {
         turns.text());
   }
 
-  private static Measurement turn(double perSecond, double cpuMicros, long failures) {
-    return new Measurement(perSecond, new Histogram(3), List.of(), failures, cpuMicros, 0);
+  private static Measurement turn(int perSecond, long cpuMicros, long failures) {
+    Histogram latencies = Measurement.emptyLatencies();
+    latencies.recordValueWithCount(1, perSecond);
+    return new Measurement(1, latencies, List.of(), failures, cpuMicros * perSecond, 0);
   }
 }

@@ -1,0 +1,130 @@
+package io.lockstep.bench.compare;
+
+import io.lockstep.bench.compare.OperationLoop.Plan;
+import io.lockstep.bench.compare.RunningCluster.Clients;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Starts the clusters of a comparison, gives them their work, and fills the table. */
+final class Comparison {
+  private static final int FRESH_SECONDS = 10;
+  private static final int WORK_WARMUP_SECONDS = 2;
+  private static final int KEYS_AT_RESTART = 1_000_000;
+
+  private final ClusterOptions options;
+  private final List<Cluster> clusters;
+  private final ComparisonTable table;
+
+  Comparison(ClusterOptions options, List<Cluster> clusters, ComparisonTable table) {
+    this.options = options;
+    this.clusters = clusters;
+    this.table = table;
+  }
+
+  /** All clusters run at the same time, and one of them has work at any moment. */
+  void measureInTurns(Set<Work> works, int turns, int seconds) throws IOException {
+    List<RunningCluster> started = new ArrayList<>();
+    try {
+      Map<String, Workloads> products = new LinkedHashMap<>();
+      for (Cluster cluster : clusters) {
+        RunningCluster running = RunningCluster.start(cluster, options.data());
+        started.add(running);
+        warmUp(running);
+        products.put(cluster.product(), new Workloads(running));
+      }
+      works.forEach(work -> measureInTurns(work, products, turns, seconds));
+    } finally {
+      for (RunningCluster running : started) {
+        running.close();
+      }
+    }
+  }
+
+  private void measureInTurns(Work work, Map<String, Workloads> products, int turns, int seconds) {
+    Map<String, Workload> workloads = new LinkedHashMap<>();
+    try {
+      products.forEach(
+          (product, factory) -> {
+            Workload workload = factory.create(work);
+            if (workload != null) {
+              workloads.put(product, workload);
+              workload.warmUp(WORK_WARMUP_SECONDS);
+            }
+          });
+      Workload.alternate(List.copyOf(workloads.values()), turns, seconds);
+      workloads.forEach((product, workload) -> report(work, product, workload.figure()));
+    } finally {
+      workloads.values().forEach(Workload::close);
+    }
+  }
+
+  private void warmUp(RunningCluster running) {
+    Measurement puts = running.puts(0, options.warmup);
+    String rates =
+        IntStream.iterate(0, from -> from < options.warmup, from -> from + FRESH_SECONDS)
+            .mapToDouble(
+                from -> puts.perSecond(from, Math.min(options.warmup, from + FRESH_SECONDS)))
+            .mapToObj(rate -> String.format(Locale.ROOT, "%,.0f", rate))
+            .collect(Collectors.joining("; "));
+    options.print(
+        running.cluster.product() + ", puts per second in each 10 s of the warm-up: " + rates);
+  }
+
+  /** Measures the first puts of new clusters, and then kills their leaders. */
+  void measureNewClusters(Set<Work> works, int rounds) throws IOException {
+    for (int round = 0; round < rounds; round++) {
+      for (Cluster cluster : clusters) {
+        try (RunningCluster running = RunningCluster.start(cluster, options.data())) {
+          Figure fresh = Figure.perSecond(running.puts(0, FRESH_SECONDS));
+          if (works.contains(Work.FRESH)) {
+            report(Work.FRESH, cluster.product(), fresh);
+          }
+          if (works.contains(Work.FAILOVER)) {
+            report(Work.FAILOVER, cluster.product(), failover(running));
+          }
+        }
+      }
+    }
+  }
+
+  /** Measures with clients of the other nodes. The killed node stays down. */
+  private static Figure failover(RunningCluster running) throws IOException {
+    int leader = running.leader();
+    List<Integer> others = new ArrayList<>(running.allNodes());
+    others.remove((Integer) leader);
+    // An operation may hang until it times out. There are enough clients to begin others meanwhile.
+    try (Clients clients = running.connect(512, RunningCluster.VALUE_BYTES, others)) {
+      Plan<ClusterClient> plan = new Plan<>(clients.all, ClusterClient::put, 200, 1, 5);
+      Measurement result =
+          running.await(
+              () -> {
+                running.vertx.setTimer(2_000, ignored -> running.nodes.kill(leader));
+                return OperationLoop.run(running.vertx, plan, () -> 0);
+              });
+      return new Figure(result.longestGapMillis(), "");
+    }
+  }
+
+  /** Uses new clusters, so that the history of the other work does not count. */
+  void measureRestarts() throws IOException {
+    for (Cluster cluster : clusters) {
+      try (RunningCluster running = RunningCluster.start(cluster, options.data())) {
+        running.fill(0, KEYS_AT_RESTART);
+        report(Work.RESTART, cluster.product(), new Figure(running.restart(), ""));
+        report(Work.MEMORY, cluster.product(), new Figure(running.nodes.memoryMebibytes(), ""));
+      }
+    }
+  }
+
+  void report(Work work, String product, Figure figure) {
+    table.add(work, product, figure);
+    options.print(product + ", " + work.text + ": " + figure);
+  }
+}
