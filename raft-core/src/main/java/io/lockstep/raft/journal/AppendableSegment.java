@@ -3,14 +3,14 @@ package io.lockstep.raft.journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A segment that this process fills. Owned by the log thread from its first append on. */
+/** A segment that this process appends to. Owned by the log thread from its first append on. */
 public interface AppendableSegment extends Segment {
-  /** The most bytes that another {@link #append} may have. Never grows. */
+  /** The maximum size of the next {@link #append}, in bytes. This value never increases. */
   int remaining();
 
   /**
-   * Appends complete records. From now on they can be read, and they survive the end of the
-   * process. They survive a power cut only after {@link #force}. Until then, a power cut may leave
+   * Appends complete records. Once this returns, they can be read and they survive a crash of the
+   * process. They survive a power cut only after {@link #force}. Until then, a power cut may lose
    * any part of the bytes that were appended since the last force.
    *
    * @param records a heap buffer with at most {@link #remaining} bytes, a multiple of 8
@@ -18,7 +18,7 @@ public interface AppendableSegment extends Segment {
    */
   int append(ByteBuffer records) throws IOException;
 
-  /** Returns when all appended records survive a power cut. After a failure, never try again. */
+  /** Makes all appended records durable. The caller must not retry after a failure. */
   void force() throws IOException;
 
   /** Allows no more appends. Does not force anything; the segment can still be read. */

@@ -3,8 +3,8 @@ package io.lockstep.raft.journal;
 import java.io.IOException;
 
 /**
- * Forced entries are missing from the log on disk, or altered. The node may have acknowledged them,
- * so it must not start from this log. The message says where the damage is and what to do.
+ * Thrown if entries that were forced to disk are missing or corrupt. The node may have acknowledged
+ * them, so it must not start from this log. The message says where the damage is and what to do.
  */
 public final class DamagedJournalException extends IOException {
   private static final long serialVersionUID = 1L;
@@ -14,17 +14,17 @@ public final class DamagedJournalException extends IOException {
   /**
    * Describes the damage.
    *
-   * @param place the segment's path
+   * @param path the path of the segment
    * @param position the damage begins at or after this byte of the segment
    * @param what the kind of damage
    */
-  public DamagedJournalException(String place, long position, String what) {
+  public DamagedJournalException(String path, long position, String what) {
     super(
-        damage(place, position, what)
+        damage(path, position, what)
             + ". This node may have acknowledged entries that are lost here, so it does not start."
             + " Keep the directory for inspection; if the other members are a majority, replace"
-            + " this member by one with an empty data directory.");
-    this.damage = damage(place, position, what);
+            + " this member with one that has an empty data directory.");
+    this.damage = damage(path, position, what);
   }
 
   /** The message without the advice. */
@@ -32,7 +32,7 @@ public final class DamagedJournalException extends IOException {
     return damage;
   }
 
-  private static String damage(String place, long position, String what) {
-    return "the log is damaged: " + place + ", at or after byte " + position + ": " + what;
+  private static String damage(String path, long position, String what) {
+    return "the log is damaged: " + path + ", at or after byte " + position + ": " + what;
   }
 }

@@ -14,20 +14,20 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Keeps each segment in a directory named by its number in ten digits. While a segment is created
- * or deleted its directory has another name, so that a start can delete what a crash left
- * unfinished.
+ * Keeps each segment in its own directory, whose name is the ten-digit segment number. While a
+ * segment is being created or deleted, the name has the suffix {@code .new}. After a crash, the
+ * next start deletes such directories.
  */
 public abstract class DirectorySegmentStore implements SegmentStore {
   private static final Pattern NAME = Pattern.compile("\\d{10}");
   private static final String UNFINISHED = ".new";
 
-  /** Matches the file with the records, whichever subclass has created it. */
+  /** A glob for the record file of a segment. It matches the file names of all subclasses. */
   private static final String RECORDS = "{records,*.cq4}";
 
   /**
    * On a copy-on-write file system, nothing is appended if less space than this is free. The node
-   * checks the space again before it has written that much.
+   * writes fewer bytes than this between two checks of the free space.
    */
   private static final long COPY_ON_WRITE_RESERVE_BYTES = 32 << 20;
 
@@ -85,7 +85,7 @@ public abstract class DirectorySegmentStore implements SegmentStore {
   /**
    * Creates a segment durably.
    *
-   * @param bytes the space that it needs
+   * @param bytes the disk space that the segment needs
    * @throws NoSpaceException if there is no space; nothing is left behind
    */
   protected final <S extends Segment> S create(long number, long bytes, Maker<S> maker)

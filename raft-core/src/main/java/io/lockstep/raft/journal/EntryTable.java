@@ -13,12 +13,13 @@ import java.util.List;
 final class EntryTable {
   private static final int CHUNK = 1 << 12;
 
-  /** The entry before the first one; its term is 0 if it is unknown. */
+  /** The entry just before the first entry of the log. Its term is 0 if unknown. */
   private EntryId base = EntryId.NONE;
 
   /**
-   * One slot for each index, in chunks of {@link #CHUNK}; the first chunk has the first entry. A
-   * slot has the segment in its upper half and the position in its lower half.
+   * One slot for each entry, in chunks of {@link #CHUNK} slots. The first chunk contains the first
+   * entry. A slot holds the segment number in its upper 32 bits and the position in its lower 32
+   * bits.
    */
   private final List<long[]> chunks = new ArrayList<>();
 
@@ -31,12 +32,12 @@ final class EntryTable {
   private long[] runTerm = new long[8];
   private int runs;
 
-  /** The last entry; without entries, the one before the first. */
+  /** The last entry, or {@link #base} if the table is empty. */
   EntryId last() {
     return isEmpty() ? base : new EntryId(runTerm[runs - 1], lastIndex);
   }
 
-  /** The index of the first entry; without entries, of the next one. */
+  /** The index of the first entry. If the table is empty, the index of the next entry. */
   long first() {
     return base.index() + 1;
   }
@@ -45,7 +46,7 @@ final class EntryTable {
     return lastIndex == base.index();
   }
 
-  /** The term of an entry or of the one before the first, which is 0 if it is unknown. */
+  /** The term of the entry at {@code index}, which may also be the index of {@link #base}. */
   long term(long index) {
     Invariant.check(
         index >= base.index() && index <= lastIndex, "the entry exists", index, lastIndex);
@@ -56,7 +57,7 @@ final class EntryTable {
     return runTerm[found >= 0 ? found : -found - 2];
   }
 
-  /** The number of the segment that has the entry. */
+  /** The number of the segment that contains the entry. */
   long segment(long index) {
     return location(index) >>> 32;
   }
@@ -66,7 +67,7 @@ final class EntryTable {
     return (int) location(index);
   }
 
-  /** Adds the entry after the last one. */
+  /** Adds an entry at the end. */
   void append(long term, long segment, int position) {
     Invariant.check(term >= last().term(), "terms rise", term, last().term());
     Invariant.check(
@@ -110,8 +111,9 @@ final class EntryTable {
   }
 
   /**
-   * The index of the first entry in {@code segment} or a newer one; the next index if there is
-   * none. Later entries are never in older segments.
+   * Returns the index of the first entry in {@code segment} or a newer segment, or the last index
+   * plus 1 if there is none. A binary search works because segment numbers never decrease along the
+   * log.
    */
   long firstIn(long segment) {
     long below = base.index();
@@ -149,7 +151,7 @@ final class EntryTable {
     System.arraycopy(runTerm, dropped, runTerm, 0, runs);
   }
 
-  /** The memory that the table uses, about. */
+  /** The approximate memory use of the table. */
   long bytes() {
     return Long.BYTES * ((long) CHUNK * chunks.size() + 2L * runFrom.length);
   }

@@ -15,7 +15,7 @@ public final class FileSegmentStore extends DirectorySegmentStore {
   private final Disk disk;
 
   /**
-   * Uses an existing directory.
+   * Creates a store in an existing directory.
    *
    * @param root the log's directory, which this process has locked
    */

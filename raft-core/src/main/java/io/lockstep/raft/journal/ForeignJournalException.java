@@ -2,7 +2,10 @@ package io.lockstep.raft.journal;
 
 import java.io.IOException;
 
-/** Another member or a later version wrote the log, so this node must not change it. */
+/**
+ * Thrown if another member or a later version of Lockstep wrote the log. This node must not change
+ * such a log.
+ */
 public final class ForeignJournalException extends IOException {
   private static final long serialVersionUID = 1L;
 

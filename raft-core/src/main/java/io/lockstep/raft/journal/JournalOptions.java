@@ -12,16 +12,17 @@ import java.io.IOException;
 /**
  * The owner and the sizes of a journal.
  *
- * @param owner marks the log as this member's; unique to each data directory
- * @param firstSegmentBytes the size of the segment that every start creates: small, so that
+ * @param owner identifies the member that owns the log; unique to each data directory
+ * @param firstSegmentBytes the size of the segment that every start creates. It is small, so that
  *     restarts do not fill the disk
  * @param segmentBytes the size of all other segments
- * @param recordBytesMax the largest record with its head; a segment has space for at least four
- * @param mayBeNew whether a log without segments may be new; otherwise its segments are lost
+ * @param recordBytesMax the maximum size of a record, including its head. A segment must have space
+ *     for at least four such records.
+ * @param mayBeNew whether the log may be new. If false, a log without segments counts as damaged.
  */
 public record JournalOptions(
     Bytes owner, int firstSegmentBytes, int segmentBytes, int recordBytesMax, boolean mayBeNew) {
-  /** The smallest segment. */
+  /** The minimum size of a segment. */
   public static final int BLOCK_BYTES_MIN = 64 << 10;
 
   private static final int BLOCK_BYTES_STEP = 4 << 10;
@@ -30,7 +31,7 @@ public record JournalOptions(
     checkBlock("firstSegmentBytes", firstSegmentBytes, recordBytesMax);
     checkBlock("segmentBytes", segmentBytes, recordBytesMax);
     if (recordBytesMax < 1024) {
-      throw new IllegalArgumentException("recordBytesMax is at least 1024: " + recordBytesMax);
+      throw new IllegalArgumentException("recordBytesMax must be at least 1024: " + recordBytesMax);
     }
     if (owner.isEmpty()) {
       throw new IllegalArgumentException("owner is empty");
@@ -39,7 +40,7 @@ public record JournalOptions(
 
   /**
    * The options of a node: a first segment of 12 MiB, others of 64 MiB, and records of up to 1.75
-   * MiB, since the largest request has 1.5 MiB.
+   * MiB, because a request can be up to 1.5 MiB.
    */
   public static JournalOptions standard(Bytes owner, boolean mayBeNew) {
     return new JournalOptions(owner, 12 << 20, 64 << 20, 7 << 18, mayBeNew);
@@ -61,7 +62,7 @@ public record JournalOptions(
     return standard(owner(identity.node(), identity.storage()), mayBeNew);
   }
 
-  /** The owner of a member's log. */
+  /** Encodes a node id and a storage id as the {@code owner} of a log. */
   public static Bytes owner(NodeId node, StorageId storage) {
     return new ByteWriter(64).text(node.text()).text(storage.text()).toBytes();
   }
@@ -69,7 +70,7 @@ public record JournalOptions(
   private static void checkBlock(String name, int blockBytes, int recordBytesMax) {
     if (blockBytes < BLOCK_BYTES_MIN || blockBytes % BLOCK_BYTES_STEP != 0) {
       throw new IllegalArgumentException(
-          name + " is at least 64 KiB and a multiple of 4 KiB: " + blockBytes);
+          name + " must be at least 64 KiB and a multiple of 4 KiB: " + blockBytes);
     }
     if (blockBytes * 5L / 8 < 4L * recordBytesMax) {
       throw new IllegalArgumentException(

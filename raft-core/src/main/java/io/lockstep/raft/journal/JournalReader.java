@@ -76,8 +76,8 @@ final class JournalReader implements LogReader {
   }
 
   /**
-   * An upper bound that is close to the entry's weight. It is the distance to the next entry if
-   * possible, because that needs no read.
+   * Returns a close upper bound for {@link Entry#weightBytes} of an entry. If possible, it uses the
+   * distance to the next entry in the segment, because that needs no disk read.
    */
   private long weightAtMost(long index) throws IOException {
     long segment = entries.segment(index);

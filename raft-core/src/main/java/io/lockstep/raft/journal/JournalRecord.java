@@ -4,8 +4,9 @@ package io.lockstep.raft.journal;
  * One record of the journal, without its payload.
  *
  * @param kindCode the code of the entry's kind; 0 for other records
- * @param segment the number of the segment that has the record
- * @param sequence the record's number, from 1, without gaps over all segments
+ * @param segment the number of the segment that contains the record
+ * @param sequence the sequence number of the record. Numbers start at 1 and continue without gaps
+ *     across segments.
  * @param forcedUpTo the highest sequence number that was forced when the record was written
  * @param index the entry's index; in a header, the index of the last entry before the segment; 0 in
  *     a mark
@@ -27,7 +28,7 @@ record JournalRecord(
   enum Type {
     /** The first record of a segment; its payload is a {@link SegmentHeader}. */
     HEADER(1),
-    /** An entry of the log. It replaces older entries with its index or a higher one. */
+    /** An entry of the log. It replaces all earlier entries with the same or a higher index. */
     ENTRY(2),
     /**
      * A record without an entry. It only states, in {@code forcedUpTo}, which records were forced.

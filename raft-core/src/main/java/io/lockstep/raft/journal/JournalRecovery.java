@@ -13,20 +13,21 @@ import org.jspecify.annotations.Nullable;
  * <p>Records are numbered without gaps. Each record states the highest number that was forced
  * before the record was written ({@link JournalRecord#forcedUpTo}).
  *
- * <p><em>Torn tail.</em> Example: records 1 to 3 were forced, and records 4 and 5 state this. The
- * power fails. Then record 4 is torn, and record 5 is intact. No forced record is missing, so the
- * start drops records 4 and 5. The node had not acknowledged their entries. The header of the next
- * segment becomes the new record 4, which makes the old record 5 invalid.
+ * <p><em>Torn tail.</em> Example: records 1 to 3 were forced, so records 4 and 5 have a {@code
+ * forcedUpTo} of 3. The power fails. Then record 4 is torn, and record 5 is intact. No forced
+ * record is missing, so recovery drops records 4 and 5. The node had not acknowledged their
+ * entries. The header of the next segment becomes the new record 4, which makes the old record 5
+ * invalid.
  *
  * <p><em>Damage.</em> Example: in the same log, record 3 is unreadable and record 4 is intact.
- * Record 4 states that record 3 was forced, so a forced record is missing. The node does not start,
- * or the repair keeps records 1 and 2.
+ * Record 4 states that record 3 was forced, so a forced record is missing. The node refuses to
+ * start. If repair is allowed, it keeps records 1 and 2 instead.
  *
  * <p><em>Reset.</em> Example: segment 1 has entries 1 to 100. The node installs a snapshot up to
  * entry 500, and begins segment 2 with a reset header: the log continues after entry 500. If the
- * node crashes before it has deleted segment 1, the newest reset header decides: the next start
- * deletes segment 1, and the log continues with entry 501. If the node crashes before the reset
- * header is durable, the next start reads the old log and resets it again.
+ * node crashes before it has deleted segment 1, the next start finds the reset header and deletes
+ * segment 1, and the log continues with entry 501. If the node crashes before the reset header is
+ * durable, the next start reads the old log and resets it again.
  *
  * <p>Without a reset header the log begins with the oldest segment. Older segments were compacted
  * or lost. Only the newest snapshot shows which of the two is true; see {@link
@@ -35,15 +36,15 @@ import org.jspecify.annotations.Nullable;
  * <h2>What stays ambiguous</h2>
  *
  * Damage looks like a torn tail if it destroys the last forced batch and every record after it,
- * because only later records state that the batch was forced. When the log is idle, it appends such
- * a record, a mark, but does not force it. Only a clean shutdown forces the mark. So a power cut
- * can remove the mark, and then damage to the last batch alone looks like a torn tail.
+ * because only later records state that the batch was forced. When the log is idle, it appends a
+ * mark, which is a record that only states this. The mark is not forced except at a clean shutdown,
+ * so a power cut can remove it. Then damage to the last batch alone looks like a torn tail.
  *
  * <h2>Repair</h2>
  *
- * Repair keeps the records before the first one that is missing or damaged: the log as it was at an
- * earlier time, perhaps with entries that were replaced later. A segment that is too short is
- * dropped as a whole, since it must not be written to.
+ * Repair keeps the records before the first missing or damaged one. The result is an earlier state
+ * of the log, which may contain entries that were replaced later. A segment whose file is too short
+ * is dropped entirely, because it must not be written to.
  */
 final class JournalRecovery {
   private final SegmentStore store;
@@ -54,12 +55,12 @@ final class JournalRecovery {
   /** Segments that are missing or too short. */
   private final NavigableMap<Long, DamagedJournalException> broken = new TreeMap<>();
 
-  /** The segment with the newest reset header; 0 for none. */
+  /** The number of the segment with the newest reset header; 0 if there is none. */
   private long start;
 
   private @Nullable DamagedJournalException damage;
 
-  /** With {@code repairs}, damage is returned in {@link Recovered} instead of thrown. */
+  /** If {@code repairs} is true, damage is returned in {@link Recovered} instead of thrown. */
   JournalRecovery(SegmentStore store, RecordCodec codec, JournalOptions options, boolean repairs) {
     this.store = store;
     this.codec = codec;
@@ -70,14 +71,15 @@ final class JournalRecovery {
   /**
    * The recovered log.
    *
-   * @param beforeReset segments older than the newest reset, closed, to be deleted at once
-   * @param segments the segments to keep, open, by number
-   * @param toDelete the other segments, closed, to be deleted once the header of the next segment
-   *     is durable
+   * @param beforeReset the segments older than the newest reset. They are closed, and the caller
+   *     deletes them immediately.
+   * @param segments the segments to keep, by number. They are open.
+   * @param toDelete all other segments. They are closed, and the caller deletes them once the
+   *     header of the next segment is durable.
    * @param nextNumber higher than the number of any segment found
    * @param entriesBefore for each segment, the index of the last entry before it
-   * @param sum over the records in the segments to keep
-   * @param damage null if there is none
+   * @param sum the last sequence number and the chain hash of the records in {@code segments}
+   * @param damage the damage that was found; null if there is none
    * @param seenUpTo the highest index in any record
    */
   record Recovered(
@@ -94,7 +96,7 @@ final class JournalRecovery {
   /**
    * Reads the log. All returned entries are durable.
    *
-   * @throws DamagedJournalException if forced entries are missing, unless it repairs
+   * @throws DamagedJournalException if forced entries are missing, and {@code repairs} is false
    * @throws ForeignJournalException if another member or a later version wrote the log
    */
   Recovered recover() throws IOException {
@@ -133,12 +135,13 @@ final class JournalRecovery {
     JournalReplay replay = new JournalReplay(store, codec);
     JournalReplay.Sum sum = replay.sum();
     List<Segment> unused = new ArrayList<>();
-    // The last segments so far that have no content. They are dropped unless content follows.
+    // The segments without content at the end of the log so far. They are dropped unless a later
+    // segment has content.
     List<Segment> trailingEmpty = new ArrayList<>();
     for (Segment segment : segments.values()) {
       JournalReplay.Sum before = replay.sum();
       long limit = validUpTo.getOrDefault(segment.number(), Long.MAX_VALUE);
-      if (segment.number() < damagedFrom && !readsToItsEnd(replay, segment, limit)) {
+      if (segment.number() < damagedFrom && !tryReplay(replay, segment, limit)) {
         damagedFrom = segment.number();
       }
       if (replay.sum().equals(before)) {
@@ -177,7 +180,7 @@ final class JournalRecovery {
     damage = found;
   }
 
-  private boolean readsToItsEnd(JournalReplay replay, Segment segment, long limit)
+  private boolean tryReplay(JournalReplay replay, Segment segment, long limit)
       throws IOException {
     try {
       replay.read(segment, limit);
@@ -196,11 +199,14 @@ final class JournalRecovery {
     }
   }
 
-  /** Closes these segments, removes them from {@code segments}, and returns their numbers. */
-  private static List<Long> close(List<Segment> some, NavigableMap<Long, Segment> segments)
+  /**
+   * Closes the segments in {@code toClose}, removes them from {@code segments}, and returns their
+   * numbers.
+   */
+  private static List<Long> close(List<Segment> toClose, NavigableMap<Long, Segment> segments)
       throws IOException {
     List<Long> numbers = new ArrayList<>();
-    for (Segment segment : some) {
+    for (Segment segment : toClose) {
       numbers.add(segment.number());
       segments.remove(segment.number());
       segment.close();
@@ -209,9 +215,9 @@ final class JournalRecovery {
   }
 
   /**
-   * Returns, for each segment from the newest reset on, the highest sequence number that is still
-   * valid: the header of a newer segment makes older records with its own number or a higher one
-   * invalid. Also sets {@link #start}, and moves segments that are too short to {@link #broken}.
+   * Returns the highest valid sequence number for each segment, from the newest reset on. A segment
+   * header with sequence number n invalidates all records in older segments that have number n or
+   * higher. Also sets {@link #start}, and moves segments that are too short to {@link #broken}.
    */
   private NavigableMap<Long, Long> validUpTo(NavigableMap<Long, Segment> segments)
       throws IOException {

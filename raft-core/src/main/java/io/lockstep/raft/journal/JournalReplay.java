@@ -22,16 +22,16 @@ final class JournalReplay {
   private long lastSegmentWithContent;
   private long seenUpTo;
 
-  /** The highest sequence number that was forced according to a valid record. */
+  /** The highest {@link JournalRecord#forcedUpTo} in any valid record. */
   private long highestForced;
 
   private @Nullable Segment lastSegment;
   private int lastEnd;
 
-  /** The position in the last segment from which on accepted records may not have been forced. */
+  /** A position in the last segment. Accepted records at or after it may not have been forced. */
   private int unprovenFrom;
 
-  /** The number of the last record and the chain hash of all records up to it. */
+  /** The sequence number of the last record, and the chain hash of all records so far. */
   record Sum(long lastSequence, long chain) {}
 
   JournalReplay(SegmentStore store, RecordCodec codec) {
@@ -58,7 +58,8 @@ final class JournalReplay {
   }
 
   /**
-   * The number of the newest segment that has an entry or says where the log begins; 0 for none.
+   * The number of the newest segment that contains an entry or defines where the log begins; 0 if
+   * there is none.
    */
   long lastSegmentWithContent() {
     return lastSegmentWithContent;
@@ -102,7 +103,7 @@ final class JournalReplay {
     }
   }
 
-  /** Writes and forces again the accepted records that may not have been forced. */
+  /** Rewrites and forces the accepted records that may not be durable yet. */
   void rewriteTail() throws IOException {
     if (lastSegment != null) {
       lastSegment.rewrite(unprovenFrom, lastEnd);
@@ -110,8 +111,8 @@ final class JournalReplay {
   }
 
   /**
-   * The first header says where the log begins. Each later header must continue the segment before
-   * it.
+   * Processes a segment header. The first header defines where the log begins. Each later header
+   * must match the end of the previous segment.
    */
   private void begin(Segment segment, RecordScan scan, JournalRecord record) throws IOException {
     String place = store.describe(segment.number());
@@ -132,7 +133,7 @@ final class JournalReplay {
       throw new DamagedJournalException(
           place, scan.position(), "it does not continue the segment before it");
     }
-    if (!endedAt(last)) {
+    if (!canContinueAfter(last)) {
       throw new DamagedJournalException(
           place,
           scan.position(),
@@ -143,10 +144,11 @@ final class JournalReplay {
   }
 
   /**
-   * Whether the log has {@code last}, which was its last entry when a segment was begun. Entries
-   * after {@code last} had been truncated by then, but are still in the older segments.
+   * Returns whether the log contains {@code last}, the entry that a segment header names as its
+   * predecessor. The log may go beyond {@code last}: those entries were truncated before the
+   * segment began, but their records are still in older segments.
    */
-  private boolean endedAt(EntryId last) {
+  private boolean canContinueAfter(EntryId last) {
     long before = entries.first() - 1;
     if (last.index() < before || last.index() == before && entries.term(before) == 0) {
       restartAfterCompaction(last);
@@ -190,12 +192,12 @@ final class JournalReplay {
   /**
    * Drops all entries read so far and continues after {@code before}. Example: segment 1 has
    * entries 1 to 5, segment 2 has 6 to 10, and segment 3 replaces them from 4 on. Compaction
-   * deletes segments 1 and 2, but the process ends when only segment 1 is deleted. So the log seems
-   * to begin with entry 6, until segment 3 continues after entry 3. Entries 1 to 3 are in a
-   * snapshot, or segment 1 would have been kept.
+   * deletes segments 1 and 2, but the process crashes after deleting only segment 1. The log then
+   * seems to begin with entry 6, until the replay finds that segment 3 continues after entry 3.
+   * Entries 1 to 3 are in a snapshot, or segment 1 would have been kept.
    *
-   * @param before the entry before the next one. Its term is 0 if no record has the term; then only
-   *     the snapshot has it
+   * @param before the predecessor of the next entry. Its term is 0 if no record contains that term;
+   *     then only the snapshot has it.
    */
   private void restartAfterCompaction(EntryId before) {
     entries.restart(before);

@@ -78,19 +78,19 @@ final class RecordCodec {
     return (int) INT.get(source, at) == MAGIC;
   }
 
-  /** The length in the head at {@code at}, which may be damaged. */
+  /** Reads the length field of the record at {@code at}. The value may be corrupt. */
   static int statedLength(byte[] source, int at) {
     return (int) INT.get(source, at + 8);
   }
 
-  /** The segment in the head at {@code at}, which may be damaged. */
+  /** Reads the segment field of the record at {@code at}. The value may be corrupt. */
   static long statedSegment(byte[] source, int at) {
     return (long) LONG.get(source, at + 16);
   }
 
   /**
-   * Whether a complete record with a correct checksum begins at {@code at} and ends by {@code
-   * limit}.
+   * Whether a complete record with a correct checksum begins at {@code at} and ends at or before
+   * {@code limit}.
    */
   boolean isRecord(byte[] source, int at, int limit) {
     if (limit - at < HEAD_BYTES || !startsRecord(source, at)) {
@@ -104,7 +104,7 @@ final class RecordCodec {
         && checksum(source, at, length, typeCode) == storedChecksum(source, at);
   }
 
-  /** The checksum in the head at {@code at}. */
+  /** Reads the checksum field of the record at {@code at}. */
   static int storedChecksum(byte[] source, int at) {
     return (int) INT.get(source, at + 4);
   }
@@ -127,7 +127,7 @@ final class RecordCodec {
     return Bytes.copyOf(source, at + HEAD_BYTES, at + statedLength(source, at));
   }
 
-  /** The chain hash after one more record. */
+  /** Adds the checksum of one record to the chain hash, a running hash over all records. */
   static long chain(long before, int checksum) {
     return Long.rotateLeft(before, 23) * 0x9E3779B97F4A7C15L + (checksum & 0xffffffffL) + 1;
   }

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Finds all intact records in one segment by scanning its bytes. So a damaged record does not hide
- * those after it.
+ * Finds all intact records in one segment by scanning its bytes, so that a damaged record does not
+ * hide the records after it.
  */
 final class RecordScan {
   private static final int WINDOW_BYTES = 1 << 20;
@@ -35,12 +35,12 @@ final class RecordScan {
 
   /** Moves to the next record; false when there is none. */
   boolean next() throws IOException {
-    while (reach(RecordCodec.HEAD_BYTES)) {
+    while (ensureAvailable(RecordCodec.HEAD_BYTES)) {
       if (!skipToStart()) {
         continue;
       }
       int stated = statedLength();
-      if (stated > 0 && reach(stated) && codec.isRecord(window, at, at + stated)) {
+      if (stated > 0 && ensureAvailable(stated) && codec.isRecord(window, at, at + stated)) {
         position = (int) (windowFrom + at);
         end = position + stated;
         return true;
@@ -83,7 +83,10 @@ final class RecordScan {
     return RecordCodec.storedChecksum(window, (int) (position - windowFrom));
   }
 
-  /** The length in the head of a possible record; 0 if it cannot be one of this segment. */
+  /**
+   * Reads the length field of a possible record. Returns 0 if its length or its segment number
+   * shows that it is not a record of this segment.
+   */
   private int statedLength() {
     int stated = RecordCodec.statedLength(window, at);
     boolean possible =
@@ -97,7 +100,7 @@ final class RecordScan {
    * Skips the current record, then loads {@code bytes} from there into the window. Returns false if
    * the segment has fewer bytes left.
    */
-  private boolean reach(int bytes) throws IOException {
+  private boolean ensureAvailable(int bytes) throws IOException {
     if (position >= 0) {
       int recordBytes = end - position;
       position = -1;

@@ -4,7 +4,7 @@ import io.lockstep.raft.Entry;
 import java.io.IOException;
 import java.util.List;
 
-/** Decides whether the entries from the damage on may be dropped. */
+/** Decides whether a repair may drop the damaged entry and all entries after it. */
 @FunctionalInterface
 public interface RepairPolicy {
   /**

@@ -19,13 +19,13 @@ public interface Segment extends AutoCloseable {
   int read(long position, ByteBuffer target) throws IOException;
 
   /**
-   * Writes the bytes of this range again and forces the segment. Another force alone is not enough
-   * if a force has failed in an earlier process: then the kernel may hold bytes that are not on the
-   * disk and that it does not write again.
+   * Writes the bytes of this range again and forces the segment. A force alone is not enough: if a
+   * force failed in an earlier process, the page cache may hold bytes that never reached the disk,
+   * and the kernel does not retry writing them.
    */
   void rewrite(long from, long toExclusive) throws IOException;
 
-  /** Does not force anything. */
+  /** Closes the segment without forcing it. */
   @Override
   void close() throws IOException;
 }

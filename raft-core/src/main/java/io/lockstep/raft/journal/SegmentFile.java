@@ -8,14 +8,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
 
-/** A segment in a file. Reads also see bytes that were written through a mapping of the file. */
+/**
+ * A segment in a file. Reads also see bytes that were written through a memory mapping of the file.
+ */
 public class SegmentFile implements Segment {
   private static final int REWRITE_BYTES = 1 << 20;
 
   private final long number;
   private final FileChannel channel;
 
-  /** Closes {@code channel} when the segment is closed. */
+  /** Creates a segment that owns {@code channel} and closes it in {@link #close}. */
   public SegmentFile(long number, FileChannel channel) {
     this.number = number;
     this.channel = channel;
@@ -62,7 +64,7 @@ public class SegmentFile implements Segment {
     channel.force(false);
   }
 
-  /** Also forces bytes that were written through a mapping of the file. */
+  /** Forces the file, including bytes that were written through a memory mapping. */
   public void force() throws IOException {
     channel.force(false);
   }

@@ -8,9 +8,9 @@ import io.lockstep.raft.bytes.Bytes;
  * The payload of a segment's first record. The record itself has the index and term of the last
  * entry before the segment.
  *
- * @param reset whether the log was reset: it begins with this segment, after that entry, and older
- *     segments are invalid
- * @param length the segment's length when it was created: a shorter file was cut off
+ * @param reset whether the log was reset. If so, the log begins with this segment, and older
+ *     segments are invalid.
+ * @param length the segment's length when it was created. A shorter file has been truncated.
  * @param chain the chain hash of all records before this segment
  * @param owner see {@link JournalOptions#owner()}
  */
@@ -36,7 +36,7 @@ record SegmentHeader(boolean reset, long length, long chain, Bytes owner) {
         .toBytes();
   }
 
-  /** Throws {@link UnknownVersion} for another format. */
+  /** Decodes a header. Throws {@link UnknownVersion} if it has another format version. */
   static SegmentHeader decode(Bytes payload) {
     ByteReader reader = new ByteReader(payload);
     int version = reader.i32();

@@ -34,11 +34,11 @@ final class SegmentPreparation implements Runnable {
     this.blockBytes = blockBytes;
   }
 
-  /** Creates the segment unless another thread has begun to. */
+  /** Creates the segment unless another thread has already started to create it. */
   @Override
   public void run() {
     if (begun.compareAndSet(false, true)) {
-      // Remains if make() throws an Error, so that await() still ends.
+      // This result is used if make() throws an Error, so that await() still returns.
       Result made = new Result.Failed(new IOException("segment " + number + " was not created"));
       try {
         made = make();
@@ -54,15 +54,15 @@ final class SegmentPreparation implements Runnable {
     return result;
   }
 
-  /** Creates the segment on this thread, or waits for the thread that has begun to. */
+  /** Creates the segment on this thread, or waits if another thread is already creating it. */
   Result finish() throws IOException {
     run();
     return await();
   }
 
   /**
-   * Prevents the creation, and returns null. If the creation has already begun, waits for its
-   * result.
+   * Cancels the creation and returns null. If the creation has already begun, waits for it and
+   * returns its result instead.
    */
   @Nullable Result cancel() throws IOException {
     return begun.compareAndSet(false, true) ? null : await();

@@ -16,13 +16,13 @@ public interface SegmentStore extends AutoCloseable {
   long[] list() throws IOException;
 
   /**
-   * Creates a segment of zeroes. When this returns, the segment survives a power cut, and its space
-   * is reserved if {@link #keepsBlocks}. Called by one thread at a time, which may be another than
-   * the log thread.
+   * Creates a zero-filled segment. When this returns, the segment survives a power cut, and its
+   * space is reserved if {@link #keepsBlocks}. Called by one thread at a time, not necessarily the
+   * log thread.
    *
    * @param number higher than that of any earlier segment
-   * @param blockBytes at least 64 KiB and a multiple of 4 KiB; the store may use a quarter of it
-   *     for itself, and {@link Segment#length} may be more
+   * @param blockBytes the size of the segment, at least 64 KiB and a multiple of 4 KiB. The store
+   *     may use a quarter of it for its own purposes, and {@link Segment#length} may be larger.
    * @throws NoSpaceException if the disk is full; nothing is left behind, and the store stays
    *     usable
    */
@@ -36,7 +36,10 @@ public interface SegmentStore extends AutoCloseable {
     return true;
   }
 
-  /** The room for appends to existing segments; always ample if {@link #keepsBlocks}. */
+  /**
+   * Whether the disk has space for appends to existing segments. Always {@link Room#AMPLE} if
+   * {@link #keepsBlocks} is true.
+   */
   default Room roomToWrite() throws IOException {
     return Room.AMPLE;
   }

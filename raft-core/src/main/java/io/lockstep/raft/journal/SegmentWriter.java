@@ -9,11 +9,11 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers records, buffers them and appends them to the current segment. */
+/** Assigns sequence numbers to records, buffers them and appends them to the current segment. */
 final class SegmentWriter {
   private static final int MARK_BYTES = RecordCodec.HEAD_BYTES;
 
-  /** Space that entries leave free for a mark. */
+  /** The space at the end of a segment that is reserved for a mark. */
   private static final int MARK_ROOM_BYTES = 2 * MARK_BYTES;
 
   private static final int BUFFERED_ENTRIES_MAX = 1024;
@@ -120,37 +120,45 @@ final class SegmentWriter {
     }
   }
 
-  /** Continues in {@code started} once the current segment is durable. */
-  void begin(AppendableSegment started) throws IOException {
+  /** Forces the current segment, and then switches to the segment {@code next}. */
+  void begin(AppendableSegment next) throws IOException {
     flush();
-    begin(started, false);
+    begin(next, false);
   }
 
-  /** Drops all entries and continues after {@code last}, in {@code started}. */
-  void beginAfter(EntryId last, AppendableSegment started) throws IOException {
+  /**
+   * Drops all entries and switches to the segment {@code next}. The next entry follows {@code
+   * last}.
+   */
+  void beginAfter(EntryId last, AppendableSegment next) throws IOException {
     flush();
     entries.restart(last);
-    begin(started, true);
+    begin(next, true);
   }
 
-  private void begin(AppendableSegment started, boolean reset) throws IOException {
+  private void begin(AppendableSegment next, boolean reset) throws IOException {
     forceAll();
     if (segment != null) {
       segment.seal();
     }
-    segment = started;
-    SegmentHeader header = new SegmentHeader(reset, started.length(), chain, options.owner());
+    segment = next;
+    SegmentHeader header = new SegmentHeader(reset, next.length(), chain, options.owner());
     buffer(JournalRecord.Type.HEADER, 0, entries.last(), 0, header.encode());
   }
 
-  /** Forces the log, and a mark that shows the next start whether entries are missing. */
+  /**
+   * Forces the log, and then appends and forces a mark. The mark lets the next start detect missing
+   * entries.
+   */
   void close() throws IOException {
     force();
     mark();
     forceAll();
   }
 
-  /** Forces the segment even if only marks are not forced yet. */
+  /**
+   * Forces all records. Unlike {@link #force}, it does so even if all unforced records are marks.
+   */
   private void forceAll() throws IOException {
     if (segment != null && lastSequence > forced) {
       segment.force();

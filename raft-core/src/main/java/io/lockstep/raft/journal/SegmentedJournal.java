@@ -21,22 +21,22 @@ import org.jspecify.annotations.Nullable;
  * <h2>Durability</h2>
  *
  * An entry is durable when the {@link #force} after its append has returned. A segment is forced
- * before the header of the next one is written. {@link JournalRecovery} explains how a start tells
- * a torn tail from damage.
+ * before the header of the next one is written. {@link JournalRecovery} explains how recovery
+ * distinguishes a torn tail from damage.
  *
  * <h2>Compaction</h2>
  *
  * Whole segments are deleted, from the oldest on, when none of their entries are needed. The order
- * matters: if a newer segment went first, entries that it had replaced would become valid again. A
- * reset begins a segment whose header says where the log continues; all older segments are deleted
- * once that header is durable, or by the next start.
+ * matters: if a newer segment were deleted first, the entries that it had replaced would become
+ * valid again. A reset begins a segment whose header says where the log continues; all older
+ * segments are deleted once that header is durable, or by the next start.
  *
  * <h2>Full disk</h2>
  *
  * While entries fill one segment, the next one is created and its disk blocks are allocated. If
  * there is no space for it, the rest of the current segment is the reserve ({@link Room#RESERVE}).
- * When that is used up, {@link #append} takes no entries ({@link Room#NONE}) until a segment could
- * be created; this is tried at most once a second.
+ * When that is used up, {@link #append} accepts no entries ({@link Room#NONE}) until a new segment
+ * exists. The journal retries creating it at most once a second.
  */
 public final class SegmentedJournal implements LogStore {
   private static final long RETRY_NANOS = 1_000_000_000L;
@@ -92,8 +92,8 @@ public final class SegmentedJournal implements LogStore {
   /**
    * Recovers the log and opens a new segment. All entries in the returned log are durable.
    *
-   * @param background prepares segments: one task at a time, with some 100 ms of disk work each;
-   *     may run it on the calling thread
+   * @param background creates segments. It gets one task at a time, each with roughly 100 ms of
+   *     disk work, and may run the task on the calling thread.
    * @param nanoTime a monotonic clock
    * @throws DamagedJournalException if forced entries are missing
    * @throws ForeignJournalException if another member or a later version wrote the log
@@ -287,9 +287,10 @@ public final class SegmentedJournal implements LogStore {
   }
 
   /**
-   * The newest segment, at most {@code needed}, whose first valid entry directly follows its
-   * header. The header then has the term of the entry before, which is needed when this segment is
-   * the oldest one.
+   * Returns the number of the oldest segment that compaction must keep. This is the newest segment,
+   * not newer than {@code needed}, whose first valid entry directly follows the entry named in its
+   * header. Once older segments are deleted, recovery needs that header to learn the term of the
+   * preceding entry.
    */
   private long oldestToKeep(long needed) {
     long number = needed;
@@ -365,7 +366,7 @@ public final class SegmentedJournal implements LogStore {
   }
 
   /**
-   * The room according to the preparation of the next segment.
+   * Derives the {@link Room} from the state of the next segment.
    *
    * <pre>
    * next segment     can append   last preparation   room
@@ -396,7 +397,10 @@ public final class SegmentedJournal implements LogStore {
     };
   }
 
-  /** Forces the log, and a mark that shows the next start whether entries are missing. */
+  /**
+   * Forces the log and closes it. If there is space, also appends and forces a mark, which lets the
+   * next start detect missing entries.
+   */
   @Override
   public void close() throws IOException {
     try {
@@ -430,7 +434,10 @@ public final class SegmentedJournal implements LogStore {
     return true;
   }
 
-  /** Waits for the segment in preparation; null if there is no space for it. */
+  /**
+   * Waits until the next segment is created, and returns it. Returns null if there is no space for
+   * it.
+   */
   private @Nullable AppendableSegment nextSegment() throws IOException {
     if (store.roomToWrite() == Room.NONE) {
       return null;

@@ -1,4 +1,7 @@
-/** The durable log: records in segment files, and their recovery at a start. One thread uses it. */
+/**
+ * The durable log. It stores records in segment files and recovers them when the node starts. Only
+ * the log thread uses it.
+ */
 @NullMarked
 package io.lockstep.raft.journal;
 

@@ -23,18 +23,23 @@ import net.openhft.posix.MAdviseFlag;
 import net.openhft.posix.PosixAPI;
 
 /**
- * A segment in a Chronicle queue. Chronicle writes through a mapping of the queue's file. Reads and
- * forces use a separate channel, because Chronicle's own sync flushes only a part of the file and
- * ignores errors.
+ * A segment in a Chronicle queue. Chronicle writes through a memory mapping of the queue's file.
+ * Reads and forces use a separate channel, because Chronicle's own sync flushes only a part of the
+ * file and ignores errors.
  *
  * <p>A write to the mapping throws an {@link InternalError} if the disk fails. It is converted to
  * an {@link IOException}.
  */
 final class ChronicleSegment extends SegmentFile implements AppendableSegment {
-  /** Chronicle indexes one of this many messages. The log does not use the index. */
+  /**
+   * The number of messages for each entry of Chronicle's index. The log does not use that index.
+   */
   private static final int INDEX_SPACING = 64;
 
-  /** The pages that {@link #prefetch} requests at once. Linux may ignore more than this. */
+  /**
+   * How many bytes {@link #prefetch} requests at once. Linux may ignore the rest of a larger
+   * request.
+   */
   private static final int PREFETCH_BYTES = 128 << 10;
 
   private final ChronicleQueue queue;
@@ -64,7 +69,7 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
     this.position = position;
   }
 
-  /** Creates a queue with all its blocks, and forces it. */
+  /** Creates a queue, allocates all its disk blocks, and forces it. */
   static ChronicleSegment create(Path directory, long number, int blockBytes, Disk disk)
       throws IOException {
     ChronicleQueue queue = null;
@@ -107,17 +112,19 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
   }
 
   /**
-   * Makes Linux load single pages of the mapping. Pages of a segment may leave the page cache
-   * before they are written to. With read-ahead Linux loads them again in pieces of up to
-   * megabytes, and a write to such a piece makes the next force write all of it.
+   * Disables read-ahead, so that Linux loads the mapping one page at a time. Pages of a segment may
+   * be evicted from the page cache before they are written to. With read-ahead, Linux reloads them
+   * in units of up to several megabytes. After one write to such a unit, the next force writes the
+   * whole unit to disk.
    */
   private static void disableReadAhead(ExcerptAppender appender, int blockBytes) {
     advise(appender, 0, blockBytes, MAdviseFlag.MADV_RANDOM);
   }
 
   /**
-   * Makes Linux load the pages up to {@code end} and some more in the background, as single pages.
-   * Otherwise an append waits for the disk at each page that has left the page cache.
+   * Asks Linux to load the pages up to {@code end} and a little beyond. Linux loads them in the
+   * background, as single pages. Otherwise an append waits for the disk at each page that has left
+   * the page cache.
    */
   private void prefetch(int end) {
     while (prefetched < Math.min(limit, end + PREFETCH_BYTES)) {
@@ -131,7 +138,10 @@ final class ChronicleSegment extends SegmentFile implements AppendableSegment {
     PosixAPI.posix().madvise(mapped.addressForRead(0) + from, bytes, advice);
   }
 
-  /** The smallest index that is large enough if all messages have the smallest size. */
+  /**
+   * Returns the smallest {@code indexCount} that lets Chronicle index a segment full of
+   * minimum-size messages.
+   */
   private static int indexCount(int blockBytes) {
     int count = 8;
     while (count * count * INDEX_SPACING < blockBytes / 64) {

@@ -10,15 +10,15 @@ import java.nio.file.Path;
  * Keeps each segment in a Chronicle queue with one cycle. Each append is one message with several
  * records.
  *
- * <p>Records are read from the file without Chronicle, because its structures have no checksums.
- * Only the process that created a queue appends to it: in a reopened queue Chronicle might append
- * after a gap.
+ * <p>Records are read from the file without Chronicle, because Chronicle's own structures have no
+ * checksums. Only the process that created a queue appends to it: in a reopened queue Chronicle
+ * might append after a gap.
  */
 public final class ChronicleSegmentStore extends DirectorySegmentStore {
   private final Disk disk;
 
   /**
-   * Uses an existing directory.
+   * Creates a store in an existing directory.
    *
    * @param root the log's directory, which this process has locked
    */
@@ -27,7 +27,10 @@ public final class ChronicleSegmentStore extends DirectorySegmentStore {
     this.disk = disk;
   }
 
-  /** {@inheritDoc} The first call in a process takes about a second, since Chronicle starts. */
+  /**
+   * {@inheritDoc} The first call in a process takes about a second, because Chronicle initializes
+   * itself.
+   */
   @Override
   public AppendableSegment create(long number, int blockBytes) throws IOException {
     return create(
