@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts connections from peers: a limited number in all, and one link from each peer. Owned by
- * the event loop.
+ * Accepts connections from peers. It limits the total number of connections, and keeps at most one
+ * link from each peer. Owned by the event loop.
  */
 final class Acceptor {
   private final PeerContext local;
@@ -32,7 +32,10 @@ final class Acceptor {
   /** Called for each peer that connects. */
   @FunctionalInterface
   interface ConnectListener {
-    /** {@code moved} says whether the peer has another address than at its last connection. */
+    /**
+     * Called after the handshake. {@code moved} is true if the address of the peer has changed
+     * since its last connection.
+     */
     void onConnected(NodeId peer, boolean moved);
   }
 
@@ -47,7 +50,7 @@ final class Acceptor {
             new NetServerOptions().setTcpNoDelay(true).setReuseAddress(true));
   }
 
-  /** Listens; the future fails, with the address in its message, when that is not possible. */
+  /** Starts listening, and returns the port. If that fails, the error message names the address. */
   Future<Integer> listen() {
     PeerAddress address = local.options.listen();
     PeerTls tls = local.tls;

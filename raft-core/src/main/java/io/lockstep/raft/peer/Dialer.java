@@ -50,7 +50,7 @@ final class Dialer {
      * The address of the peer is unknown, no connection could be opened, or the connection closed
      * during the handshake.
      *
-     * @param listening false if each dialed address answered that no process listens on the port
+     * @param listening false if every dialed address refused the connection
      */
     record Unreachable(String why, boolean listening) implements Answer {}
   }
@@ -83,12 +83,12 @@ final class Dialer {
     private final Set<InetSocketAddress> dialed = new LinkedHashSet<>();
     private Iterator<InetAddress> ipAddresses = Collections.emptyIterator();
 
-    /** The address whose host has the {@link #ipAddresses}; null at the beginning. */
+    /** The peer address that was resolved to {@link #ipAddresses}; null before the first lookup. */
     private @Nullable PeerAddress address;
 
     private Answer latest;
 
-    /** Whether a process may listen at one of the dialed addresses. */
+    /** Whether a process might be listening at one of the dialed addresses. */
     private boolean listening;
 
     Search(NodeId peer, Purpose purpose) {
@@ -174,7 +174,10 @@ final class Dialer {
     }
   }
 
-  /** Whether this node itself listens on {@code address}, which a peer may have used before. */
+  /**
+   * Whether this node itself listens on {@code address}. This can happen if the node has taken over
+   * the former address of a peer.
+   */
   private boolean isOwn(InetSocketAddress address) {
     PeerAddress own = local.options.listen();
     return address.getPort() == own.port()
@@ -193,7 +196,10 @@ final class Dialer {
     };
   }
 
-  /** Only the message of the exception tells a refused connection from other failures. */
+  /**
+   * Converts a failure to connect into an answer. Only the exception message distinguishes a
+   * refused connection from other failures.
+   */
   private static Answer notConnected(Throwable failure) {
     String why = String.valueOf(failure.getMessage());
     boolean refused = failure instanceof ConnectException && why.contains("Connection refused");

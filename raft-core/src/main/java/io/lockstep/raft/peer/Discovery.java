@@ -11,9 +11,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes all nodes of {@code --cluster} until the first start is decided. It sends one probe at a
- * time to each peer, because {@link FirstStart} needs the answers of a peer in the order in which
- * the peer gave them. Owned by the event loop.
+ * Probes all nodes of {@code --cluster} at the first start, until this node can decide whether to
+ * form a cluster, join one, or refuse to start. It sends one probe at a time to each peer, because
+ * {@link FirstStart} needs the answers of a peer in the order in which the peer gave them. Owned by
+ * the event loop.
  */
 final class Discovery {
   /** The pause before the next probe of a peer whose answer has changed the decision. */
@@ -96,7 +97,10 @@ final class Discovery {
     }
   }
 
-  /** What the first start waits for; empty before it begins. Any thread. */
+  /**
+   * Describes what the first start is waiting for; empty before it begins. Any thread may call
+   * this.
+   */
   String waiting() {
     return waiting;
   }

@@ -4,8 +4,9 @@ import java.util.zip.CRC32C;
 
 /**
  * The checksum of a frame: CRC32C over the session, the number of the frame on its connection, and
- * the frame's length, kind and payload. Session and number are not sent, so the check also detects
- * frames that are repeated, missing, out of order, or from another connection. Not thread-safe.
+ * the frame's length, kind and payload. The session and the frame number are not part of the frame,
+ * so the check also detects frames that are repeated, missing, out of order, or from another
+ * connection. Not thread-safe.
  */
 final class FrameChecksum {
   private final CRC32C crc = new CRC32C();

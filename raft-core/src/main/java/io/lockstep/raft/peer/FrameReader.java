@@ -6,11 +6,11 @@ import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits the bytes that arrive on one connection into frames. Allocates memory for bytes that have
- * arrived, never for a length that a frame announces. Owned by the connection's event loop.
+ * Splits the bytes that arrive on one connection into frames. The buffer grows only as bytes
+ * arrive, never because a frame announces a large length. Owned by the connection's event loop.
  */
 final class FrameReader {
-  /** Length and checksum. */
+  /** The size of a frame header, which holds the length and the checksum. */
   static final int HEADER_BYTES = 8;
 
   private static final int CAPACITY_MIN = 4 << 10;
@@ -115,7 +115,7 @@ final class FrameReader {
     }
   }
 
-  /** Whether these four bytes begin an alert or a handshake of TLS. */
+  /** Whether these four bytes begin a TLS alert or handshake record. */
   private static boolean isTlsRecord(int firstBytes) {
     int typeAndVersion = firstBytes >>> 8;
     return typeAndVersion >= 0x15_0300 && typeAndVersion <= 0x15_0304

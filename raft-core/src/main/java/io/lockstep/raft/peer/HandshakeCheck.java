@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The nodes may know different memberships, because one of them has not received the latest
  * membership entry yet. They must be able to exchange messages nevertheless: a server accepts
  * entries from a leader, and votes for a candidate, that its own configuration does not list (Raft
- * thesis, 4.1). So only the node that knows the later membership must list the other node, with its
- * storage id. If both know the same membership, each must list the other.
+ * thesis, 4.1). So the check uses only the later of the two memberships: the node that knows it
+ * must list the other node with the right storage id. If both know the same membership, each must
+ * list the other.
  */
 final class HandshakeCheck {
   private HandshakeCheck() {}
@@ -81,7 +82,7 @@ final class HandshakeCheck {
                 + own.storage());
   }
 
-  /** Returns a rejection if {@code hello} was meant for another node than {@code own}. */
+  /** Returns a rejection if {@code hello} was meant for a node other than {@code own}. */
   static @Nullable Rejection checkIntended(Identity own, Hello hello) {
     return hello.intended().equals(own.node())
         ? null

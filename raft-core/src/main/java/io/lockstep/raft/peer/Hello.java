@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param intended the node that the sender wants to reach
  * @param introduction the identity of the sender, and the nodes that it knows
  * @param membershipEntry the log entry with the membership that the sender knows. If two nodes know
- *     different memberships, the one with the later entry is valid.
+ *     different memberships, the one with the later entry takes precedence.
  * @param address where the sender listens for peers; empty when it has no such address
  */
 record Hello(
@@ -86,7 +86,7 @@ record Hello(
     target.varint(membershipEntry.term()).varint(membershipEntry.index()).text(address);
   }
 
-  /** Decodes a hello. Rejects another protocol or version by its first bytes. */
+  /** Decodes a hello. Checks the magic number and the protocol version first. */
   static Hello decode(ByteReader source) throws FrameReader.BadFrame {
     try {
       if (source.i32() != MAGIC) {

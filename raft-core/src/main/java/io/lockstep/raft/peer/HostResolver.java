@@ -35,7 +35,8 @@ final class HostResolver {
   }
 
   /**
-   * {@code timeoutMillis} is how long to wait for new addresses before using the last known ones.
+   * Creates a resolver that waits {@code timeoutMillis} for a lookup before it falls back to the
+   * last known addresses.
    */
   HostResolver(Vertx vertx, Lookup lookup, long timeoutMillis, PeerLogger log) {
     this.vertx = vertx;
@@ -92,7 +93,7 @@ final class HostResolver {
     return answer.future();
   }
 
-  /** Returns the message of the JDK without the host name, with which it begins. */
+  /** Returns the message of {@code failure} without the leading host name that the JDK adds. */
   private static String cause(String host, Throwable failure) {
     String message = String.valueOf(failure.getMessage());
     String prefix = host + ": ";

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * frame that breaks the protocol. Owned by the event loop.
  */
 final class IncomingConnection {
-  /** The most bytes that the length of a service message takes in its frame. */
+  /** The maximum size of the length prefix of a service message. */
   private static final int LENGTH_BYTES_MAX = 4;
 
   private final PeerContext local;
@@ -33,7 +33,7 @@ final class IncomingConnection {
   private final ByteWriter bytes = new ByteWriter(256);
   private State state = new State.AwaitingHello();
 
-  /** For how many ping intervals in a row no bytes have arrived. */
+  /** The number of consecutive ping intervals in which no bytes have arrived. */
   private int silentIntervals;
 
   private long timer = PeerContext.NO_TIMER;
@@ -67,7 +67,8 @@ final class IncomingConnection {
     socket.handler(this::onBytes);
     socket.exceptionHandler(failure -> {});
     socket.closeHandler(closed -> onClosed());
-    timer = local.vertx.setTimer(local.options.times().handshakeMillis(), id -> onHandshakeTime());
+    timer =
+        local.vertx.setTimer(local.options.times().handshakeMillis(), id -> onHandshakeTimeout());
   }
 
   /** Closes the connection without giving the peer a reason. */
@@ -92,7 +93,7 @@ final class IncomingConnection {
    * Closes the connection if no hello has arrived in time, or if the peer has not closed it after a
    * probe.
    */
-  private void onHandshakeTime() {
+  private void onHandshakeTimeout() {
     if (state instanceof State.AwaitingHello) {
       giveUp(
           new Rejection(

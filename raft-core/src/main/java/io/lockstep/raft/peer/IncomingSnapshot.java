@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * is accepted.
  */
 final class IncomingSnapshot {
-  /** The longest frame of a snapshot: a chunk and its length. */
+  /** The maximum frame length in a snapshot transfer: one chunk plus its length prefix. */
   static final int FRAME_BYTES_MAX = ChunkSink.CHUNK_BYTES_MAX + 16;
 
   private final PeerContext local;
@@ -47,7 +47,7 @@ final class IncomingSnapshot {
   private enum Stage {
     /** No frame has arrived. */
     AWAITING,
-    /** Chunks arrive. */
+    /** Chunks are being received. */
     RECEIVING,
     /** All chunks have arrived. The disk thread checks and syncs them. */
     FINISHING,
@@ -73,7 +73,8 @@ final class IncomingSnapshot {
   }
 
   /**
-   * Whether the disk thread works on this snapshot. {@link #onFrame} must not be called meanwhile.
+   * Whether the disk thread is working on this snapshot. {@link #onFrame} must not be called
+   * meanwhile.
    */
   boolean isWriting() {
     return writing;
@@ -157,7 +158,7 @@ final class IncomingSnapshot {
     if (chunksSent != chunks || bytesSent != stateBytes) {
       throw new BadFrame(
           RejectionReason.MALFORMED,
-          "received %d chunks of %d bytes in all, but %d of %d were sent"
+          "received %d chunks (%d bytes), but the peer sent %d chunks (%d bytes)"
               .formatted(chunks, stateBytes, chunksSent, bytesSent));
     }
     stage = Stage.FINISHING;
@@ -253,7 +254,7 @@ final class IncomingSnapshot {
     }
   }
 
-  /** Called once. */
+  /** Called exactly once, when the connection has closed. */
   void onConnectionClosed() {
     connectionClosed = true;
     local.vertx.cancelTimer(timer);

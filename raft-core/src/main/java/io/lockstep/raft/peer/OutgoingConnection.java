@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One open connection to a peer. Any thread can add messages to the queue. While the socket has
  * room, the event loop takes messages from the queue, and passes several of them to the socket in
- * one write. The queue is limited in bytes: a full queue refuses messages.
+ * one write. The queue is limited in bytes: a full queue rejects new messages.
  */
 final class OutgoingConnection {
   /** An upper limit for the bytes that a frame adds to a service message. */
@@ -59,7 +59,7 @@ final class OutgoingConnection {
     record Service(Bytes payload, int sizeMax) implements Outgoing {}
   }
 
-  /** {@code onDown} is called once, on the loop, when the connection has closed. */
+  /** {@code onDown} is called once, on the event loop, when the connection has closed. */
   OutgoingConnection(
       PeerContext local,
       Context loop,
@@ -75,7 +75,7 @@ final class OutgoingConnection {
     this.onDown = onDown;
   }
 
-  /** Starts reading and pinging. On the loop. */
+  /** Starts reading and pinging. Must be called on the event loop. */
   void begin() {
     socket.handler(this::onBytes);
     socket.closeHandler(closed -> onClosed());
@@ -103,14 +103,14 @@ final class OutgoingConnection {
     return waitingBytes.get();
   }
 
-  /** Bytes in the socket that were not sent yet. On the loop. */
+  /** Bytes in the socket that were not sent yet. Must be called on the event loop. */
   long unsentBytes() {
     return unsentBytes;
   }
 
   /**
-   * Closes the connection. On the loop. It does not wait for the close event of the socket, because
-   * a socket that closed before {@link #begin} sends no such event.
+   * Closes the connection. Must be called on the event loop. It does not wait for the close event
+   * of the socket, because a socket that closed before {@link #begin} sends no such event.
    */
   void close() {
     socket.close();
@@ -202,8 +202,8 @@ final class OutgoingConnection {
   }
 
   /**
-   * Sends one ping, and starts the timer for the next one. So a process that was suspended does not
-   * send all missed pings when it continues.
+   * Sends one ping and schedules the next. The timer is not periodic, so that a suspended process
+   * does not send a burst of missed pings when it resumes.
    */
   private void ping() {
     if (pingsUnanswered >= local.options.times().pingsUnansweredMax()) {

@@ -11,9 +11,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one connection to a peer open. After a failure it dials again, with growing and jittered
- * pauses. If a connection breaks that was open for long, this dials again at once. Any thread may
- * send messages and read {@link #stats}; all else runs on the event loop.
+ * Keeps one connection to a peer open. After a failure it dials again, with exponential backoff and
+ * jitter. If a long-lived connection breaks, it dials again immediately. Any thread may send
+ * messages and read {@link #stats}; all else runs on the event loop.
  */
 final class OutgoingLink {
   private final PeerContext local;
@@ -28,7 +28,7 @@ final class OutgoingLink {
   private long timer = PeerContext.NO_TIMER;
   private long upNanos;
 
-  /** Whether the operator has been told that the peer is unreachable. */
+  /** Whether this link has already logged that the peer is unreachable. */
   private boolean reported;
 
   private enum State {
@@ -40,7 +40,7 @@ final class OutgoingLink {
     DIALING,
     /** Connected. */
     UP,
-    /** Closed for good. */
+    /** Permanently closed. */
     CLOSED
   }
 
@@ -69,7 +69,7 @@ final class OutgoingLink {
     return current != null && current.offer(payload);
   }
 
-  /** Any thread. */
+  /** The current metrics of this link. Any thread may call this. */
   PeerStats.Link stats() {
     OutgoingConnection current = connection;
     return new PeerStats.Link(
@@ -79,7 +79,10 @@ final class OutgoingLink {
         denial);
   }
 
-  /** Ends a pause and dials. Called at the start, and when the peer has connected to this node. */
+  /**
+   * Dials now instead of waiting for the backoff to end. Called at the start, and when the peer has
+   * connected to this node.
+   */
   void dialNow() {
     if (state == State.IDLE || state == State.PAUSING) {
       local.vertx.cancelTimer(timer);
@@ -133,7 +136,7 @@ final class OutgoingLink {
       case Dialer.Answer.RejectedByThisNode(Rejection rejection) -> pauseAfter(rejection);
       case Dialer.Answer.Unreachable unreachable -> {
         local.counters.dialsFailed.increment();
-        reportIfLong(unreachable);
+        reportIfStillUnreachable(unreachable);
         pause(pauseMillis);
         if (!unreachable.listening()) {
           reportIfGone();
@@ -143,10 +146,10 @@ final class OutgoingLink {
   }
 
   /**
-   * Logs once that the peer is unreachable. Waits until the pauses have their full length, so that
-   * a peer that only restarts is not logged.
+   * Logs once that the peer is unreachable. It does so only when the backoff has reached its
+   * maximum, so that a quick restart of the peer is not logged.
    */
-  private void reportIfLong(Dialer.Answer.Unreachable unreachable) {
+  private void reportIfStillUnreachable(Dialer.Answer.Unreachable unreachable) {
     if (!reported
         && state != State.CLOSED
         && pauseMillis >= local.options.times().reconnectMillisMax()) {

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one snapshot. It reads a chunk when the socket has room for it, so that only a few are in
- * memory. Owned by the event loop.
+ * Sends one snapshot. It reads a chunk when the socket has room for it, so that only a few chunks
+ * are in memory. Owned by the event loop.
  */
 final class OutgoingSnapshot {
   private static final int UNSENT_BYTES_MAX = 256 << 10;
@@ -164,8 +164,8 @@ final class OutgoingSnapshot {
   }
 
   /**
-   * Sends the content of {@code bytes}, in pooled memory outside of the heap: large buffers on the
-   * heap would cause garbage collections, which delay clients.
+   * Copies {@code bytes} to a pooled direct buffer and sends it. Large heap buffers would cause
+   * garbage collections, which delay clients.
    */
   private void send(Stream open) {
     local.counters.framesOut.increment();

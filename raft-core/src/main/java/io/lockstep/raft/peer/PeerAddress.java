@@ -77,8 +77,8 @@ public record PeerAddress(String host, int port) {
   }
 
   /**
-   * Whether this is an address of 127.0.0.0/8, or {@code ::1}. False for every host name, because
-   * names can change their addresses.
+   * Whether this is {@code ::1} or an address in 127.0.0.0/8. False for every host name, because a
+   * name may later resolve to another address.
    */
   public boolean isLoopback() {
     InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);

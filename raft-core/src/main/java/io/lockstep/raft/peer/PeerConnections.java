@@ -47,7 +47,7 @@ final class PeerConnections {
     return loop;
   }
 
-  /** The links by peer. Any thread may read them, and send. */
+  /** The outgoing link to each peer. Any thread may read the map and send on the links. */
   SortedMap<NodeId, OutgoingLink> links() {
     return links;
   }
@@ -92,16 +92,19 @@ final class PeerConnections {
                 });
   }
 
-  /** What the first start waits for; empty before it begins. Any thread. */
+  /**
+   * Describes what the first start is waiting for; empty before it begins. Any thread may call
+   * this.
+   */
   String waiting() {
     return discovery.waiting();
   }
 
   /**
-   * Gives members of an existing cluster the time to veto that this node founds a cluster. Only a
-   * node that is the single founder waits: it has no peer to probe, but members of an existing
-   * cluster keep dialing it. Several founders have probed each other already, so only a veto that
-   * has arrived counts.
+   * Gives members of an existing cluster time to stop this node from founding a new one. A single
+   * founder waits, because it has no peer to probe and can learn of an existing cluster only when a
+   * member dials it. With several founders there is no wait, because they have already probed each
+   * other. A veto that has already arrived still applies.
    */
   private Future<FirstStart> awaitVeto(FirstStart decision) {
     if (!(decision instanceof FirstStart.Form(ClusterId ignored, var founders))) {

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * receiver of messages. Owned by the event loop.
  */
 final class PeerContext {
-  /** The id of no timer. Vert.x numbers timers from 0, so 0 may be the timer of another class. */
+  /**
+   * Means that no timer is set. It is not 0, because Vert.x numbers its timers from 0 and
+   * cancelling that id could cancel an unrelated timer.
+   */
   static final long NO_TIMER = -1;
 
   final Vertx vertx;
@@ -54,7 +57,7 @@ final class PeerContext {
 
   /** Sets the identity that the first start has made durable. */
   void setIdentity(Identity formed) {
-    Invariant.check(formed.hasCluster(), "a node becomes a member");
+    Invariant.check(formed.hasCluster(), "the new identity has a cluster");
     identity = formed;
     roster = Roster.first(formed, options.cluster());
   }
@@ -91,10 +94,11 @@ final class PeerContext {
   /**
    * Returns why this node rejects the sender of {@code hello}; null if it accepts the sender.
    *
-   * <p>A node that learns that it is not a member gives up, and its operator replaces it. That
-   * answer can be wrong if this node lacks log entries, because it is still reading its log, was
-   * down or cut off, or is slow. So this node gives the answer only if it was up to date a moment
-   * ago, or if the sender does not belong to the same cluster, which no log entry can change.
+   * <p>A node that is rejected as a non-member gives up, and its operator replaces it. Such a
+   * rejection can be wrong if this node lacks log entries: it may still be reading its log, have
+   * been down or partitioned, or be slow. So this node rejects the sender as a non-member in only
+   * two cases: this node was recently up to date, or the sender is not in the same cluster, which
+   * no log entry can change.
    */
   @Nullable Rejection checkHello(Hello hello) {
     Rejection rejection = HandshakeCheck.check(identity, roster, hello);
@@ -128,7 +132,10 @@ final class PeerContext {
     receiver = installed;
   }
 
-  /** Vetoes the founding of a cluster if {@code peer} belongs to one that lists this node. */
+  /**
+   * Vetoes the founding of a cluster if {@code peer} belongs to a cluster that lists this node
+   * under a different storage id.
+   */
   void checkForExistingCluster(Introduction peer) {
     FirstStart.Refuse veto = FirstStart.veto(identity, peer);
     if (veto != null) {
@@ -160,7 +167,7 @@ final class PeerContext {
     return new Hello(purpose, session, to, introduction, roster.membershipEntry(), address);
   }
 
-  /** Counts and logs a connection that this node rejected or gave up. */
+  /** Counts and logs a connection that this node rejected or closed because of an error. */
   void rejected(Rejection rejection, Object remote) {
     counters.refused(rejection.reason());
     log.refused(rejection, remote);

@@ -85,8 +85,8 @@ final class PeerLogger {
   }
 
   /**
-   * Logs that the host name in {@code --peer} means a loopback address on this host. Some systems
-   * map their own host name to 127.0.1.1 in /etc/hosts.
+   * Logs that the host name in {@code --peer} resolves to a loopback address on this host. Some
+   * systems map their own host name to 127.0.1.1 in /etc/hosts.
    */
   void unreachableName(PeerAddress listen, InetAddress host) {
     warnings.accept(

@@ -33,7 +33,7 @@ public record PeerOptions(
     }
   }
 
-  /** Without TLS. */
+  /** Creates options without TLS. */
   public PeerOptions(
       PeerAddress listen, SortedMap<NodeId, PeerAddress> cluster, Limits limits, Times times) {
     this(listen, cluster, limits, times, null);
@@ -54,9 +54,9 @@ public record PeerOptions(
    *
    * @param frameBytesMax the longest frame, sent or received
    * @param serviceBytesMax the longest service message
-   * @param outgoingBytesMax the size of the queue for one peer
+   * @param outgoingBytesMax the maximum size of the send queue for one peer
    * @param writeBytesMax about how many bytes one socket write contains
-   * @param incomingMax the number of open incoming connections
+   * @param incomingMax the maximum number of open incoming connections
    */
   public record Limits(
       int frameBytesMax,
@@ -64,7 +64,7 @@ public record PeerOptions(
       long outgoingBytesMax,
       int writeBytesMax,
       int incomingMax) {
-    /** A frame has room for a batch of 1 MiB and one more entry of 512 KiB. */
+    /** The default limits. A frame has room for a batch of 1 MiB and one more entry of 512 KiB. */
     public static final Limits DEFAULT = new Limits(4 << 20, 2 << 20, 32L << 20, 256 << 10, 64);
 
     public Limits {
@@ -89,16 +89,16 @@ public record PeerOptions(
    * @param handshakeMillis how long the handshake may take
    * @param pingMillis the interval between pings
    * @param pingsUnansweredMax how many unanswered pings close an outgoing connection. An incoming
-   *     connection closes when no bytes have arrived for one ping interval more than that.
+   *     connection closes after {@code pingsUnansweredMax + 1} ping intervals without any bytes.
    * @param reconnectMillisMin the first pause before dialing again. It doubles up to {@code
-   *     reconnectMillisMax}, and half of it is random.
+   *     reconnectMillisMax}, and jitter shortens each pause by up to half.
    * @param reconnectMillisMax the longest such pause
    * @param probeMillis the pause between two probes of a peer during the first start
    * @param foundingMillis how long the only founder of a new cluster waits for members of an
-   *     existing one to connect; longer than {@code reconnectMillisMax}, so that each of them has
-   *     dialed this node by then
-   * @param snapshotStallMillis how long a snapshot transfer may make no progress; longer than the
-   *     receiver needs to check and sync the whole snapshot
+   *     existing one to connect. It must be longer than {@code reconnectMillisMax}, so that each of
+   *     them has dialed this node by then
+   * @param snapshotStallMillis how long a snapshot transfer may make no progress. It must be longer
+   *     than the receiver needs to check and sync the whole snapshot
    */
   public record Times(
       long connectMillis,
@@ -110,7 +110,7 @@ public record PeerOptions(
       long probeMillis,
       long foundingMillis,
       long snapshotStallMillis) {
-    /** For nodes with short round trips. */
+    /** The defaults, which suit networks with short round-trip times. */
     public static final Times DEFAULT =
         new Times(1_000, 2_000, 1_000, 4, 50, 1_000, 200, 1_200, 30_000);
 
@@ -123,7 +123,7 @@ public record PeerOptions(
       Invariant.check(pingsUnansweredMax > 0, "pingsUnansweredMax is positive");
       Invariant.check(
           reconnectMillisMin > 0 && reconnectMillisMax >= reconnectMillisMin,
-          "pauses grow",
+          "0 < reconnectMillisMin <= reconnectMillisMax",
           reconnectMillisMin,
           reconnectMillisMax);
     }

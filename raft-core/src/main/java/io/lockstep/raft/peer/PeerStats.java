@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param framesIn frames received after a handshake
  * @param framesOut frames sent after a handshake on connections that this node opened
  * @param bytesIn bytes received on all connections
- * @param bytesOut bytes of {@code framesOut}
- * @param writes socket writes that carried {@code framesOut}
+ * @param bytesOut the total size of the frames counted in {@code framesOut}
+ * @param writes the socket writes that sent those frames
  * @param connects outgoing connections that passed the handshake
  * @param dialsFailed dials that reached no peer
  * @param messagesDropped Raft messages dropped because the link was down or its queue full
@@ -50,18 +50,19 @@ public record PeerStats(
    * The link to one peer.
    *
    * @param waitingBytes about how many bytes are queued
-   * @param roundTripNanos the shortest of the last few pings; -1 before the first answer
+   * @param roundTripNanos the shortest round-trip time of the last few pings; -1 before the first
+   *     answer
    * @param denial set if the last answer of the peer was that this node is not a member
    */
   public record Link(
       boolean connected, long waitingBytes, long roundTripNanos, @Nullable Denial denial) {}
 
   /**
-   * A peer that this node dialed answered that this node is not a member.
+   * A peer's answer that this node is not a member of the cluster.
    *
    * @param reason the reason in the latest answer; {@link RejectionReason#deniesMembership} is true
    *     for it
-   * @param times how many answers in a row said so
+   * @param times the number of consecutive dials that got such an answer
    */
   public record Denial(RejectionReason reason, long times) {}
 

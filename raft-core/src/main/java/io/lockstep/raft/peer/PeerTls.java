@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Mutual TLS between members. The certificate must name the member; host names are not checked.
  *
- * <p>This class adds TLS to open TCP connections, so that a failed handshake is logged with the
- * address of the peer, and new connections use a renewed certificate. Reading certificates and the
- * handshakes are slow (the first handshake takes a second), so they run on worker threads: the
- * event loop must send heartbeats. The method of Vert.x to upgrade a socket is not used, because it
- * stops reading during the upgrade, and some handshakes then never end.
+ * <p>This class adds TLS to TCP connections that are already open. That way a failed handshake is
+ * logged with the address of the peer, and new connections use a renewed certificate. Loading
+ * certificates and handshakes are slow (the first handshake takes a second), so they run on worker
+ * threads and do not delay heartbeats on the event loop. Vert.x's own socket upgrade is not used,
+ * because it stops reading during the upgrade, which makes some handshakes hang.
  */
 final class PeerTls {
   private static final String PROTOCOL = "TLSv1.3";
@@ -59,7 +59,7 @@ final class PeerTls {
                 .onFailure(
                     why ->
                         log.info(
-                            "cannot use the new certificate for peers, and keep the old one: {}",
+                            "cannot use the new certificate for peers; keeping the old one: {}",
                             why)));
     return load(source.current());
   }
@@ -90,12 +90,18 @@ final class PeerTls {
     return new Contexts(server, client);
   }
 
-  /** Does the TLS handshake of an accepted connection. On its event loop, before any read. */
+  /**
+   * Does the TLS handshake of an accepted connection. Must be called on the event loop of the
+   * socket, before anything is read.
+   */
   Future<Void> accept(NetSocket socket) {
     return begin(socket, prepared().server());
   }
 
-  /** Does the TLS handshake of a dialed connection. On its event loop, before any read. */
+  /**
+   * Does the TLS handshake of a dialed connection. Must be called on the event loop of the socket,
+   * before anything is read.
+   */
   Future<Void> dial(NetSocket socket) {
     return begin(socket, prepared().client());
   }
@@ -103,7 +109,7 @@ final class PeerTls {
   private Contexts prepared() {
     Contexts made = contexts;
     if (made == null) {
-      throw new IllegalStateException("prepare() has not ended");
+      throw new IllegalStateException("prepare() has not completed");
     }
     return made;
   }

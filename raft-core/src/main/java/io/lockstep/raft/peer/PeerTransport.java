@@ -49,7 +49,10 @@ public final class PeerTransport implements Transport {
   /** Stores the identity of this node. */
   @FunctionalInterface
   public interface Keeper {
-    /** Called on the event loop; must not block. The future ends when {@code formed} is durable. */
+    /**
+     * Called on the event loop; must not block. The future completes when {@code formed} is
+     * durable.
+     */
     Future<Void> keep(Identity formed);
   }
 
@@ -69,7 +72,7 @@ public final class PeerTransport implements Transport {
   /**
    * Creates the transport of the node with this {@code identity}. It does not listen or dial yet.
    *
-   * @param disk reads and writes snapshot files. It must run one task after the other.
+   * @param disk reads and writes snapshot files. It must run its tasks one at a time, in order.
    */
   public static PeerTransport create(
       Vertx vertx, PeerOptions options, Identity identity, Executor disk) {
@@ -95,7 +98,7 @@ public final class PeerTransport implements Transport {
   /**
    * Forms the cluster together with the other nodes of {@code --cluster}, or joins the cluster that
    * they have formed. Waits for the other nodes as long as necessary. If the data directory already
-   * belongs to a cluster, this ends at once.
+   * belongs to a cluster, the future completes immediately.
    *
    * @param keeper called at most once
    * @return the durable identity of this node; fails with {@link PeerTransportException}, whose
@@ -112,13 +115,13 @@ public final class PeerTransport implements Transport {
     return started.future();
   }
 
-  /** What the first start waits for, as a text for the operator; empty before it begins. */
+  /** Describes for the operator what the first start is waiting for; empty before it begins. */
   public String waiting() {
     PeerConnections opened = peerConnections;
     return opened == null ? "" : opened.waiting();
   }
 
-  /** The last identity of this node that is durable. */
+  /** The most recent durable identity of this node. */
   public Identity identity() {
     return identity;
   }
@@ -181,7 +184,8 @@ public final class PeerTransport implements Transport {
   }
 
   /**
-   * Closes all connections and the port. After the future has ended, the receiver is not called.
+   * Closes all connections and the port. After the future has completed, the receiver is not
+   * called.
    */
   public Future<Void> close() {
     String id = deploymentId;
@@ -189,7 +193,7 @@ public final class PeerTransport implements Transport {
     return id == null ? Future.succeededFuture() : vertx.undeploy(id);
   }
 
-  /** The event loop that owns the connections. Available when {@link #listen} has ended. */
+  /** The event loop that owns the connections. Available once {@link #listen} has completed. */
   public ScheduledExecutorService eventLoop() {
     return ((ContextInternal) connections().loop()).nettyEventLoop();
   }
@@ -202,7 +206,7 @@ public final class PeerTransport implements Transport {
   private PeerConnections connections() {
     PeerConnections opened = peerConnections;
     if (opened == null) {
-      throw new IllegalStateException("listen() has not ended");
+      throw new IllegalStateException("listen() has not completed");
     }
     return opened;
   }

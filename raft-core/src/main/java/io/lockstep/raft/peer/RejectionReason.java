@@ -18,7 +18,7 @@ public enum RejectionReason {
   NOT_READY(6, "not-ready"),
   /** The limit of incoming connections is reached. */
   TOO_MANY(7, "too-many"),
-  /** The bytes received are not of this protocol. */
+  /** The other side does not speak the peer protocol. */
   NOT_A_PEER(8, "not-a-peer"),
   /** A frame is longer than allowed. */
   OVERSIZED(9, "oversized"),

@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The members that may connect to this node, with the storage id and addresses of each.
  *
- * @param membershipEntry the log entry of this membership; {@link EntryId#NONE} for the founders,
- *     which the identity lists
+ * @param membershipEntry the log entry that contains this membership; {@link EntryId#NONE} for the
+ *     initial membership, which comes from the {@link Identity}
  * @param members all members by id, including this node
  */
 record Roster(EntryId membershipEntry, SortedMap<NodeId, Member> members) {
   /**
    * One member.
    *
-   * @param addresses the most likely one first; empty if unknown
+   * @param addresses the addresses of the member, the most likely one first; empty if unknown
    */
   record Member(StorageId storage, List<PeerAddress> addresses) {
     Member {
@@ -39,21 +39,21 @@ record Roster(EntryId membershipEntry, SortedMap<NodeId, Member> members) {
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
   }
 
-  /** The founders, at their addresses in {@code --cluster}. */
+  /** Returns the initial roster: the founders, with their addresses from {@code --cluster}. */
   static Roster first(Identity identity, SortedMap<NodeId, PeerAddress> cluster) {
-    SortedMap<NodeId, Member> places = new TreeMap<>();
+    SortedMap<NodeId, Member> founders = new TreeMap<>();
     identity
         .members()
-        .forEach((id, storage) -> places.put(id, new Member(storage, listOf(cluster.get(id)))));
-    return new Roster(EntryId.NONE, places);
+        .forEach((id, storage) -> founders.put(id, new Member(storage, listOf(cluster.get(id)))));
+    return new Roster(EntryId.NONE, founders);
   }
 
   /**
    * Returns the roster after a change of the membership: this node and {@code others}.
    *
    * <p>Each node gets the address that {@code membership} lists. A founder also gets its address
-   * from {@code --cluster}, which is tried first. A node with neither keeps the storage id and
-   * addresses that it has in this roster.
+   * from {@code --cluster}, which is tried first. A node that is not a founder and has no address
+   * in {@code membership} keeps the storage id and addresses that it has in this roster.
    */
   Roster next(PeerContext local, EntryId entry, Membership membership, List<NodeId> others) {
     Identity identity = local.identity();
@@ -63,7 +63,7 @@ record Roster(EntryId membershipEntry, SortedMap<NodeId, Member> members) {
       MemberInfo contact = membership.contact(id);
       StorageId firstStorage = identity.members().get(id);
       if (contact != null) {
-        next.put(id, placeOf(contact, local));
+        next.put(id, memberOf(contact, local));
       } else if (firstStorage != null) {
         next.put(id, new Member(firstStorage, listOf(local.options.cluster().get(id))));
       } else if (members.containsKey(id)) {
@@ -73,7 +73,7 @@ record Roster(EntryId membershipEntry, SortedMap<NodeId, Member> members) {
     return new Roster(entry, next);
   }
 
-  private static Member placeOf(MemberInfo contact, PeerContext local) {
+  private static Member memberOf(MemberInfo contact, PeerContext local) {
     StorageId storage = new StorageId(contact.storage());
     boolean isFirstMember = storage.equals(local.identity().members().get(contact.id()));
     PeerAddress configured = local.options.cluster().get(contact.id());
@@ -92,7 +92,7 @@ record Roster(EntryId membershipEntry, SortedMap<NodeId, Member> members) {
     return new Roster(membershipEntry, more);
   }
 
-  /** A list of this address; empty for null. */
+  /** Returns a list with only {@code address}, or an empty list if it is null. */
   static List<PeerAddress> listOf(@Nullable PeerAddress address) {
     return address == null ? List.of() : List.of(address);
   }
@@ -108,13 +108,13 @@ record Roster(EntryId membershipEntry, SortedMap<NodeId, Member> members) {
   }
 
   @Nullable StorageId storage(NodeId id) {
-    Member place = members.get(id);
-    return place == null ? null : place.storage();
+    Member member = members.get(id);
+    return member == null ? null : member.storage();
   }
 
   List<PeerAddress> addresses(NodeId id) {
-    Member place = members.get(id);
-    return place == null ? List.of() : place.addresses();
+    Member member = members.get(id);
+    return member == null ? List.of() : member.addresses();
   }
 
   /** All members but {@code self}. */
@@ -129,10 +129,10 @@ record Roster(EntryId membershipEntry, SortedMap<NodeId, Member> members) {
     return Objects.equals(storage(peer), other.storage(peer));
   }
 
-  /** How a member of a formed cluster introduces itself. */
+  /** Returns the introduction that this node sends once it belongs to a cluster. */
   Introduction introduction(Identity formed) {
     TreeMap<NodeId, StorageId> storages = new TreeMap<>();
-    members.forEach((id, place) -> storages.put(id, place.storage()));
+    members.forEach((id, member) -> storages.put(id, member.storage()));
     storages.put(formed.node(), formed.storage());
     return new Introduction(
         formed.node(),

@@ -3,8 +3,8 @@ package io.lockstep.raft.peer;
 import java.util.Arrays;
 
 /**
- * The round-trip time to a peer: the shortest of the last few pings, because a pause of either
- * process makes a single ping slow. Owned by the event loop; any thread may call {@link #nanos}.
+ * The round-trip time to a peer: the minimum over the last few pings, because a pause in either
+ * process can delay a single ping. Owned by the event loop; any thread may call {@link #nanos}.
  */
 final class RoundTrips {
   /** No ping was answered yet. */

@@ -26,7 +26,7 @@ final class SnapshotStreams {
   private final SortedMap<NodeId, OutgoingSnapshot> sending = new TreeMap<>();
   private @Nullable IncomingSnapshot receiving;
 
-  /** {@code disk} runs one task after the other, on one thread. */
+  /** {@code disk} must run its tasks in order, on one thread. */
   SnapshotStreams(PeerContext local, Context loop, Dialer dialer, Executor disk) {
     this.local = local;
     this.loop = loop;
@@ -50,9 +50,9 @@ final class SnapshotStreams {
   }
 
   /**
-   * Returns true if {@code incoming} may be received, because no other snapshot is. Otherwise
-   * returns false. If the other snapshot has an older term or the same sender, this also stops the
-   * other snapshot, so that {@code incoming} succeeds when its sender tries again.
+   * Accepts {@code incoming} and returns true, unless another snapshot is being received. In that
+   * case it returns false. It also aborts the other snapshot if that has an older term or the same
+   * sender, so that the sender of {@code incoming} succeeds when it retries.
    */
   boolean accept(IncomingSnapshot incoming) {
     IncomingSnapshot other = receiving;
@@ -66,7 +66,7 @@ final class SnapshotStreams {
     return false;
   }
 
-  /** Called when no more work on the files of {@code incoming} is left. */
+  /** Allows the next snapshot. Called when all disk work for {@code incoming} is done. */
   void release(IncomingSnapshot incoming) {
     if (receiving == incoming) {
       receiving = null;
@@ -74,8 +74,8 @@ final class SnapshotStreams {
   }
 
   /**
-   * Runs {@code work} on the disk thread. The future ends on the event loop, and fails with an
-   * {@link IOException} only. Any other exception is a bug: the executor then stops the node.
+   * Runs {@code work} on the disk thread. The future completes on the event loop, and can fail only
+   * with an {@link IOException}. Any other exception is a bug: the executor then stops the node.
    */
   <T> Future<T> onDisk(Callable<T> work) {
     Promise<T> outcome = Promise.promise();

@@ -8,7 +8,7 @@ import io.vertx.core.net.impl.VertxConnection;
 /**
  * Makes the operating system close connections whose other end has disappeared, for example after a
  * power cut, or because a firewall drops the connection. Without keep-alive, a connection on which
- * this process only receives would stay open for ever.
+ * this process only receives would stay open forever.
  */
 public final class TcpKeepAlive {
   private static final int IDLE_SECONDS = 30;
@@ -24,8 +24,8 @@ public final class TcpKeepAlive {
   private TcpKeepAlive() {}
 
   /**
-   * Enables keep-alive for a connection of Vert.x. Without epoll, the times of the operating system
-   * apply.
+   * Enables keep-alive on a Vert.x connection. Without epoll, the default timeouts of the operating
+   * system apply.
    */
   public static void enable(Object connection) {
     if (connection instanceof VertxConnection channel) {

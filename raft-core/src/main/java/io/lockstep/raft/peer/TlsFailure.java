@@ -8,8 +8,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a TLS handshake failed, and what to do, derived from exceptions of Netty, the JDK and
- * BoringSSL.
+ * The cause of a failed TLS handshake, with advice for the operator. It is derived from the
+ * exceptions that Netty, the JDK and BoringSSL throw.
  */
 sealed interface TlsFailure {
   /** This node rejected the peer. */
@@ -18,7 +18,7 @@ sealed interface TlsFailure {
   /** The peer rejected this node. The log of the peer has the reason. */
   record ByPeer(Rejection rejection) implements TlsFailure {}
 
-  /** The connection closed without a reason: a port check, or a process that ended. */
+  /** The connection closed without a TLS error, as after a port probe or when the peer exits. */
   record Closed() implements TlsFailure {}
 
   /** Finds the reason in {@code failure} and its causes. */
@@ -43,7 +43,7 @@ sealed interface TlsFailure {
     }
     if (messages.contains("Extended key usage")) {
       return untrusted(
-          "it shows the certificate of a user, not of a member. Create the right one: lockstep"
+          "it presented the certificate of a user, not of a member. Create the right one: lockstep"
               + " certs node ID --ca CA --out DIR");
     }
     if (messages.contains("trust anchors") || messages.contains("unable to find valid")) {
@@ -53,7 +53,7 @@ sealed interface TlsFailure {
     }
     if (messages.contains("Empty client certificate chain")
         || messages.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
-      return untrusted("it shows no certificate: members need one (lockstep certs node)");
+      return untrusted("it presented no certificate: members need one (lockstep certs node)");
     }
     return tls && !messages.contains("closed")
         ? untrusted("the TLS handshake failed: " + messages)

@@ -8,7 +8,7 @@ import io.netty.handler.ssl.SslProvider;
 public final class TlsProvider {
   private TlsProvider() {}
 
-  /** The implementation of {@code engine} on this system. */
+  /** Returns the Netty provider that implements {@code engine} on this system. */
   public static SslProvider of(TlsEngine engine) {
     return switch (engine) {
       case FASTEST -> OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;

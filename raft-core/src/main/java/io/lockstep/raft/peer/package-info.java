@@ -1,6 +1,6 @@
 /**
- * The links to the other members over TCP: framed, checksummed, and opened only within one cluster.
- * {@code docs/internals/wire-format.md} is the reference.
+ * The TCP connections to the other members. They carry checksummed frames, and a handshake admits
+ * only members of the same cluster. {@code docs/internals/wire-format.md} is the reference.
  */
 @NullMarked
 package io.lockstep.raft.peer;
