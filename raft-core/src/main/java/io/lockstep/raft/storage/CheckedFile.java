@@ -34,10 +34,10 @@ final class CheckedFile {
   private final boolean secret;
 
   /**
-   * Creates nothing on the disk.
+   * Creates a handle for the file, without accessing the disk.
    *
-   * @param kind a name for the contents, which is stored in the file; a file of another kind cannot
-   *     be read
+   * @param kind a label for the type of contents. It is stored in the file, and reading fails if
+   *     the stored label differs.
    */
   CheckedFile(Path directory, String name, String kind, Disk disk, ReserveFile reserve) {
     this(directory, directory.resolve(name), kind, disk, reserve, false);
@@ -53,7 +53,7 @@ final class CheckedFile {
     this.secret = secret;
   }
 
-  /** Returns the same file, written so that only the user of this process can read it. */
+  /** Returns a handle for the same file that writes it with owner-only permissions. */
   CheckedFile keptSecret() {
     return new CheckedFile(directory, file, kind, disk, reserve, true);
   }
@@ -63,7 +63,7 @@ final class CheckedFile {
   }
 
   /**
-   * Reads the contents with {@code decoder}, which must use all of them.
+   * Reads the contents with {@code decoder}, which must consume all bytes.
    *
    * @throws DataDirectoryException if the file is missing, altered or of a later version
    */
@@ -122,8 +122,9 @@ final class CheckedFile {
         Reason.DAMAGED,
         file,
         what
-            + ". This node cannot know what it has promised, so it does not start; if the other"
-            + " members are a majority, replace this member by one with an empty data directory");
+            + ". Without this file the node could contradict its earlier votes or acknowledgements,"
+            + " so it does not start; if the other members are a majority, replace this member"
+            + " with one that has an empty data directory");
   }
 
   /**

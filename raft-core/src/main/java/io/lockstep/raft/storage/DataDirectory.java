@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * joined      the members when this node joined its cluster; a founder has no such file
  * hard-state  term and vote
  * repair      exists until the leader has sent lost log entries again
- * diverged    exists once the state was found to differ from that of a majority
- * secret      the private keys of this node; only its user can read them
+ * diverged    exists if this node's state has diverged from the majority's
+ * secret      the private keys of this node; readable only by the file's owner
  * reserve     blocks that are freed when the disk is full
  * log/        the segments of the log
  * snapshots/  the newest snapshot
@@ -86,7 +86,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Locks and checks a data directory, and durably increases its number of starts. Creates the
+   * Locks and checks a data directory, and durably increments its start counter. Creates the
    * directory if it is missing or empty.
    *
    * @param newStorage generates the random storage id of a new directory
@@ -162,8 +162,8 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Records durably that this node is a founder of its cluster. */
   public void join(Identity founder) throws IOException {
-    // An earlier attempt to join a cluster may have left the file. With the file, the node would
-    // wait for the log of that cluster.
+    // An earlier attempt to join a cluster may have left a "joined" file. If it stayed, the node
+    // would wait for the log of that cluster.
     joined.clear();
     become(founder);
   }
@@ -182,13 +182,13 @@ public final class DataDirectory implements AutoCloseable {
     if (!member.node().equals(identity.node())
         || !member.storage().equals(identity.storage())
         || member.startNumber() != identity.startNumber()) {
-      throw new IllegalArgumentException("the identity of another directory: " + member);
+      throw new IllegalArgumentException("identity is from another directory or run: " + member);
     }
     identityFile.save(member);
     identity = member;
   }
 
-  /** The cluster that this node joined; null for a founder and before the node has a cluster. */
+  /** The cluster that this node joined; null if the node is a founder or has no cluster yet. */
   public @Nullable JoinedCluster joined() throws IOException {
     return identity.hasCluster() ? joined.load() : null;
   }

@@ -54,7 +54,7 @@ final class DataDirectoryLock implements AutoCloseable {
     }
   }
 
-  /** Does nothing when called again. */
+  /** Releases the lock. Later calls do nothing. */
   @Override
   public void close() throws IOException {
     if (channel != null && channel.isOpen()) {

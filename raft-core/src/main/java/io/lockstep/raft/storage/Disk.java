@@ -17,7 +17,7 @@ public interface Disk {
   /** The local file system. */
   Disk LOCAL = new Disk() {};
 
-  /** The names in Linux of file systems that write each change to new blocks. */
+  /** The Linux names of copy-on-write file systems, which write each change to new blocks. */
   Set<String> COPY_ON_WRITE = Set.of("bcachefs", "btrfs", "zfs");
 
   /** The size of one write of {@link #zeroFill}. */
@@ -63,19 +63,22 @@ public interface Disk {
     }
   }
 
-  /** Returns when all names in {@code directory} survive a power cut. */
+  /** Makes the entries of {@code directory} durable, so that they survive a power cut. */
   default void forceDirectory(Path directory) throws IOException {
     try (FileChannel channel = open(directory, EnumSet.of(StandardOpenOption.READ))) {
       channel.force(true);
     }
   }
 
-  /** Renames a file atomically, over an existing one. Durable after {@link #forceDirectory}. */
+  /**
+   * Renames a file atomically, and replaces {@code to} if it exists. The rename is durable after
+   * {@link #forceDirectory}.
+   */
   default void rename(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** Throws {@link NoSpaceException} unless {@code bytes} and 1 MiB more are free. */
+  /** Throws {@link NoSpaceException} unless at least {@code bytes} plus 1 MiB are free. */
   default void checkRoom(Path directory, long bytes) throws IOException {
     long slack = 1 << 20;
     if (usableBytes(directory) < bytes + slack) {
@@ -86,8 +89,8 @@ public interface Disk {
 
   /**
    * Writes zeroes between two positions, so that the file system allocates the blocks. Forces the
-   * file after every {@link #ZERO_FILL_FORCE_BYTES}, so that a force of the log at the same time
-   * does not wait for a whole segment. The caller must force the rest.
+   * file after every {@link #ZERO_FILL_FORCE_BYTES}, so that a concurrent force of the log does not
+   * have to wait until a whole segment is written. The caller must force the remaining bytes.
    */
   default void zeroFill(FileChannel channel, long from, long toExclusive) throws IOException {
     ByteBuffer zeroes = ByteBuffer.allocateDirect(ZERO_FILL_BYTES);
@@ -119,7 +122,7 @@ public interface Disk {
     String message = String.valueOf(e.getMessage());
     boolean full =
         message.contains("No space left on device") || message.contains("Disk quota exceeded");
-    // The message may be in another language, so the free space counts too.
+    // The message may be localized, so also check the free space.
     return full || usableBytes(directory) < (64 << 10)
         ? new NoSpaceException("no space for " + directory, e)
         : e;

@@ -7,9 +7,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exists once this node's state was found to differ from that of a majority of the voters. The file
- * is never deleted, because the data directory may contain the wrong state. Owned by the log
- * thread.
+ * Records that this node's state differs from the state of a majority of the voters. The file is
+ * never deleted, because the data directory may contain the wrong state. Owned by the log thread.
  */
 public final class DivergenceFile {
   private final CheckedFile file;
@@ -26,7 +25,7 @@ public final class DivergenceFile {
    */
   public record Found(StateDigest own, StateDigest majority) {}
 
-  /** Null if no difference was ever found. */
+  /** Returns the recorded difference, or null if none was ever found. */
   public @Nullable Found load() throws IOException {
     return file.exists() ? file.read(DivergenceFile::decode) : null;
   }
@@ -38,7 +37,7 @@ public final class DivergenceFile {
         new StateDigest(index, format, reader.i64()), new StateDigest(index, format, reader.i64()));
   }
 
-  /** Durable when this returns. */
+  /** Saves the difference durably. */
   public void save(Found found) throws IOException {
     StateDigest own = found.own();
     file.write(

@@ -7,8 +7,8 @@ import io.lockstep.raft.spi.HardStateStore;
 import java.io.IOException;
 
 /**
- * Stores the term and the vote. The file is created with the data directory, so a missing file is
- * damage and not term 0. Owned by the log thread.
+ * Stores the term and the vote. The file is created with the data directory, so a missing file
+ * means damage, not term 0. Owned by the log thread.
  */
 public final class HardStateFile implements HardStateStore {
   private final CheckedFile file;

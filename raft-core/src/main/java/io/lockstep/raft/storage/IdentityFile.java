@@ -23,7 +23,9 @@ public final class IdentityFile {
     return file.exists();
   }
 
-  /** Throws {@link DataDirectoryException} if the file is missing or altered. */
+  /**
+   * Reads the identity. Throws {@link DataDirectoryException} if the file is missing or altered.
+   */
   public Identity load() throws IOException {
     return file.read(IdentityFile::decode);
   }
@@ -40,7 +42,7 @@ public final class IdentityFile {
     return new Identity(node, storage, cluster, members, reader.i64());
   }
 
-  /** Durable when this returns. */
+  /** Saves the identity durably. */
   public void save(Identity identity) throws IOException {
     ClusterId cluster = identity.cluster();
     ByteWriter writer = new ByteWriter(256);

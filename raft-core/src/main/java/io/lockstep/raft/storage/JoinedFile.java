@@ -18,7 +18,7 @@ final class JoinedFile {
     this.file = file;
   }
 
-  /** Null for a founder. */
+  /** Returns the joined cluster, or null if this node is a founder. */
   @Nullable JoinedCluster load() throws IOException {
     return file.exists() ? file.read(JoinedFile::decode) : null;
   }
@@ -43,7 +43,7 @@ final class JoinedFile {
     }
   }
 
-  /** Durable when this returns. */
+  /** Saves the joined cluster durably. */
   void save(JoinedCluster joined) throws IOException {
     ByteWriter writer = new ByteWriter(512).varint(joined.founders().size());
     joined.founders().forEach(founder -> writer.text(founder.text()));

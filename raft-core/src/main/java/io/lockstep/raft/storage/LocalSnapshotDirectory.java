@@ -19,7 +19,7 @@ public final class LocalSnapshotDirectory implements SnapshotDirectory {
   private final Path root;
   private final Disk disk;
 
-  /** Uses an existing directory. */
+  /** Creates an instance for {@code root}, which must exist. */
   public LocalSnapshotDirectory(Path root, Disk disk) {
     this.root = root;
     this.disk = disk;
@@ -108,8 +108,8 @@ public final class LocalSnapshotDirectory implements SnapshotDirectory {
     }
 
     /**
-     * {@inheritDoc} Then pauses for as long as the force took, at most 100 ms, because clients wait
-     * for the forces of the log on the same disk.
+     * {@inheritDoc} Then pauses for as long as the force took, but at most 100 ms. The pause leaves
+     * the disk free for forces of the log, which clients wait for.
      *
      * @throws NoSpaceException if the disk is full: some file systems allocate blocks only when a
      *     file is forced

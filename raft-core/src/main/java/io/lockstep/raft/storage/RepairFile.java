@@ -8,7 +8,10 @@ import io.lockstep.raft.spi.RepairStore;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Exists while the node is under repair. Owned by the log thread. */
+/**
+ * Stores the {@link PendingRepair}. The file exists only while the log is being repaired. Owned by
+ * the log thread.
+ */
 public final class RepairFile implements RepairStore {
   private final CheckedFile file;
 

@@ -25,7 +25,7 @@ final class ReserveFile {
     this.held = Files.exists(file) && Files.size(file) == BYTES;
   }
 
-  /** Frees the blocks; returns false if there are none. */
+  /** Deletes the file to free its blocks. Returns false if the file did not exist. */
   boolean release() throws IOException {
     held = false;
     return Files.deleteIfExists(file);

@@ -5,8 +5,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the private keys of a node. Only the node's user can read the file. It is not part of
- * snapshots and backups.
+ * Stores the private keys of a node. Only the operating-system user that runs the node can read the
+ * file. It is not part of snapshots and backups.
  */
 public final class SecretFile {
   private final CheckedFile file;
@@ -16,7 +16,7 @@ public final class SecretFile {
   }
 
   /**
-   * Null if the file does not exist.
+   * Returns the contents, or null if the file does not exist.
    *
    * @throws DataDirectoryException if the file is altered
    */
@@ -24,7 +24,7 @@ public final class SecretFile {
     return file.exists() ? file.read() : null;
   }
 
-  /** Durable when this returns. */
+  /** Saves the contents durably. */
   public void save(Bytes secret) throws IOException {
     file.write(secret);
   }

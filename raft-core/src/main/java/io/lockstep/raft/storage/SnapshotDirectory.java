@@ -8,9 +8,9 @@ import java.util.List;
 /**
  * A directory of snapshot files. Thread-safe if threads use different names.
  *
- * <p>Contents are durable after {@link WritableFile#force}, names after {@link #forceNames}. After
- * a {@link NoSpaceException} the directory stays usable. If a change fails with any other {@link
- * IOException}, the process stops.
+ * <p>The contents of a file are durable after {@link WritableFile#force}. File names are durable
+ * after {@link #forceNames}. After a {@link NoSpaceException} the directory stays usable. If a
+ * change fails with any other {@link IOException}, the process stops.
  */
 public interface SnapshotDirectory {
   /** The names of all files, sorted. */
@@ -28,10 +28,10 @@ public interface SnapshotDirectory {
   /** Deletes a file if it exists. */
   void delete(String name) throws IOException;
 
-  /** Returns when all created, renamed and deleted names survive a power cut. */
+  /** Makes all earlier file creations, renames and deletions durable. */
   void forceNames() throws IOException;
 
-  /** Throws {@link NoSpaceException} unless there is space for {@code bytes} and some more. */
+  /** Throws {@link NoSpaceException} unless there is space for {@code bytes} plus a margin. */
   void checkRoom(long bytes) throws IOException;
 
   /** The path of a file, for messages. */
@@ -42,7 +42,7 @@ public interface SnapshotDirectory {
     /** Writes all of {@code bytes} at the end. */
     void write(ByteBuffer bytes) throws IOException;
 
-    /** Returns when the contents survive a power cut. After a failure, never try again. */
+    /** Makes the contents durable. The caller must not retry after a failure. */
     void force() throws IOException;
 
     @Override

@@ -19,11 +19,11 @@ public final class SnapshotEncoder implements ChunkSink {
 
   /** Receives the encoded bytes in order. */
   public interface Output {
-    /** Must use all of {@code part} before it returns; the buffer is reused. */
+    /** Must consume all of {@code part} before it returns; the buffer is reused. */
     void write(ByteBuffer part) throws IOException;
   }
 
-  /** Writes the header. */
+  /** Creates an encoder and writes the header to {@code output}. */
   public SnapshotEncoder(SnapshotMeta meta, Output output) throws IOException {
     this.output = output;
     write(ByteBuffer.wrap(SnapshotFormat.header(meta)));

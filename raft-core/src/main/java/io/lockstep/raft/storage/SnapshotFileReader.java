@@ -23,7 +23,10 @@ final class SnapshotFileReader implements SnapshotSource {
   private final MessageDigest digest = SnapshotFormat.digest();
   private final SnapshotMeta meta;
 
-  /** The last chunk. The array is reused, so that sending a large snapshot makes no garbage. */
+  /**
+   * The most recently read chunk. The array is reused, so that sending a large snapshot makes no
+   * garbage.
+   */
   private byte[] chunk = new byte[0];
 
   private long position;
@@ -32,8 +35,8 @@ final class SnapshotFileReader implements SnapshotSource {
   private boolean ended;
 
   /**
-   * Opens a file and reads its header. {@code advice} ends the message of the exception if the file
-   * is damaged.
+   * Opens a file and reads its header. If the file is damaged, {@code advice} is appended to the
+   * exception message.
    */
   SnapshotFileReader(SnapshotDirectory directory, String name, String advice) throws IOException {
     this.path = directory.describe(name);

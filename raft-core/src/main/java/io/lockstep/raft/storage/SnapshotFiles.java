@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores snapshots in files named by index and term. A file gets its final name by a rename, after
- * it was written, forced and read again. Older snapshots are deleted after that rename is durable.
+ * it was written, forced, and verified by reading it back. Older snapshots are deleted after that
+ * rename is durable.
  *
  * <pre>
  * INDEX-TERM.snapshot       a complete snapshot; the highest index is the newest
@@ -42,8 +43,8 @@ public final class SnapshotFiles implements SnapshotStore {
   private final AtomicReference<@Nullable SnapshotMeta> newest = new AtomicReference<>();
 
   /**
-   * The newest header that could be read when the directory was opened, even if the rest of the
-   * file is damaged.
+   * The header of the newest snapshot that had a readable header when the directory was opened. The
+   * rest of that file may be damaged.
    */
   private @Nullable SnapshotMeta header;
 
@@ -89,7 +90,7 @@ public final class SnapshotFiles implements SnapshotStore {
     try {
       SnapshotMeta meta = headerOf(name);
       header = header == null ? meta : header;
-      readAgain(name);
+      verify(name);
       return meta;
     } catch (UnreadableSnapshotException e) {
       if (e.reason() != UnreadableSnapshotException.Reason.DAMAGED) {
@@ -130,7 +131,7 @@ public final class SnapshotFiles implements SnapshotStore {
         state.writeTo(writer);
         writer.finish();
       }
-      readAgain(SAVING);
+      verify(SAVING);
       publish(SAVING, meta);
     } catch (NoSpaceException e) {
       directory.delete(SAVING);
@@ -213,7 +214,7 @@ public final class SnapshotFiles implements SnapshotStore {
   }
 
   /** Reads and checks the whole file. Must succeed before older snapshots are deleted. */
-  private void readAgain(String name) throws IOException {
+  private void verify(String name) throws IOException {
     try (SnapshotFileReader reader = reader(name)) {
       Bytes chunk = reader.next();
       while (chunk != null) {
@@ -267,7 +268,7 @@ public final class SnapshotFiles implements SnapshotStore {
         abort();
         throw e;
       }
-      readAgain(RECEIVING);
+      verify(RECEIVING);
       directory.rename(RECEIVING, received(meta.last()));
       done = true;
     }

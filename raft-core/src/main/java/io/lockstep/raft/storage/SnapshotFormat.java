@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  * <pre>
  * header   magic i32, format i32, length i32, SnapshotMeta, crc i32 of the header so far
  * chunk    length i32 (1 to 1 MiB), crc i32 of the chunk's number, length and bytes, bytes
- * trailer  0 i32, chunks i32, their bytes i64, SHA-256 of all before the trailer,
+ * trailer  0 i32, chunk count i32, total chunk bytes i64, SHA-256 of everything before the trailer,
  *          crc i32 of the trailer so far
  * </pre>
  *

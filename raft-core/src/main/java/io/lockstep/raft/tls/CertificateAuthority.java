@@ -43,7 +43,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
  * The CA of one cluster: issues certificates to members and users. Only {@code lockstep certs} and
- * tests use it; a running node has no key of a CA.
+ * tests use it; a running node does not have the CA's key.
  *
  * <pre>{@code
  * CertificateAuthority ca = CertificateAuthority.create(directory.resolve("ca"), "prod");
@@ -52,20 +52,23 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
  * }</pre>
  */
 public final class CertificateAuthority {
-  /** The CA's key, in its directory. */
+  /** The name of the file that holds the private key of the CA. */
   public static final String KEY_FILE = "ca.key";
 
   /** How long the certificate of a CA is valid: 10 years. */
   public static final Duration CA_VALIDITY = Duration.ofDays(3_652);
 
-  /** How long certificates are valid by default. Some clients refuse those for over 825 days. */
+  /**
+   * How long certificates are valid by default. Some clients reject certificates that are valid for
+   * more than 825 days.
+   */
   public static final Duration DEFAULT_VALIDITY = Duration.ofDays(730);
 
   /**
-   * Certificates are valid from this long before their creation, because the clocks of hosts
-   * differ.
+   * How far the start of a certificate's validity is backdated, to allow for clock skew between
+   * hosts.
    */
-  private static final Duration CLOCK_DIFFERENCE = Duration.ofHours(1);
+  private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
   private static final String SIGNATURE = "SHA256withECDSA";
   private static final int SERIAL_BITS = 120;
@@ -106,7 +109,7 @@ public final class CertificateAuthority {
   /** As {@link #create(Path, String)}, but takes the current time from {@code clock}. */
   public static CertificateAuthority create(Path directory, String cluster, Clock clock)
       throws IOException {
-    CertificateName.demandCluster(cluster);
+    CertificateName.requireClusterName(cluster);
     for (String name : List.of(KEY_FILE, TlsIdentity.AUTHORITIES_FILE)) {
       if (Files.exists(directory.resolve(name))) {
         throw new FileAlreadyExistsException(directory.resolve(name).toString());
@@ -139,7 +142,7 @@ public final class CertificateAuthority {
     }
     throw new TlsFilesException(
         keyFile
-            + " belongs to no CA in "
+            + " does not match any CA in "
             + file
             + " that was created by: lockstep certs ca --cluster NAME");
   }
@@ -158,10 +161,7 @@ public final class CertificateAuthority {
     return selfSigned(cluster, newest + 1, trusted, clock);
   }
 
-  /**
-   * The same CA, but without the certificates of earlier CAs, so that they are not trusted any
-   * more.
-   */
+  /** Returns a copy of this CA that no longer trusts earlier CAs. */
   public CertificateAuthority withoutPredecessors() {
     return new CertificateAuthority(cluster, key, List.of(trusted.getFirst()), clock, validity);
   }
@@ -169,7 +169,8 @@ public final class CertificateAuthority {
   /** Writes this CA into a directory. Replaces its predecessor if there is one. */
   public void saveIn(Path directory) throws IOException {
     Files.createDirectories(directory);
-    // In this order, ca.crt always contains the certificate of the key, even after a power cut.
+    // Write ca.crt first, so that it contains the certificate for ca.key even if the second write
+    // does not happen.
     PemFile.write(directory.resolve(TlsIdentity.AUTHORITIES_FILE), PemFile.pem(trusted));
     PemFile.writeSecret(directory.resolve(KEY_FILE), PrivateKeyFile.pem(key));
   }
@@ -182,7 +183,7 @@ public final class CertificateAuthority {
       String cluster, int number, List<X509Certificate> earlier, Clock clock) {
     KeyPair pair = newKey();
     X500Principal subject = new X500Principal("CN=" + cluster + " CA " + number);
-    Instant from = clock.instant().minus(CLOCK_DIFFERENCE);
+    Instant from = clock.instant().minus(CLOCK_SKEW);
     JcaX509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
             subject,
@@ -213,14 +214,14 @@ public final class CertificateAuthority {
         cluster, pair.getPrivate(), List.copyOf(trusted), clock, DEFAULT_VALIDITY);
   }
 
-  /** The same CA, but it takes the current time from {@code other}. */
+  /** Returns a copy of this CA that takes the current time from {@code other}. */
   public CertificateAuthority at(Clock other) {
     return new CertificateAuthority(cluster, key, trusted, other, validity);
   }
 
   /**
-   * The same CA, but it issues certificates that are valid for {@code duration}, or until the CA
-   * itself expires if that is earlier.
+   * Returns a copy of this CA that issues certificates that are valid for {@code duration}, or
+   * until the CA itself expires if that is earlier.
    */
   public CertificateAuthority validFor(Duration duration) {
     return new CertificateAuthority(cluster, key, trusted, clock, duration);
@@ -237,7 +238,7 @@ public final class CertificateAuthority {
   }
 
   /**
-   * A certificate for a member.
+   * Issues a certificate for a member.
    *
    * @param hosts the DNS names and IP addresses at which clients reach the member
    */
@@ -253,7 +254,7 @@ public final class CertificateAuthority {
         KeyPurposeId.id_kp_clientAuth);
   }
 
-  /** A certificate for a client. */
+  /** Issues a certificate for a client. */
   public IssuedCertificate user(String name) {
     return issue(
         new CertificateName(cluster, CertificateName.Kind.USER, name),
@@ -287,7 +288,7 @@ public final class CertificateAuthority {
         new JcaX509v3CertificateBuilder(
             trusted.getFirst(),
             serial(),
-            Date.from(now.minus(CLOCK_DIFFERENCE)),
+            Date.from(now.minus(CLOCK_SKEW)),
             Date.from(until),
             new X500Principal("CN=" + name.name()),
             pair.getPublic());
@@ -330,7 +331,7 @@ public final class CertificateAuthority {
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       return generator.generateKeyPair();
     } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("this Java has no elliptic curve P-256", impossible);
+      throw new IllegalStateException("this Java runtime does not support curve P-256", impossible);
     }
   }
 

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member or user that a certificate belongs to. The certificate contains it as a URI, which is
- * one of the subject's alternative names, such as {@code urn:lockstep:prod:node:n1}.
+ * The member or user that a certificate belongs to. The certificate stores it as a URI in its
+ * subject alternative names, for example {@code urn:lockstep:prod:node:n1}.
  *
  * @param cluster the name of the cluster, as given to {@code lockstep certs ca}
  * @param kind whether it is a member or a user
@@ -40,27 +40,27 @@ public record CertificateName(String cluster, Kind kind, String name) {
   }
 
   public CertificateName {
-    demandCluster(cluster);
+    requireClusterName(cluster);
     switch (kind) {
-      case NODE -> demand(NODE, name, "a node id is 1 to 32 letters, digits, '.', '-' or '_'");
+      case NODE -> require(NODE, name, "a node id is 1 to 32 letters, digits, '.', '-' or '_'");
       case USER ->
-          demand(USER, name, "a user's name is 1 to 128 letters, digits, '.', '-', '_' or '@'");
+          require(USER, name, "a user's name is 1 to 128 letters, digits, '.', '-', '_' or '@'");
     }
   }
 
-  static void demandCluster(String cluster) {
-    demand(CLUSTER, cluster, "a cluster's name is 1 to 63 letters, digits, '.', '-' or '_'");
+  static void requireClusterName(String cluster) {
+    require(CLUSTER, cluster, "a cluster's name is 1 to 63 letters, digits, '.', '-' or '_'");
   }
 
-  private static void demand(Pattern form, String text, String rule) {
+  private static void require(Pattern form, String text, String rule) {
     if (!form.matcher(text).matches()) {
       throw new IllegalArgumentException(rule + ", not '" + text + "'");
     }
   }
 
   /**
-   * The name in a certificate; null if the certificate has none, because another program created
-   * it.
+   * Returns the name in a certificate, or null if it has none. A certificate that another program
+   * created may have none.
    */
   public static @Nullable CertificateName of(X509Certificate certificate) {
     return alternativeNames(certificate, Set.of(URI)).stream()
@@ -107,7 +107,7 @@ public record CertificateName(String cluster, Kind kind, String name) {
     return "urn:lockstep:" + cluster + ":" + kind.name().toLowerCase(Locale.ROOT) + ":" + name;
   }
 
-  /** The name as messages write it, such as {@code member n1 of cluster prod}. */
+  /** The name for use in messages, such as {@code member n1 of cluster prod}. */
   @Override
   public String toString() {
     return (kind == Kind.NODE ? "member " : "user ") + name + " of cluster " + cluster;

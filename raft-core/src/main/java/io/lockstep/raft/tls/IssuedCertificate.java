@@ -8,7 +8,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/** A new certificate with its key, and the CAs that its owner is to trust. */
+/** A new certificate with its key, and the CAs that its owner should trust. */
 public final class IssuedCertificate {
   private final X509Certificate certificate;
   private final PrivateKey key;

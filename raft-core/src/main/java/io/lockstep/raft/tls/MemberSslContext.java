@@ -18,10 +18,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS settings with which a member connects to the client port of another member. They accept
- * the certificate of any member of the cluster, and then do not check the host name. If the port
- * has a certificate that names no member ({@code --tls-clients}), they check the CA and the host
- * name as usual.
+ * Creates the TLS context that a member uses to connect to the client port of another member. The
+ * context accepts the certificate of any member of the cluster, without checking the host name. If
+ * the certificate of the port names no member ({@code --tls-clients}), the context checks the CA
+ * and the host name as usual.
  */
 public final class MemberSslContext {
   private MemberSslContext() {}
@@ -70,7 +70,7 @@ public final class MemberSslContext {
     } catch (CertificateException rejected) {
       throw rejected;
     } catch (GeneralSecurityException | IOException impossible) {
-      throw new IllegalStateException("this Java checks no certificates", impossible);
+      throw new IllegalStateException("this Java runtime cannot check certificates", impossible);
     }
   }
 
@@ -85,7 +85,8 @@ public final class MemberSslContext {
   }
 
   /**
-   * Trusts the CAs in {@code authorities}; if that is null, the CAs that Java trusts by default.
+   * Returns a trust manager for the CAs in {@code authorities}, or for Java's default CAs if {@code
+   * authorities} is null.
    */
   private static X509ExtendedTrustManager trusting(@Nullable KeyStore authorities)
       throws GeneralSecurityException {
@@ -97,12 +98,12 @@ public final class MemberSslContext {
         return found;
       }
     }
-    throw new KeyStoreException("this Java checks no X.509 certificates");
+    throw new KeyStoreException("this Java runtime has no X.509 trust manager");
   }
 
   /**
-   * Checks certificates that name a member with {@code members}, and all others with {@code
-   * others}.
+   * A trust manager that delegates to {@code members} if a certificate names a member, and to
+   * {@code others} if it has no {@link CertificateName}.
    */
   private static final class Accepted extends X509ExtendedTrustManager {
     private final String cluster;

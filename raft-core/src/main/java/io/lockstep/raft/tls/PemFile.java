@@ -27,8 +27,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A file with certificates or a key: PEM with any line ends, byte-order mark and text around the
- * blocks, or a single DER value.
+ * A file with certificates or a key, either in PEM format or as a single DER value. A PEM file may
+ * have any line endings, a byte-order mark, and other text around its blocks.
  */
 final class PemFile {
   private static final String CERTIFICATE = "CERTIFICATE";
@@ -42,7 +42,7 @@ final class PemFile {
   private final List<Block> blocks;
 
   /**
-   * One value.
+   * One PEM block, or the whole content of a DER file.
    *
    * @param type the label in the {@code BEGIN} line, such as {@code PRIVATE KEY}; empty in a DER
    *     file
@@ -64,7 +64,8 @@ final class PemFile {
       throw new TlsFilesException(path + " is missing", missing);
     } catch (AccessDeniedException denied) {
       throw new TlsFilesException(
-          path + " cannot be read: permission denied. Make the user of the node its owner", denied);
+          path + " cannot be read: permission denied. Make the user that runs the node its owner",
+          denied);
     } catch (IOException failed) {
       throw new TlsFilesException(path + " cannot be read: " + failed.getMessage(), failed);
     }
@@ -79,7 +80,7 @@ final class PemFile {
     return new PemFile(path, blocks);
   }
 
-  /** Recognizes UTF-16, in which PowerShell writes files, by its byte-order mark. */
+  /** Detects UTF-16 by its byte-order mark, because PowerShell writes files in UTF-16. */
   private static Charset encoding(byte[] bytes) {
     boolean utf16 =
         bytes.length > 1
@@ -154,7 +155,7 @@ final class PemFile {
         + "-----\n";
   }
 
-  /** Writes a file that everybody may read. Readers find the old file or the new one. */
+  /** Writes a file that everybody may read. The file is replaced atomically. */
   static void write(Path path, String pem) throws IOException {
     write(path, pem, "rw-r--r--");
   }

@@ -1,10 +1,10 @@
 package io.lockstep.raft.tls;
 
-/** The program that encrypts connections. */
+/** The TLS implementation that encrypts connections. */
 public enum TlsEngine {
   /** BoringSSL if its native library can be loaded, and otherwise {@link #JAVA}. */
   FASTEST,
 
-  /** The engine of Java. */
+  /** The TLS implementation of the JDK. */
   JAVA
 }

@@ -23,19 +23,20 @@ import javax.net.ssl.KeyManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The private key, the certificate and the trusted CAs of one directory, checked to fit together.
+ * The private key, the certificate and the trusted CAs from one directory. Loading checks that they
+ * match each other.
  */
 public final class TlsIdentity {
-  /** The certificate, followed by those of intermediate CAs if there are any. */
+  /** The file with the certificate, followed by the certificates of any intermediate CAs. */
   public static final String CERTIFICATE_FILE = "tls.crt";
 
-  /** The key of the certificate. */
+  /** The file with the private key of the certificate. */
   public static final String KEY_FILE = "tls.key";
 
-  /** The CAs whose certificates are accepted. */
+  /** The file with the trusted CAs. */
   public static final String AUTHORITIES_FILE = "ca.crt";
 
-  /** Java demands a password for each key store. These key stores exist in memory only. */
+  /** Java requires a password for each key store. These key stores exist in memory only. */
   private static final char[] NO_SECRET = "in memory only".toCharArray();
 
   private final List<X509Certificate> chain;
@@ -79,7 +80,8 @@ public final class TlsIdentity {
     try {
       MemberSslContext.check(identity);
     } catch (CertificateException rejected) {
-      // Ignore the dates here: they were compared with the given clock, not with that of the host.
+      // Ignore errors about the validity period. This check uses the system clock, and
+      // loadForClients has already checked the period against the given clock.
       if (!isAboutDates(rejected)) {
         throw new TlsFilesException(
             file
@@ -104,9 +106,9 @@ public final class TlsIdentity {
   }
 
   /**
-   * Reads the files of a client port that has another certificate than the member. The CAs in
-   * {@link #AUTHORITIES_FILE} are those of the clients' certificates. Another CA may have issued
-   * the certificate of the port, and that certificate needs no {@link #name}.
+   * Reads the files for a client port that has its own certificate, separate from the member's.
+   * {@link #AUTHORITIES_FILE} lists the CAs that issue client certificates. The certificate of the
+   * port may come from another CA, and does not need a {@link #name}.
    */
   public static TlsIdentity loadForClients(Path directory, Clock clock) throws TlsFilesException {
     for (String name : List.of(CERTIFICATE_FILE, KEY_FILE, AUTHORITIES_FILE)) {
@@ -160,8 +162,8 @@ public final class TlsIdentity {
   }
 
   /**
-   * The trusted CA that has issued the first certificate of {@code chain}, directly or through the
-   * others; null if there is none.
+   * The trusted CA that has issued the first certificate of {@code chain}, directly or through
+   * intermediate CAs in the chain; null if there is none.
    */
   private static @Nullable X509Certificate issuer(
       List<X509Certificate> chain, List<X509Certificate> authorities) {
@@ -203,10 +205,7 @@ public final class TlsIdentity {
     return name;
   }
 
-  /**
-   * The time at which the certificate expires, or a CA certificate that it depends on if that
-   * expires earlier.
-   */
+  /** The earliest expiry time among the certificate and the CA certificates that it depends on. */
   public Instant expires() {
     return Stream.concat(chain.stream(), Stream.ofNullable(issuer))
         .map(certificate -> certificate.getNotAfter().toInstant())
