@@ -9,8 +9,8 @@ public sealed interface AccessChange {
   /**
    * Creates a user, or replaces its roles.
    *
-   * @param password the salted hash of the new password; empty for none; null to keep the present
-   *     one
+   * @param password the salted hash of the new password; empty for no password; null to keep the
+   *     current password
    */
   record PutUser(String name, List<String> roles, @Nullable Bytes password)
       implements AccessChange {
@@ -25,7 +25,7 @@ public sealed interface AccessChange {
   /** Creates or replaces a role. */
   record PutRole(Role role) implements AccessChange {}
 
-  /** Removes a role, also from all users. */
+  /** Removes a role and takes it away from all users. */
   record RemoveRole(String name) implements AccessChange {}
 
   /**

@@ -16,7 +16,7 @@ import java.util.List;
 
 /** The binary encoding of users, roles, permissions, and their changes. */
 public final class AccessCodec {
-  /** The most bytes of the label of a token. */
+  /** The maximum length of a token's label, in bytes. */
   private static final int LABEL_BYTES_MAX = 64;
 
   private static final int TOKEN_ID_BYTES_MAX = 32;

@@ -9,7 +9,7 @@ import java.util.List;
  * @param id names the token; not secret
  * @param label free text for people
  * @param hash SHA-256 of the secret
- * @param roles the roles of the user that the token has; empty for all of them
+ * @param roles restricts the token to these roles of the user; empty for all of the user's roles
  * @param untilMillis the cluster time after which the token is not valid; {@link #FOREVER} if it
  *     does not expire
  */
@@ -22,12 +22,12 @@ public record AccessToken(
   public static final long FOREVER = Long.MAX_VALUE;
 
   /**
-   * The {@link #label} of tokens that a client got for the password of the user. They end when the
-   * password changes.
+   * The {@link #label} of tokens that were issued for a login with a password. They are removed
+   * when the password changes.
    */
   public static final String LOGIN_LABEL = "password";
 
-  /** The most tokens of a user. */
+  /** The maximum number of tokens per user. */
   public static final int TOKENS_MAX = 500;
 
   public AccessToken {

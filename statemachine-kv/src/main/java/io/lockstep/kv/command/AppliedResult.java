@@ -5,9 +5,9 @@ import io.lockstep.raft.Invariant;
 /**
  * The result of one applied entry, as its proposer gets it.
  *
- * @param index of the entry
+ * @param index the log index of the entry
  * @param revision the revision that {@code result} describes. This is the latest revision after the
- *     entry, except for a retry whose result has the same type as the first answer: it has the
+ *     entry. But if a retry gets a result of the same type as the first answer, it also gets the
  *     revision of the first answer
  * @param replayed whether this answers a retry of an earlier request with the same idempotency key
  * @param first the outcome of that earlier request, if {@code result} does not show it
@@ -21,7 +21,7 @@ public record AppliedResult(
         "only a replayed result can differ from the first outcome");
   }
 
-  /** A result that shows the outcome itself. */
+  /** Creates a result with {@link FirstOutcome#AS_ANSWERED}. */
   public AppliedResult(long index, long revision, boolean replayed, Result result) {
     this(index, revision, replayed, FirstOutcome.AS_ANSWERED, result);
   }

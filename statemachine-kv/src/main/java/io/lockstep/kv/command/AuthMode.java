@@ -4,8 +4,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether permissions are enforced. The codes are part of formats: never renumber. Users, roles and
- * the mode itself are protected in every mode.
+ * Whether permissions are enforced. The codes are part of the binary formats: never renumber.
+ * Users, roles and the mode itself are protected in every mode.
  */
 public enum AuthMode {
   /** All requests are allowed. */

@@ -46,8 +46,8 @@ public sealed interface Command {
    * Deletes the keys that start with {@code prefix}, in key order, in one revision.
    *
    * @param prefix empty for all keys
-   * @param limit the most keys to delete; 0 for all keys. Then the command is refused if there are
-   *     more than {@link Limits#keysOfRangeDeleteMax}
+   * @param limit the maximum number of keys to delete, or 0 for all. With 0, the command is refused
+   *     if the number of matching keys exceeds {@link Limits#keysOfRangeDeleteMax}
    */
   record DeletePrefix(Bytes prefix, long limit, List<LockGuard> guards) implements Command {
     public DeletePrefix {
@@ -56,8 +56,8 @@ public sealed interface Command {
   }
 
   /**
-   * Adds to a counter: a key whose value is a decimal number of 64 bits. A missing key counts as 0.
-   * An existing key keeps its lease and content type.
+   * Adds to a counter: a key whose value is a signed 64-bit integer in decimal. A missing key
+   * counts as 0. An existing key keeps its lease and content type.
    *
    * @param delta may be negative
    */
@@ -80,7 +80,7 @@ public sealed interface Command {
    * Creates a lease with the id {@code LeaseId(log index, nonce)}.
    *
    * @param nonce a random number from the proposing node
-   * @param labels in the order of their names, each name once
+   * @param labels sorted by name, without duplicate names
    */
   record LeaseGrant(long ttlMillis, long nonce, List<Label> labels) implements Command {
     public LeaseGrant {
@@ -126,12 +126,12 @@ public sealed interface Command {
    * @param queueTtlMillis how long the ticket waits after this request and after each poll; 0 for a
    *     ticket that is not polled
    * @param server the node that waits for the grant on behalf of the client
-   * @param keepWaiting whether the request still waits after {@code server} has stopped, as a
-   *     request with an idempotency key does
+   * @param keepWaiting whether the request still waits after {@code server} has stopped, which is
+   *     the case for a request with an idempotency key
    * @param nonce a random number from the proposing node; also the nonce of the lease that {@link
    *     LeaseSource.OwnLease} creates
    * @param confirmable whether {@code server} confirms with {@link ConfirmWaiter} that a waiting
-   *     client is connected. Then a waiter gets the lock only with that command
+   *     client is connected. If true, a waiter gets the lock only after this confirmation
    */
   record LockAcquire(
       List<LockName> names,
@@ -152,7 +152,7 @@ public sealed interface Command {
       return names.getFirst();
     }
 
-    /** Returns this command with another value of {@code confirmable}. */
+    /** Returns a copy of this command with the given value of {@code confirmable}. */
     public LockAcquire confirmable(boolean confirms) {
       return new LockAcquire(
           names, leaseSource, request, queueTtlMillis, server, keepWaiting, nonce, confirms);
@@ -198,21 +198,21 @@ public sealed interface Command {
       implements Command {}
 
   /**
-   * Takes a lock from all its holders, or from those with one token.
+   * Takes a lock away from its holders by force.
    *
-   * @param token the token of these holders; 0 for all holders
+   * @param token selects the holders with this token; 0 selects all holders
    * @param reason free text that other clients see; at most 256 bytes of UTF-8
    */
   record LockForce(LockName name, long token, String reason) implements Command {}
 
-  /** Publishes a new value of the winner of an election. */
+  /** Replaces the value that the winner of an election publishes. */
   record Proclaim(LockName name, GrantReference claim, Bytes value) implements Command {}
 
   /**
    * Transfers the leadership of an election to a candidate.
    *
-   * @param to the owner that the candidate named in its request; of several candidates with this
-   *     owner, the first in the queue
+   * @param to the owner that the candidate named in its request; if several candidates have this
+   *     owner, the first eligible one in the queue wins
    */
   record Transfer(LockName name, GrantReference claim, String to) implements Command {}
 
@@ -233,8 +233,8 @@ public sealed interface Command {
   record AnnounceAddress(NodeId member, String url) implements Command {}
 
   /**
-   * Publishes the key with which a member signs grants from now on. The private key never leaves
-   * the member's node.
+   * Publishes the public key for the grants that a member signs from now on. The private key never
+   * leaves the member's node.
    *
    * @param key an Ed25519 public key in the encoding of RFC 8032
    */
@@ -245,10 +245,10 @@ public sealed interface Command {
 
   /**
    * Reserves a block of a sequence for a node, which then gives the ids to clients without further
-   * entries.
+   * log entries.
    *
    * @param count may be 0, to reserve only stamps
-   * @param owner a random number that identifies the run of the node; not 0
+   * @param owner a random number that identifies the node's process until it restarts; not 0
    * @param stampUntil the stamps below this one are reserved too; 0 for none
    */
   record ReserveIds(Bytes name, long count, long owner, long stampUntil) implements OfIds {}
@@ -261,11 +261,12 @@ public sealed interface Command {
    * @param stamped whether each id gets a stamp of a hybrid logical clock
    * @param since the {@link Sequence#since} of the block
    * @param first the first of the ids from the block; 0 to take new ids
-   * @param stampFirst the stamp of {@code first}; the stamps of new ids are not smaller
+   * @param stampFirst the stamp of {@code first}; if new ids are taken, the lower bound of their
+   *     stamps
    */
   record TakeIds(Bytes name, long count, boolean stamped, long since, long first, long stampFirst)
       implements OfIds {
-    /** A request as a client sends it, for new ids. */
+    /** Creates a command that takes new ids, as a client sends it. */
     public TakeIds(Bytes name, long count, boolean stamped) {
       this(name, count, stamped, 0, 0, 0);
     }
@@ -316,8 +317,8 @@ public sealed interface Command {
 
   /**
    * Marks the work that was claimed under this token as done. The period cannot be claimed again
-   * until the state forgets it: of each name the state remembers at most {@code
-   * OncePeriods.DONE_MAX} finished periods. Idempotent.
+   * until the state forgets it. The state remembers at most {@code OncePeriods.DONE_MAX} finished
+   * periods per name. Idempotent.
    */
   record FinishOnce(Bytes name, long token) implements OfLatchesAndPeriods {}
 
@@ -327,12 +328,15 @@ public sealed interface Command {
    */
   record RemoveOnce(Bytes name) implements OfLatchesAndPeriods {}
 
-  /** Removes the history up to {@code revision}, at most as much as the limits allow. */
+  /**
+   * Removes the history up to {@code revision}, but keeps the revisions that the limits require.
+   */
   record Compact(long revision) implements Command {}
 
   /**
-   * Changes some of the limits, or none if the new limits would contradict each other. The present
-   * state may exceed a lowered limit: only additions are refused.
+   * Changes some of the limits. Changes nothing if the new limits would contradict each other. A
+   * limit may be lowered below current usage: the existing state stays, and only additions are
+   * refused.
    */
   record SetLimits(SortedMap<Limit, Long> changes) implements Command {
     public SetLimits {
@@ -350,10 +354,10 @@ public sealed interface Command {
   }
 
   /**
-   * Changes users, roles, tokens or the {@link AuthMode}. Refused if anything of them has changed
-   * since the client read them.
+   * Changes users, roles, tokens or the {@link AuthMode}. Refused if any of them has changed since
+   * the client read them.
    *
-   * @param ifVersion the version that the client has read; 0 to change any version
+   * @param ifVersion the version that the client has read; 0 to skip the check
    */
   record ChangeAccess(long ifVersion, AccessChange change) implements Command {}
 
@@ -361,8 +365,8 @@ public sealed interface Command {
   record FirstQuota(long bytes) implements Command {}
 
   /**
-   * Makes all members apply later entries by the rules of this {@link Level}. Never lowers the
-   * level.
+   * Raises the cluster's {@link Level}, so that all members apply later entries under its rules.
+   * Never lowers the level.
    */
   record RaiseLevel(int level) implements Command {}
 }

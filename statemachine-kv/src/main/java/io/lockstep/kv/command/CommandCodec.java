@@ -126,7 +126,7 @@ final class CommandCodec {
     }
   }
 
-  /** Returns the first format of requests that has this command. */
+  /** Returns the oldest request format that can encode this command. */
   static int formatOf(Command command) {
     return switch (command) {
       case Put put -> put.lease() instanceof OwnTtl ? 2 : 1;
@@ -168,7 +168,7 @@ final class CommandCodec {
       case 4 -> new LeaseGrant(FieldCodec.millis(in), in.i64());
       case 5 -> new Renew(readRenewals(in));
       case 6 -> new LeaseRevoke(FieldCodec.leaseId(in));
-      case 8 -> new LockRelease(in.bytes(), LockCodec.readClaim(in));
+      case 8 -> new LockRelease(in.bytes(), LockCodec.readGrantReference(in));
       case 9 -> new CancelWait(LockName.lock(in.bytes()), FieldCodec.ticketId(in));
       case 10 -> new ServerAlive(FieldCodec.server(in));
       case 11 -> new Compact(in.varint());
@@ -331,7 +331,9 @@ final class CommandCodec {
     return format;
   }
 
-  /** Whether a token identifies the grant of a lock. Format 1 has only such grants. */
+  /**
+   * Whether {@code grant} refers to a plain lock by token. Format 1 can encode no other reference.
+   */
   private static boolean isLockByToken(OfGrant grant) {
     return grant.lock().kind() == LockKind.LOCK && grant.grant() instanceof ByToken;
   }
@@ -376,7 +378,7 @@ final class CommandCodec {
             case 0 -> new OfLease(FieldCodec.leaseId(in));
             case 1 -> new OfGrant(in.bytes(), in.varint());
             case 2 -> new OfKey(in.bytes());
-            case 3 -> new OfGrant(FieldCodec.lockName(in), LockCodec.readClaim(in));
+            case 3 -> new OfGrant(FieldCodec.lockName(in), LockCodec.readGrantReference(in));
             case 4 -> new OfTicket(FieldCodec.lockName(in), FieldCodec.ticketId(in));
             default -> throw new Malformed("unknown renewal " + tag);
           });

@@ -10,18 +10,18 @@ public sealed interface Compare {
    */
   record Keys(KeyRange range, Operand operand, Operator operator) implements Compare {}
 
-  /** The range contains a key; if {@code exists} is false, it contains none. */
+  /** Holds if the range contains a key. If {@code exists} is false, holds if the range is empty. */
   record Existence(KeyRange range, boolean exists) implements Compare {}
 
   /** The lock is held under the guard's token. */
   record LockHeld(LockGuard guard) implements Compare {}
 
   /**
-   * Compares the greatest token that the fence has seen, on the left of the operator, with {@code
-   * token}. It is 0 for a fence that has seen none.
+   * Compares the greatest token that the fence has seen (left operand) with {@code token} (right
+   * operand). The left operand is 0 if the fence has seen no token.
    */
   record FenceAt(Bytes fence, long token, Operator operator) implements Compare {}
 
-  /** Holds if the lease is alive or, with {@code alive} false, if it is not. */
+  /** Holds if the lease is alive. If {@code alive} is false, holds if the lease is not alive. */
   record LeaseAlive(LeaseId lease, boolean alive) implements Compare {}
 }

@@ -29,12 +29,13 @@ public sealed interface Failure extends Result {
   record KeyWithoutLease() implements Failure {}
 
   /**
-   * There is no lease with this id, and none is known to have existed. The ends of leases that
-   * clients named are not remembered.
+   * There is no lease with this id, and none is known to have existed. A lease with a client-chosen
+   * name also gets this failure after it has ended, because the state does not remember such
+   * leases.
    */
   record LeaseNotFound(LeaseId lease) implements Failure {}
 
-  /** The lease has ended; {@code endedAtRevision} is 0 if it is no longer known. */
+  /** The lease has ended; {@code endedAtRevision} is 0 if that revision is no longer known. */
   record LeaseEnded(LeaseId lease, long endedAtRevision) implements Failure {}
 
   /** The requested time to live of a lease is not within these bounds. */
@@ -47,9 +48,9 @@ public sealed interface Failure extends Result {
    * The lock is not free, and the request does not wait, or its wait has ended.
    *
    * @param holder null if no lease holds the lock
-   * @param retryAfterMillis the expected time until the lock is free. With a holder: until its
-   *     lease has expired, if it is not renewed, and the lock delay has ended. Without a holder:
-   *     until the lock delay, or the reservation for the next waiter, has ended
+   * @param retryAfterMillis the expected time until the lock is free. If the lock has a holder,
+   *     this is the time until its lease has expired without renewal and the lock delay has ended.
+   *     Otherwise it is the time until the lock delay, or the reservation for the next waiter, ends
    * @param queueLength the number of waiters
    */
   record LockHeld(
@@ -63,19 +64,19 @@ public sealed interface Failure extends Result {
   record LastBusyLock(LockName name, LockHeld held) implements OfLock {}
 
   /**
-   * The lease already holds this lock or waits for it, but together with other locks than the
-   * request names.
+   * The lease already holds this lock or waits for it, but as part of a different set of locks than
+   * the request names.
    */
   record LocksDiffer(LockName name) implements OfLock {}
 
   /**
-   * No present grant of the lock matches the request. {@code holder} is null if no lease holds the
+   * No current grant of the lock matches the request. {@code holder} is null if no lease holds the
    * lock.
    */
   record NotHolder(@Nullable HolderInfo holder) implements OfLock {}
 
   /**
-   * The grant with this token ended against its holder's will: its lease expired or was revoked, or
+   * The grant with this token ended without being released: its lease expired or was revoked, or
    * the lock was taken by force.
    */
   record GrantLost(long token) implements OfLock {}
@@ -84,7 +85,7 @@ public sealed interface Failure extends Result {
    * The request may refer to a past grant that the lock no longer remembers. So it is not known
    * whether that grant was released, or whether it ever existed.
    *
-   * @param holder the present holder; null if there is none
+   * @param holder the current holder; null if there is none
    */
   record GrantForgotten(@Nullable HolderInfo holder) implements OfLock {}
 
@@ -113,8 +114,8 @@ public sealed interface Failure extends Result {
   record SemaphoreLimitDiffers(long given, long stored) implements OfLock {}
 
   /**
-   * The election has no candidate with this owner that can win now: one that is connected and whose
-   * lease is alive.
+   * The election has no candidate with this owner that can win now. To win, a candidate must be
+   * connected and its lease must be alive.
    */
   record CandidateNotFound(String owner) implements OfLock {}
 
@@ -134,13 +135,13 @@ public sealed interface Failure extends Result {
   /** The state would exceed its quota. */
   record QuotaExceeded(long usedBytes, long quotaBytes) implements Failure {}
 
-  /** The lease already has the most keys that a lease can have. */
+  /** The lease already has the maximum number of keys. */
   record TooManyKeysOnLease(long limit) implements Failure {}
 
   /** More keys match than a command without a limit can delete. */
   record TooManyKeysInRange(long count, long limit) implements Failure {}
 
-  /** The lock has the most waiters, or the most holders, that a lock can have. */
+  /** The lock already has the maximum number of waiters or holders. */
   record QueueFull(long limit) implements Failure {}
 
   /** The table of stored answers is full, and its oldest answer is too young to be removed. */
@@ -158,7 +159,7 @@ public sealed interface Failure extends Result {
   /** Failures of transactions and counters. */
   sealed interface OfTransaction extends Failure {}
 
-  /** The value of the key is not a decimal number of 64 bits. */
+  /** The value of the key is not a signed 64-bit integer in decimal. */
   record NotANumber() implements OfTransaction {}
 
   /** The sum does not fit into 64 bits. The counter stays at {@code value}. */
@@ -189,7 +190,7 @@ public sealed interface Failure extends Result {
   /** Failures of commands that only the etcd gateway uses. */
   sealed interface OfGateway extends Failure {}
 
-  /** A lease with the requested name is already running. */
+  /** A lease with the requested name is already alive. */
   record LeaseExists(LeaseId lease) implements OfGateway {}
 
   /**
@@ -221,7 +222,8 @@ public sealed interface Failure extends Result {
    * All numbers of the pool are leased, or are in quarantine after their lease expired.
    *
    * @param limit the size of the pool
-   * @param retryAfterMillis until the first quarantine ends; 0 if no number is in quarantine
+   * @param retryAfterMillis the time until the first quarantine ends; 0 if no number is in
+   *     quarantine
    */
   record PoolExhausted(long limit, long retryAfterMillis) implements OfPrimitives {}
 
@@ -231,7 +233,7 @@ public sealed interface Failure extends Result {
   /**
    * The work of the period is claimed already.
    *
-   * @param token of the claim
+   * @param token the token of the existing claim
    * @param expiresInMillis the remaining time of its lease
    */
   record PeriodRunning(long token, long expiresInMillis) implements OfPrimitives {}
@@ -250,18 +252,18 @@ public sealed interface Failure extends Result {
    * quarantine.
    *
    * @param count the number of these periods or numbers
-   * @param retryAfterMillis until the last quarantine ends; 0 if a number is leased or a period is
-   *     claimed
+   * @param retryAfterMillis the time until the last quarantine ends; 0 if a number is leased or a
+   *     period is claimed
    */
   record NameInUse(long count, long retryAfterMillis) implements OfPrimitives {}
 
-  /** Failures of permissions, and of changes of users and roles. */
+  /** Failures of permission checks and of changes to users and roles. */
   sealed interface OfAccess extends Failure {}
 
   /** The client does not have this permission. */
   record Forbidden(Need missing) implements OfAccess {}
 
-  /** The command needs a higher {@link Level} of the cluster. */
+  /** The cluster's {@link Level} is too low for the command. */
   record LevelTooLow(int needed) implements OfAccess {}
 
   /** Users, roles or the mode have changed since the client read them. */
@@ -273,10 +275,10 @@ public sealed interface Failure extends Result {
   /** The name has a fixed meaning, so it cannot be given to a user or a role. */
   record ReservedName(String name) implements OfAccess {}
 
-  /** The cluster has the most users or roles, or the user has the most tokens. */
+  /** The maximum number of users, of roles, or of tokens for one user has been reached. */
   record TooManyAccessNames(long limit) implements OfAccess {}
 
-  /** This lower limit would be greater than its upper limit. */
+  /** The minimum {@code lower} would be greater than the corresponding maximum. */
   record LimitsContradict(Limit lower) implements Failure {}
 
   /** The entry does not contain a valid command; {@code text} says why. */

@@ -13,10 +13,10 @@ import java.util.List;
  * and encoding it again results in the same bytes.
  */
 public final class FieldCodec {
-  /** The most bytes of UTF-8 in a principal, scope, owner or content type. */
+  /** The maximum length of a principal, scope, owner or content type, in bytes of UTF-8. */
   public static final int TEXT_BYTES_MAX = 256;
 
-  /** The longest duration in a command, and the latest cluster time. */
+  /** The upper bound for durations in commands and for cluster time. */
   public static final long MILLIS_MAX = 1L << 40;
 
   private static final String[] COMMON_TEXTS = {
@@ -62,8 +62,9 @@ public final class FieldCodec {
   }
 
   /**
-   * Reads a name that must be of an election or a semaphore. Commands and results for locks have
-   * tags of their own, from format 1, and their names are encoded without the kind.
+   * Reads the name of an election or a semaphore, and rejects the name of a plain lock. Commands
+   * and results for plain locks have their own tags. Those tags belong to format 1 and encode the
+   * name without its kind.
    */
   static LockName electionOrSemaphoreName(ByteReader in) {
     LockName name = lockName(in);
@@ -182,7 +183,7 @@ public final class FieldCodec {
     return value;
   }
 
-  /** Reads how many elements follow, each of at least one byte. */
+  /** Reads the number of elements that follow. Each element must take at least one byte. */
   public static int count(ByteReader in, int max) {
     int count = in.count();
     if (count > max) {
@@ -200,8 +201,8 @@ public final class FieldCodec {
   }
 
   /**
-   * Reads at most {@link #TEXT_BYTES_MAX} bytes of valid UTF-8. Equal common texts share one
-   * object.
+   * Reads at most {@link #TEXT_BYTES_MAX} bytes of valid UTF-8. Returns a shared instance for
+   * common content types and for the empty string.
    */
   public static String text(ByteReader in) {
     return text(in, TEXT_BYTES_MAX);

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodings of the fields that the tables of a snapshot share. */
 public final class Fields {
-  /** The greatest {@link #number}. The sum of two such numbers fits into a long. */
+  /**
+   * The greatest value that {@link #number} accepts. The sum of two such numbers fits into a long.
+   */
   private static final long NUMBER_MAX = 1L << 61;
 
   private Fields() {}
@@ -41,8 +43,8 @@ public final class Fields {
   }
 
   /**
-   * Returns {@code next}, which must be greater than {@code last}. For the first item {@code last}
-   * is null.
+   * Checks that {@code next} is greater than {@code last}, and returns it. Pass null as {@code
+   * last} for the first item.
    */
   public static <T extends Comparable<? super T>> T ascending(@Nullable T last, T next) {
     if (last != null && last.compareTo(next) >= 0) {

@@ -2,7 +2,7 @@ package io.lockstep.kv.command;
 
 /**
  * Tells a client that retries a request whether the first attempt took effect. The result of a
- * retry does not always show this, because it describes the present state: for example, it is a
+ * retry does not always show this, because it describes the current state. For example, it is a
  * failure if the first attempt created a lease that has ended since.
  */
 public enum FirstOutcome {

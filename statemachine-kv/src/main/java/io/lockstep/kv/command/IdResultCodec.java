@@ -22,9 +22,8 @@ import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
 
 /**
- * The encoding of results for sequences, fences, worker ids, latches, and work that is done once in
- * each period. Within {@link ResultCodec} successes have the tags from 160 on, and failures those
- * from 176 on.
+ * The encoding of results for sequences, fences, worker ids, latches, and once-per-period work. In
+ * {@link ResultCodec}, the tags of successes start at 160 and the tags of failures at 176.
  */
 final class IdResultCodec {
   private IdResultCodec() {}

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * @param createRevision the revision of the put that created the key
  * @param modRevision the revision of the last put
  * @param version the number of puts since the key was created
- * @param lease the key ends with this lease; null for none
+ * @param lease the lease that the key is attached to, or null. The key is deleted when the lease
+ *     ends
  */
 public record KeyMeta(
     long createRevision, long modRevision, long version, @Nullable LeaseId lease) {}

@@ -3,8 +3,8 @@ package io.lockstep.kv.command;
 /**
  * A query for the keys of a range.
  *
- * @param revision of the state to read; the present one if it is not positive
- * @param limit the most keys to return; all if it is not positive
+ * @param revision the revision to read; 0 or less for the current revision
+ * @param limit the maximum number of keys to return; 0 or less for no limit
  * @param keysOnly whether to leave out the values
  * @param countOnly whether to return only the number of keys
  */
@@ -66,7 +66,7 @@ public record KeyQuery(
     public static final Bounds NONE = new Bounds(0, 0, 0, 0);
   }
 
-  /** All keys of {@code range} in the present state, with their values, in key order. */
+  /** All keys of {@code range} at the current revision, with their values, in key order. */
   public static KeyQuery all(KeyRange range) {
     return new KeyQuery(range, 0, 0, Order.NONE, Target.KEY, Bounds.NONE, false, false);
   }

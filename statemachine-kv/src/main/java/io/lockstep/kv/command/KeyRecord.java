@@ -5,11 +5,11 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a key after one put. Immutable, except that it remembers its digest. */
+/** The state of a key after one put. Immutable, except that it caches its digest. */
 public final class KeyRecord {
   /**
-   * The memory that a key takes beside its own bytes and its value: objects, and its share of the
-   * tree.
+   * The memory that a key uses in addition to its name and value: its Java objects and its share of
+   * the tree nodes.
    */
   private static final long OVERHEAD_BYTES = 220;
 
@@ -18,7 +18,7 @@ public final class KeyRecord {
   private final String contentType;
   private final KeyMeta meta;
 
-  /** 0 until it is computed. The tree of keys and two events need it. */
+  /** The cached digest; 0 until it is computed. The key tree and up to two events each need it. */
   private volatile long digest;
 
   public KeyRecord(Bytes key, Bytes value, String contentType, KeyMeta meta) {

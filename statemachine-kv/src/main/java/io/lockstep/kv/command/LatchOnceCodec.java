@@ -12,8 +12,8 @@ import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
 
 /**
- * The encoding of commands for latches, and for work that is done once in each period, within
- * {@link CommandCodec}: tags from 80 on.
+ * Encodes the commands for latches and for once-per-period work. Their tags in {@link CommandCodec}
+ * start at 80.
  */
 final class LatchOnceCodec {
   static final int FIRST_TAG = 80;
@@ -43,7 +43,7 @@ final class LatchOnceCodec {
     };
   }
 
-  /** Returns the first format of requests that has this command. */
+  /** Returns the oldest request format that can encode this command. */
   static int formatOf(OfLatchesAndPeriods command) {
     return switch (command) {
       case ArriveLatch arrive -> 3;

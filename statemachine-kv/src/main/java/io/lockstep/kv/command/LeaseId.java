@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
  * service never reuses a generated id, but clients can reuse the name of a lease that has ended.
  * Names sort before generated ids, which sort in the order of their creation.
  *
- * @param index of the entry that created the lease; 0 for a name that a client chose
+ * @param index the log index of the entry that created the lease; 0 for a name that a client chose
  * @param nonce a random number from the command, or the name that the client chose
  */
 public record LeaseId(long index, long nonce) implements Comparable<LeaseId> {
-  /** The length of a name as text: 16 digits of the nonce, and the index 0. */
+  /** The length of a client-chosen id as text: 16 digits for the nonce and one for the index 0. */
   private static final int NAMED_LENGTH = 17;
 
   /** Returns the id whose {@link #toString} is {@code text}; null if there is none. */

@@ -3,11 +3,14 @@ package io.lockstep.kv.command;
 /**
  * The lease that holds a lock once the lock is granted.
  *
- * <p>The state digest hashes the text of these records: all members must compute the same, so never
- * change {@code toString}.
+ * <p>The state digest includes the {@code toString} output of these records. Never change that
+ * output, because all members must compute the same digest.
  */
 public sealed interface LeaseSource {
-  /** An existing lease. If it holds the lock or waits for it, it keeps that position. */
+  /**
+   * An existing lease. If it already holds the lock or waits for it, it keeps its grant or its
+   * position in the queue.
+   */
   record ExistingLease(LeaseId lease) implements LeaseSource {
     @Override
     public String toString() {

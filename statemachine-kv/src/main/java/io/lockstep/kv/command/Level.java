@@ -5,10 +5,10 @@ package io.lockstep.kv.command;
  * state, so all members use the same rules. It begins at {@link #FIRST}, and only {@link
  * Command.RaiseLevel} raises it.
  *
- * <p>After an upgrade a member may replay entries that another member applied with the earlier
- * program, and both must compute the same state. So if you change the program so that an entry has
- * another effect (an answer, an event, an expiry, or the size of an object as the quota counts it),
- * keep the earlier rule for lower levels:
+ * <p>After an upgrade a member may replay entries that another member applied with an earlier
+ * release, and both must compute the same state. So if you change the effect of an entry, keep the
+ * earlier rule for lower levels. Effects include answers, events, expiries, and the size of an
+ * object as the quota counts it.
  *
  * <pre>{@code
  * if (draft.level >= 2) {
@@ -18,17 +18,17 @@ package io.lockstep.kv.command;
  * }
  * }</pre>
  *
- * <p>You need no level for commands and parts of the state that no earlier log or snapshot can
- * contain, nor for anything that happens before an entry is proposed or after it is applied.
+ * <p>New commands and new parts of the state need no level check if no earlier log or snapshot can
+ * contain them. Neither does code that runs before an entry is proposed or after it is applied.
  *
  * <p>To change a rule, use the level {@link #NEWEST} if no release supports it yet. Otherwise add
- * one to {@code NEWEST} first. Make the same change in the tests' {@code Model}, whose {@code
- * level} is raised in random runs.
+ * one to {@code NEWEST} first. Make the same change in the tests' {@code Model}; the randomized
+ * tests raise its {@code level} too.
  *
  * <p>The leader of a new cluster raises the level to the newest one (http-api's {@code
  * Housekeeping}). So a test of a running node must wait until {@code KvView.level()} is the newest;
- * {@code TestMachine.newest()} starts at it. A cluster with data stays at its level until an
- * operator raises it.
+ * {@code TestMachine.newest()} starts at that level. A cluster with data stays at its level until
+ * an operator raises it.
  */
 public final class Level {
   /**

@@ -3,8 +3,8 @@ package io.lockstep.kv.command;
 import java.util.Locale;
 
 /**
- * The names of {@link Limits}, in the order of the record. The codes are part of formats: never
- * renumber.
+ * The names of {@link Limits}, in the order of the record's components. The codes are part of the
+ * binary formats: never renumber.
  */
 public enum Limit {
   VALUE_BYTES_MAX(1),
@@ -31,7 +31,7 @@ public enum Limit {
     this.code = code;
   }
 
-  /** The number of this limit in all formats. */
+  /** The code of this limit in the binary formats. */
   public int code() {
     return code;
   }

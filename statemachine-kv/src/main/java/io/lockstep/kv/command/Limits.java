@@ -8,18 +8,19 @@ import org.jspecify.annotations.Nullable;
  * The limits for applying entries. They are replicated state, equal on all nodes, and only a
  * command changes them. Times are in cluster time.
  *
- * @param historyRevisionsMin the latest revisions that stay readable, unless they take more than a
- *     quarter of the quota
- * @param historyMillisMax older revisions are compacted
- * @param quotaBytes the most bytes that all state can take; 0 before it is set, for no quota
- * @param idleLockMillis how long a lock is remembered that has neither holders nor waiters
- * @param serverSilenceMillis when a node is silent for longer, its acquire requests end, except
- *     those with {@code keepWaiting}
- * @param storedAnswersMax the most stored answers to requests with an idempotency key
- * @param storedAnswerMillisMin younger answers are never removed
- * @param storedAnswerBytesMax a longer answer is shortened, if necessary to its outcome and
- *     revision
- * @param endedLeasesMax the most ended leases that are remembered, with the revisions of their ends
+ * @param historyRevisionsMin how many of the latest revisions stay readable, unless they take more
+ *     than a quarter of the quota
+ * @param historyMillisMax revisions older than this are compacted
+ * @param quotaBytes the maximum size of all state; 0, the initial value, means no quota
+ * @param idleLockMillis how long the state remembers a lock without holders and waiters
+ * @param serverSilenceMillis if a node is silent for longer than this, its acquire requests end,
+ *     except those with {@code keepWaiting}
+ * @param storedAnswersMax the maximum number of stored answers to requests with an idempotency key
+ * @param storedAnswerMillisMin stored answers younger than this are never removed
+ * @param storedAnswerBytesMax the maximum size of one stored answer. A longer answer is shortened,
+ *     if necessary to only its outcome and revision
+ * @param endedLeasesMax how many ended leases the state remembers, each with the revision at which
+ *     it ended
  */
 public record Limits(
     long valueBytesMax,
@@ -39,22 +40,24 @@ public record Limits(
     long storedAnswerMillisMin,
     long storedAnswerBytesMax,
     long endedLeasesMax) {
-  /** The most bytes of a key or of another name, which must not be empty. Part of the format. */
+  /**
+   * The maximum length in bytes of a key or any other name. The minimum is 1. Part of the format.
+   */
   public static final int KEY_BYTES_MAX = 1024;
 
-  /** The longest time to live that any limits allow a lease. */
+  /** The upper bound of a lease's time to live, whatever the configured limits are. */
   public static final long LEASE_TTL_MILLIS_HIGHEST = 86_400_000;
 
-  /** The most parties of one latch. Part of the format. */
+  /** The maximum number of parties per latch. Part of the format. */
   public static final int LATCH_PARTIES_MAX = 10_000;
 
-  /** The most bytes of the id of a party that arrives at a latch. Part of the format. */
+  /** The maximum length in bytes of a latch party's id. Part of the format. */
   public static final int LATCH_ID_BYTES_MAX = 256;
 
-  /** The most bytes of the name of a period. Part of the format. */
+  /** The maximum length in bytes of a period's name. Part of the format. */
   public static final int PERIOD_BYTES_MAX = 256;
 
-  /** The largest pool of worker ids has 2 to the power of this many numbers. Part of the format. */
+  /** The maximum number of bits in a worker id. Part of the format. */
   public static final int WORKER_ID_BITS_MAX = 16;
 
   private static final long HISTORY_BYTES_WITHOUT_QUOTA = 64L << 20;
@@ -80,12 +83,12 @@ public record Limits(
           4096,
           10_000);
 
-  /** The most bytes of history before it is compacted: a quarter of the quota. */
+  /** The size above which the history is compacted: a quarter of the quota. */
   public long historyBytesMax() {
     return quotaBytes == 0 ? HISTORY_BYTES_WITHOUT_QUOTA : quotaBytes / 4;
   }
 
-  /** The most bytes of stored answers: a quarter of the quota. */
+  /** The maximum total size of all stored answers: a quarter of the quota. */
   public long storedAnswersBytesMax() {
     return quotaBytes == 0 ? Long.MAX_VALUE : quotaBytes / 4;
   }
@@ -124,7 +127,7 @@ public record Limits(
     return values;
   }
 
-  /** Returns a lower limit that is greater than its upper limit; null if there is none. */
+  /** Returns a minimum that is greater than the corresponding maximum; null if there is none. */
   public @Nullable Limit contradiction() {
     if (leaseTtlMillisMin > leaseTtlMillisMax) {
       return Limit.LEASE_TTL_MIN;
@@ -132,7 +135,10 @@ public record Limits(
     return storedAnswerMillisMin > storedAnswerMillisMax ? Limit.STORED_ANSWER_AGE_MIN : null;
   }
 
-  /** The state digest hashes this text: all members must compute the same, so never change it. */
+  /**
+   * The state digest includes this text. Never change it, or members would compute different
+   * digests.
+   */
   @Override
   public String toString() {
     return "Limits[valueBytesMax="

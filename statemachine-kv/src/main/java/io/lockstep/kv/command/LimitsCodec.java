@@ -30,15 +30,16 @@ public final class LimitsCodec {
     return limits;
   }
 
-  /** Writes some limits, each after its code. */
+  /** Writes a subset of the limits as pairs of code and value. */
   static void write(ByteWriter out, SortedMap<Limit, Long> changes) {
     out.varint(changes.size());
     changes.forEach((limit, value) -> out.u8(limit.code()).varint(value));
   }
 
   /**
-   * Reads some limits, which must be in ascending order. They are never all limits: a command that
-   * changes all of them uses the encoding of {@link #write(ByteWriter, Limits)}.
+   * Reads a subset of the limits, which must be in ascending order. The subset is never complete,
+   * because a command that changes all limits uses the encoding of {@link #write(ByteWriter,
+   * Limits)}.
    */
   static SortedMap<Limit, Long> readChanges(ByteReader in) {
     int count = FieldCodec.count(in, Limit.values().length - 1);

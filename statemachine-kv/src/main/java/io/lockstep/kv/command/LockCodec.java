@@ -74,7 +74,7 @@ final class LockCodec {
   }
 
   static LockRelease readRelease(ByteReader in) {
-    return new LockRelease(FieldCodec.electionOrSemaphoreName(in), readClaim(in));
+    return new LockRelease(FieldCodec.electionOrSemaphoreName(in), readGrantReference(in));
   }
 
   static void write(ByteWriter out, CancelWait cancel) {
@@ -122,7 +122,7 @@ final class LockCodec {
   }
 
   static Proclaim readProclaim(ByteReader in) {
-    return new Proclaim(FieldCodec.electionOrSemaphoreName(in), readClaim(in), in.bytes());
+    return new Proclaim(FieldCodec.electionOrSemaphoreName(in), readGrantReference(in), in.bytes());
   }
 
   static void write(ByteWriter out, Transfer transfer) {
@@ -132,17 +132,18 @@ final class LockCodec {
   }
 
   static Transfer readTransfer(ByteReader in) {
-    return new Transfer(FieldCodec.electionOrSemaphoreName(in), readClaim(in), FieldCodec.text(in));
+    return new Transfer(
+        FieldCodec.electionOrSemaphoreName(in), readGrantReference(in), FieldCodec.text(in));
   }
 
-  static void write(ByteWriter out, GrantReference claim) {
-    switch (claim) {
+  static void write(ByteWriter out, GrantReference reference) {
+    switch (reference) {
       case ByToken(long token) -> out.u8(0).varint(token);
       case ByLease(LeaseId lease) -> FieldCodec.write(out.u8(1), lease);
     }
   }
 
-  static GrantReference readClaim(ByteReader in) {
+  static GrantReference readGrantReference(ByteReader in) {
     int tag = in.u8();
     return switch (tag) {
       case 0 -> new ByToken(in.varint());

@@ -7,7 +7,7 @@ package io.lockstep.kv.command;
 public enum LockKind {
   /** One lease holds it, or several in shared mode. */
   LOCK(0),
-  /** Its holder is the winner, who publishes a value; its waiters are the candidates. */
+  /** The holder is the winner and publishes a value. The waiters are the candidates. */
   ELECTION(1),
   /** Several leases can hold it, each with a number of its permits. */
   SEMAPHORE(2);

@@ -2,9 +2,9 @@ package io.lockstep.kv.command;
 
 /** How a lock is held. The codes are part of the format: never renumber. */
 public enum LockMode {
-  /** By one lease alone. */
+  /** Only one lease holds the lock. */
   EXCLUSIVE(0),
-  /** By any number of leases at once, all in this mode. */
+  /** Several leases can hold the lock at once, all in this mode. */
   SHARED(1);
 
   private final int code;

@@ -10,7 +10,7 @@ import java.util.Comparator;
  * @param text 1 to {@link Limits#KEY_BYTES_MAX} bytes
  */
 public record LockName(LockKind kind, Bytes text) implements Comparable<LockName> {
-  /** The most locks that one request can acquire together. */
+  /** The maximum number of locks that one request can acquire together. */
   public static final int TOGETHER_MAX = 32;
 
   private static final Comparator<LockName> ORDER =

@@ -4,8 +4,8 @@ import io.lockstep.kv.map.Digest;
 import io.lockstep.raft.bytes.Bytes;
 
 /**
- * The options with which a client requests a lock, an election or a semaphore. The resulting waiter
- * and grant keep them.
+ * The options of a request for a lock, an election or a semaphore. The resulting waiter and grant
+ * keep them.
  *
  * @param mode exclusive for an election, shared for a semaphore
  * @param owner free text that other clients see; at most 256 bytes of UTF-8
@@ -13,9 +13,9 @@ import io.lockstep.raft.bytes.Bytes;
  * @param delayMillis the lock delay: how long the lock stays closed after the lease of this grant
  *     has expired, in cluster time; 0 for a semaphore
  * @param waitMillis how long to wait for the lock, in cluster time; 0 to try once
- * @param value published by the winner of an election
- * @param priority of a candidate: the highest is elected first, and of equals the first in the
- *     queue
+ * @param value the value that a candidate publishes if it wins the election
+ * @param priority the priority of a candidate. The highest priority is elected first; queue order
+ *     breaks ties
  */
 public record LockRequest(
     LockMode mode,
@@ -53,32 +53,32 @@ public record LockRequest(
   }
 
   /**
-   * Returns this request after the same lease has requested the lock again: the longer delay
-   * applies.
+   * Merges a repeated request from the same lease into this one. The result has the longer of the
+   * two lock delays.
    */
   public LockRequest repeated(LockRequest again) {
     return withDelay(Math.max(delayMillis, again.delayMillis));
   }
 
   /**
-   * Returns this request as a waiter stores it: without the wait. Snapshots do not contain the
-   * wait, so with it a restored state would differ.
+   * Returns this request as a waiter stores it: without {@code waitMillis}. Snapshots do not
+   * contain that field, so keeping it would make a restored state differ from the original.
    */
   public LockRequest queued() {
     return withWait(0);
   }
 
   /**
-   * Returns this request as a grant stores it: without the wait and the priority, which snapshots
-   * of grants do not contain.
+   * Returns this request as a grant stores it: without {@code waitMillis} and {@code priority}.
+   * Snapshots do not contain these fields for grants.
    */
   public LockRequest granted() {
     return new LockRequest(mode, owner, permits, delayMillis, 0, value, 0);
   }
 
   /**
-   * Adds the delay to a digest if there is one. Without a delay the digest must stay as the first
-   * release computes it.
+   * Adds the lock delay to {@code digest}, unless it is 0. A request without a delay must have the
+   * same digest as in the first release.
    */
   public void addOptionsTo(Digest digest) {
     if (delayMillis > 0) {

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes a {@link LockRequest} in acquire commands and in the waiters of snapshots. A command is
- * written under the first tag that has all its options, so each command has one encoding.
+ * Encodes a {@link LockRequest} in acquire commands and in the waiters of snapshots. A command uses
+ * the first tag that can represent all its options, so each command has one encoding.
  */
 public final class LockRequestCodec {
   /** One exclusive lock, with default options. */
@@ -30,7 +30,7 @@ public final class LockRequestCodec {
 
   private LockRequestCodec() {}
 
-  /** Returns the first format of requests that has this command. */
+  /** Returns the oldest request format that can encode this command. */
   static int formatOf(LockAcquire acquire) {
     if (acquire.confirmable()) {
       return LockCodec.FORMAT_OF_CONFIRMATIONS;

@@ -8,8 +8,8 @@ import io.lockstep.raft.bytes.Bytes;
  *
  * @param bytes an Ed25519 public key in the encoding of RFC 8032
  * @param sinceMillis when it was published, in cluster time
- * @param untilMillis when it is removed, in cluster time; {@link #IN_USE} for the key with which
- *     the node signs
+ * @param untilMillis when it is removed, in cluster time; {@link #IN_USE} while the node still
+ *     signs with this key
  */
 public record MemberPublicKey(NodeId node, Bytes bytes, long sinceMillis, long untilMillis) {
   /** The length of a public key. Part of the format. */
@@ -24,8 +24,8 @@ public record MemberPublicKey(NodeId node, Bytes bytes, long sinceMillis, long u
   }
 
   /**
-   * Returns this key after the node has stopped signing with it, to be removed at {@code millis}.
-   * If the node had stopped before, the time of the removal does not change.
+   * Returns a copy of this key that is no longer in use and will be removed at {@code millis}. A
+   * key that is already out of use keeps its removal time.
    */
   public MemberPublicKey until(long millis) {
     return inUse() ? new MemberPublicKey(node, bytes, sinceMillis, millis) : this;

@@ -7,12 +7,12 @@ public sealed interface Need {
   /** Access to the object with this name. */
   record OnName(ObjectKind on, Verb verb, Bytes name) implements Need {}
 
-  /** Access to all names of a range, also to those that do not exist. */
+  /** Access to all names in a range, including names that are not in use. */
   record OnRange(ObjectKind on, Verb verb, KeyRange names) implements Need {}
 
   /**
-   * The right to use a lease. The user who created it has this right. A lease that has no owner is
-   * for all users who may write each key and lock that is attached to it.
+   * The right to use a lease. The user who created it has this right. If the lease has no owner, a
+   * user needs write permission for every key and lock that is attached to it.
    *
    * @param verb {@link Verb#WRITE} to renew or end the lease, or to attach something to it
    */
@@ -21,7 +21,7 @@ public sealed interface Need {
   /** Only nodes may do this. */
   record OnlyNodes() implements Need {}
 
-  /** Access to all objects of a kind without names. */
+  /** Access to all objects of {@code kind}, for kinds whose permissions are not limited by name. */
   static Need on(ObjectKind kind, Verb verb) {
     return new OnRange(kind, verb, Permission.ALL_NAMES);
   }

@@ -4,8 +4,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of objects to which a {@link Permission} gives access. The codes are part of formats:
- * never renumber.
+ * The kinds of objects to which a {@link Permission} gives access. The codes are part of the binary
+ * formats: never renumber.
  */
 public enum ObjectKind {
   KEY(1, true),
@@ -58,7 +58,7 @@ public enum ObjectKind {
     return null;
   }
 
-  /** The kind of objects that a lock, an election or a semaphore is. */
+  /** Returns the object kind that corresponds to a {@link LockKind}. */
   public static ObjectKind of(LockKind kind) {
     return switch (kind) {
       case LOCK -> LOCK;

@@ -14,9 +14,9 @@ public sealed interface Operand {
   /** The number of puts since the key was created; 0 for a missing key. */
   record Version(long version) implements Operand {}
 
-  /** The value. For a missing key every comparison is false, also {@link Operator#NOT_EQUAL}. */
+  /** The value. For a missing key every comparison is false, even {@link Operator#NOT_EQUAL}. */
   record Value(Bytes value) implements Operand {}
 
-  /** The lease; null for none, also for a missing key. Null is less than every lease. */
+  /** The lease; null if the key has no lease or is missing. Null is less than every lease. */
   record OfLease(@Nullable LeaseId lease) implements Operand {}
 }

@@ -18,15 +18,15 @@ public sealed interface Operation {
   /**
    * Reads keys, in key order.
    *
-   * @param limit the most keys to read
+   * @param limit the maximum number of keys to read
    * @param keysOnly whether to leave out the values
    */
   record Get(KeyRange range, int limit, boolean keysOnly) implements Operation {}
 
   /**
-   * Deletes keys, in key order. Succeeds also if there are none.
+   * Deletes keys, in key order. Succeeds even if there are none.
    *
-   * @param limit the most keys to delete; 0 for all
+   * @param limit the maximum number of keys to delete; 0 for all
    */
   record Delete(KeyRange range, long limit) implements Operation {}
 

@@ -9,7 +9,7 @@ import io.lockstep.kv.map.Digest;
  * @param limit how many permits the semaphore has in all; 1 to {@link #LIMIT_MAX}
  */
 public record Permits(int count, int limit) {
-  /** The most permits that a semaphore can have. */
+  /** The maximum number of permits that a semaphore can have. */
   public static final int LIMIT_MAX = 1_000_000;
 
   /** For locks and elections, which have no permits. */

@@ -4,13 +4,14 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * The client of a request, as log entries name it: a user, and the token that the client used, if
- * any. The text of a principal is the user's name, and after a space the id of the token. Names
- * contain no spaces.
+ * any. The text of a principal is the user name, followed by a space and the token id if there is a
+ * token. Names contain no spaces.
  *
- * @param token empty if the client used no token, so that it has all roles of the user
+ * @param token the id of the token; empty if the client used none, and then the client has all
+ *     roles of the user
  */
 public record Principal(String user, String token) {
-  /** The nodes themselves, and those who can open the data directory of a node. */
+  /** The user name of the nodes themselves, and of anyone who can open a node's data directory. */
   public static final String NODES = "lockstep";
 
   /** A client without valid credentials. An administrator can give roles to this user. */

@@ -20,7 +20,7 @@ public sealed interface Renewal {
       this(lock, new GrantReference.ByToken(token));
     }
 
-    /** Identifies the grant of a lock by its token. */
+    /** Identifies the grant by its token, for a plain lock with the name {@code lock}. */
     public OfGrant(Bytes lock, long token) {
       this(LockName.lock(lock), token);
     }

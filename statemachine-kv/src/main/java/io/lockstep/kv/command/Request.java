@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Request(
     String principal, @Nullable RequestKey key, Command command, long wallMillis) {
-  /** The latest time of a wall clock. Part of the format. */
+  /** The greatest wall-clock time that a request can carry. Part of the format. */
   static final long WALL_MILLIS_MAX = 1L << 44;
 
   /** A request as a client sends it. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The binary encoding of requests, which are the payloads of log entries. The first byte is the
- * format, and each request is written in the first format that has its command. So after an
+ * format, and each request uses the oldest format that can encode its command. So during an
  * upgrade, a node with an earlier version applies entries until it reaches a command that it does
  * not know, and then stops.
  */
@@ -17,8 +17,8 @@ public final class RequestCodec {
   private static final int FORMAT_MAX = 12;
 
   /**
-   * The first byte of a request with a wall-clock time. The time follows, and then the request
-   * without the time, which begins with its own format.
+   * The first byte of a request with a wall-clock time. The time comes next. The rest is an
+   * ordinary request, which begins with its own format byte.
    */
   private static final int TIMED = 10;
 

@@ -19,7 +19,10 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   record TtlKeyPut(KeyMeta meta, boolean created, long ttlMillis, long expiresInMillis)
       implements Success {}
 
-  /** This number of keys was deleted. {@code more} is true if the limit left others. */
+  /**
+   * The command deleted {@code deleted} keys. {@code more} is true if the limit was reached and
+   * matching keys remain.
+   */
   record KeysDeleted(long deleted, boolean more) implements Success {}
 
   /** The counter has its new value. {@code created} is true if the key did not exist before. */
@@ -30,7 +33,7 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
    *
    * @param records without values if only keys were requested
    * @param count the number of all keys in the range
-   * @param more whether the limit left some out
+   * @param more whether the limit was reached and more keys match
    */
   record RecordsFound(List<KeyRecord> records, long count, boolean more) implements Success {
     public RecordsFound {
@@ -64,10 +67,11 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   record LeaseRevoked(LeaseId lease, long keysDeleted) implements Success {}
 
   /**
-   * The lease holds the lock under {@code token} while it is running.
+   * The lease holds the lock under {@code token} as long as the lease is alive.
    *
    * @param otherNames the other locks that were granted together with it, under the same token
-   * @param permits of a semaphore, if the result describes a ticket; else {@link Permits#NONE}
+   * @param permits the permits held, if the result describes a semaphore ticket; otherwise {@link
+   *     Permits#NONE}
    */
   record LockGranted(
       LockName name,
@@ -96,13 +100,13 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
       this(name, mode, token, lease, ticket, ttlMillis, expiresInMillis, List.of(), Permits.NONE);
     }
 
-    /** Returns this grant together with {@code others}. */
+    /** Returns a copy with {@code others} as its {@code otherNames}. */
     public LockGranted with(List<LockName> others) {
       return new LockGranted(
           name, mode, token, lease, ticket, ttlMillis, expiresInMillis, others, permits);
     }
 
-    /** Returns this grant with its number of permits. */
+    /** Returns a copy with {@code held} as its {@code permits}. */
     public LockGranted of(Permits held) {
       return new LockGranted(
           name, mode, token, lease, ticket, ttlMillis, expiresInMillis, otherNames, held);
@@ -112,9 +116,9 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   /**
    * The request waits in the queue of the lock.
    *
-   * @param lease null if it will be created with the grant
-   * @param position in the queue, from 1; for several locks, the greatest of the positions. 0 in a
-   *     stored answer if the lock was granted later
+   * @param lease the waiter's lease; null if the lease will be created when the lock is granted
+   * @param position the position in the queue, from 1. For several locks it is the greatest of
+   *     their positions. In a stored answer, 0 means that the lock was granted later
    * @param otherNames the other locks that were requested together with it
    */
   record LockQueued(
@@ -171,7 +175,8 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   /**
    * The leadership of the election was transferred to the candidate with this owner.
    *
-   * @param token of the new winner; 0 if the candidate must first be confirmed to be connected
+   * @param token the token of the new winner; 0 if the candidate's node must first confirm that the
+   *     client is connected
    */
   record Transferred(LockName name, long token, String owner) implements Success {}
 
@@ -187,8 +192,8 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   sealed interface OfPrimitives extends Success {}
 
   /**
-   * A block is reserved: the ids from {@code first} up to but without {@code end}, and the stamps
-   * from {@code stampFirst} up to but without {@code stampEnd}.
+   * A block was reserved. It has the ids from {@code first} (inclusive) to {@code end} (exclusive),
+   * and the stamps from {@code stampFirst} (inclusive) to {@code stampEnd} (exclusive).
    *
    * @param since identifies the owner's blocks: see {@link Sequence}
    */
@@ -212,8 +217,8 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   /**
    * The client holds this number of a pool while the lease is alive.
    *
-   * @param minTimestampMillis the client must use only later wall-clock times in the ids that it
-   *     generates
+   * @param minTimestampMillis the ids that the client generates must have timestamps later than
+   *     this wall-clock time
    */
   record WorkerLeased(
       LeaseId lease, int number, long minTimestampMillis, long ttlMillis, long expiresInMillis)

@@ -350,7 +350,10 @@ public final class ResultCodec {
     return new LockGranted(name, mode, token, lease, ticket, ttl, expiresIn);
   }
 
-  /** Writes a tag and a name. Locks have a tag of their own, without the kind in the name. */
+  /**
+   * Writes a tag and a name. A plain lock gets {@code tagOfLock}, and its name is written without
+   * the kind. An election or a semaphore gets {@code tag}.
+   */
   private static ByteWriter writeName(ByteWriter out, int tagOfLock, int tag, LockName name) {
     if (name.kind() == LockKind.LOCK) {
       return out.u8(tagOfLock).bytes(name.text());

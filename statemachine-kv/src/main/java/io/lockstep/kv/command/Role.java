@@ -7,7 +7,7 @@ public record Role(String name, List<Permission> permissions) {
   /** The role that may do everything. It always exists and cannot be changed. */
   public static final String ROOT = "root";
 
-  /** The most permissions of a role. */
+  /** The maximum number of permissions per role. */
   public static final int PERMISSIONS_MAX = 100;
 
   public Role {

@@ -3,9 +3,9 @@ package io.lockstep.kv.command;
 import io.lockstep.raft.NodeId;
 
 /**
- * One run of a node's process.
+ * Identifies a node's process from one start until it stops.
  *
- * @param startNumber how many times the node has started: greater in each run
+ * @param startNumber how many times the node has started; increases with each restart
  */
 public record Server(NodeId node, long startNumber) implements Comparable<Server> {
   @Override
@@ -14,7 +14,10 @@ public record Server(NodeId node, long startNumber) implements Comparable<Server
     return byNode != 0 ? byNode : Long.compare(startNumber, other.startNumber);
   }
 
-  /** The state digest hashes this text: all members must compute the same, so never change it. */
+  /**
+   * The state digest includes this text. Never change it, or members would compute different
+   * digests.
+   */
   @Override
   public String toString() {
     return "Server[node=" + node + ", startNumber=" + startNumber + "]";

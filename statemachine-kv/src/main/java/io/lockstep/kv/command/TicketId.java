@@ -3,10 +3,10 @@ package io.lockstep.kv.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The id of a waiter in the queue of a lock, and of its grant later. An id is never used again. Ids
- * are in the order of their creation.
+ * Identifies a waiter in the queue of a lock, and later its grant. Ids are never reused, and they
+ * sort in the order of their creation.
  *
- * @param index of the entry that created the ticket; positive
+ * @param index the log index of the entry that created the ticket; positive
  * @param nonce a random number from the command
  */
 public record TicketId(long index, long nonce) implements Comparable<TicketId> {

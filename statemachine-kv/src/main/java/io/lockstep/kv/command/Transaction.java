@@ -5,30 +5,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Conditions, the operations to execute if all of them are true, and others to execute if not. The
- * operations of a branch take effect together at one revision, or not at all.
+ * A list of conditions and two branches of operations. {@code then} is executed if all conditions
+ * are true, and {@code otherwise} if not. The operations of a branch take effect together at one
+ * revision, or not at all.
  *
  * @param otherwise null if there are no operations for false conditions. Then the transaction fails
  *     if a condition is false; a nested one succeeds without an effect
  */
 public record Transaction(
     List<Compare> conditions, List<Operation> then, @Nullable List<Operation> otherwise) {
-  /** The most conditions, and the most operations of one branch. Part of the format. */
+  /** The maximum number of conditions, and of operations in one branch. Part of the format. */
   public static final int ITEMS_MAX = 256;
 
-  /** The most operations in all branches together. Part of the format. */
+  /** The maximum number of operations in all branches together. Part of the format. */
   public static final int OPERATIONS_MAX = 1_024;
 
   /** How deep transactions can be nested. Part of the format. */
   public static final int DEPTH_MAX = 8;
 
-  /** The most keys that conditions on ranges can read. Part of the format. */
+  /** The maximum number of keys that conditions on ranges can read. Part of the format. */
   public static final int COMPARED_KEYS_MAX = 10_000;
 
-  /** The most bytes of keys and values in the result. Part of the format. */
+  /** The maximum total size of keys and values in the result. Part of the format. */
   public static final int ANSWER_BYTES_MAX = 1 << 20;
 
-  /** The most keys that operations can read for their results. Part of the format. */
+  /** The maximum number of keys that operations can read for their results. Part of the format. */
   public static final int READ_KEYS_MAX = 10_000;
 
   public Transaction {

@@ -187,10 +187,7 @@ final class TxnCodec {
         : null;
   }
 
-  /**
-   * Whether {@code transaction} has conditions or operations that formats 1 and 2 of requests do
-   * not have.
-   */
+  /** Whether {@code transaction} has a condition or an operation that needs request format 3. */
   static boolean needsFormat3(Transaction transaction) {
     List<Operation> otherwise = transaction.otherwise();
     return transaction.conditions().stream().anyMatch(Compare.FenceAt.class::isInstance)

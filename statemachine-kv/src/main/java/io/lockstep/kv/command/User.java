@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param tokens in the order of their creation
  */
 public record User(String name, List<String> roles, Bytes password, List<AccessToken> tokens) {
-  /** The most bytes of the name of a user or a role. */
+  /** The maximum length of a user or role name, in bytes. */
   public static final int NAME_BYTES_MAX = 200;
 
-  /** The most roles of a user. */
+  /** The maximum number of roles per user. */
   public static final int ROLES_MAX = 100;
 
-  /** The most bytes of the salted hash of a password. */
+  /** The maximum length of a salted password hash, in bytes. */
   public static final int PASSWORD_BYTES_MAX = 256;
 
   public User {

@@ -3,7 +3,10 @@ package io.lockstep.kv.command;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** An action that a {@link Permission} allows. The codes are part of formats: never renumber. */
+/**
+ * An action that a {@link Permission} allows. The codes are part of the binary formats: never
+ * renumber.
+ */
 public enum Verb {
   READ(1),
   WRITE(2),
