@@ -7,8 +7,8 @@ package io.lockstep.kv;
  * @param idleLocks the number of remembered locks without holders and waiters
  * @param nextDueMillis the next cluster time at which something expires, such as a lease; {@link
  *     Long#MAX_VALUE} if nothing does
- * @param expiryLagMillis the cluster time between the deadline and the expiry of the lease that
- *     expired last
+ * @param expiryLagMillis how late the most recently expired lease was ended, in cluster time after
+ *     its deadline
  */
 public record KvMetrics(
     long keys,

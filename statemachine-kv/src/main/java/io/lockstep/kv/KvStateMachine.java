@@ -36,7 +36,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     this(onPublish, new SafetyRules());
   }
 
-  /** For tests, which can replace {@code rules}. */
+  /** Creates a state machine with the given {@code rules}, so that tests can replace them. */
   public KvStateMachine(Runnable onPublish, SafetyRules rules) {
     this.onPublish = onPublish;
     applier = new EntryApplier(rules);

@@ -59,8 +59,9 @@ import org.jspecify.annotations.Nullable;
  * A read-only view of all state after one entry. Immutable: any thread may read it without a lock,
  * and all reads of one view see the same state.
  *
- * <p>Methods that take a revision require that it is {@link #readable}. Remaining times of leases
- * and waits count from {@link #clusterTimeMillis}, or from the time given to {@link #at}.
+ * <p>Methods that take a revision require that it is {@link #readable}. The remaining times of
+ * leases and waits are measured from {@link #clusterTimeMillis}, or from the time given to {@link
+ * #at}.
  */
 public final class KvView {
   private static final SafetyRules RULES = new SafetyRules();
@@ -79,11 +80,11 @@ public final class KvView {
   }
 
   /**
-   * The same state at a later cluster time, so that the remaining times are shorter. Cluster time
-   * passes even while no entry is appended.
+   * Returns a view of the same state at a later cluster time, with shorter remaining times. Cluster
+   * time passes even while no entry is appended.
    *
-   * @param clusterTimeMillis the latest possible cluster time; {@link Long#MAX_VALUE} if unknown:
-   *     then all remaining times are 0
+   * @param clusterTimeMillis an upper bound of the current cluster time. Pass {@link
+   *     Long#MAX_VALUE} if none is known; all remaining times are then 0
    */
   public KvView at(long clusterTimeMillis) {
     return new KvView(state, Math.max(state.clusterTimeMillis(), clusterTimeMillis));
@@ -110,14 +111,14 @@ public final class KvView {
   }
 
   /**
-   * The revision up to which a {@code Compact} command is due, so that the history stays within the
-   * limits; {@link #compactedRevision} if none is due.
+   * The revision that a {@code Compact} command should compact up to, to keep the history within
+   * its limits. Equals {@link #compactedRevision} if no compaction is needed.
    */
   public long compactionTarget() {
     return state.compactionTarget(false);
   }
 
-  /** As {@link #compactionTarget}, if the history may use all space that the quota leaves free. */
+  /** Like {@link #compactionTarget}, but lets the history use the free space of the quota. */
   public long compactionTargetByQuota() {
     return state.compactionTarget(true);
   }
@@ -155,8 +156,9 @@ public final class KvView {
    * A page of the keys that start with {@code prefix}, at a readable revision.
    *
    * @param after the page begins after this key; null for the first page
-   * @param limit the most records
-   * @param bytesMax the most bytes of keys and values; a page has one record even if that is larger
+   * @param limit the maximum number of records
+   * @param bytesMax the maximum size of all keys and values; the first record is returned even if
+   *     it is larger
    */
   public RangePage range(
       Bytes prefix, @Nullable Bytes after, int limit, long bytesMax, long atRevision) {
@@ -165,13 +167,13 @@ public final class KvView {
 
   /**
    * A page of names directly below {@code prefix}, at a readable revision. Costs O(log n) for each
-   * name, whatever the number of keys below that name is.
+   * name, no matter how many keys are below it.
    *
    * @param delimiter ends a name: keys that are equal up to the delimiter are listed as one name.
    *     Empty to list all keys
    * @param after {@link KeyListing#next} of the previous page; null for the first page
-   * @param limit the most names
-   * @param bytesMax the most bytes of names; a page has one name even if that is longer
+   * @param limit the maximum number of names
+   * @param bytesMax the maximum size of all names; the first name is returned even if it is longer
    */
   public KeyListing list(
       Bytes prefix,
@@ -213,12 +215,12 @@ public final class KvView {
   }
 
   /**
-   * A page of the live leases, the oldest first.
+   * A page of the live leases, in the order of their ids.
    *
    * @param after the page begins after this lease; null for the first page
    * @param labels selects leases by their labels
-   * @param limit the most leases in the page
-   * @param scannedMax the most leases to test with {@code labels}
+   * @param limit the maximum number of leases in the page
+   * @param scannedMax the maximum number of leases to test against {@code labels}
    * @param reader as for {@link #lease(LeaseId, int, Authorization)}
    */
   public LeaseListing leases(
@@ -249,7 +251,7 @@ public final class KvView {
       @Nullable Authorization reader,
       List<Bytes> keys,
       List<LockName> locks,
-      List<LockName> places) {
+      List<LockName> waitingFor) {
     return new LeaseView(
         lease.id(),
         lease.ttlMillis(),
@@ -261,20 +263,20 @@ public final class KvView {
             : reader.rights().countAllowed(ObjectKind.KEY, Verb.READ, lease.keys()),
         keys,
         locks,
-        places);
+        waitingFor);
   }
 
   /**
-   * Why a lease is not alive: {@link Failure.LeaseEnded}, or {@link Failure.LeaseNotFound} if it
-   * never existed.
+   * Returns the failure for a lease that is not alive: {@link Failure.LeaseEnded}, or {@link
+   * Failure.LeaseNotFound} if it never existed.
    */
   public Failure leaseAbsence(LeaseId lease) {
-    return LockResults.of(state, latestMillis).absence(lease, state.appliedIndex());
+    return LockResults.of(state, latestMillis).missingLeaseFailure(lease, state.appliedIndex());
   }
 
   /**
-   * A lock or election, with at most {@code shownMax} holders and as many waiters; null if it is
-   * free and has no history.
+   * A lock or election. Lists at most {@code shownMax} holders and {@code shownMax} waiters.
+   * Returns null if the lock is free and has no history.
    */
   public @Nullable LockView lock(LockName name, int shownMax) {
     Lock lock = state.locks().get(name);
@@ -310,8 +312,8 @@ public final class KvView {
   }
 
   /**
-   * A semaphore, with at most {@code shownMax} holders and as many waiters; null if all permits are
-   * free and it has no history.
+   * A semaphore. Lists at most {@code shownMax} holders and {@code shownMax} waiters. Returns null
+   * if all permits are free and it has no history.
    */
   public @Nullable SemaphoreView semaphore(Bytes name, int shownMax) {
     Lock lock = state.locks().get(LockName.semaphore(name));
@@ -355,8 +357,9 @@ public final class KvView {
   }
 
   /**
-   * Why {@code acquire} is not granted now; null if it can be granted. If several of its locks are
-   * not free, the result describes the lock that is expected to be free last.
+   * Returns the lock that blocks {@code acquire}, or null if the request can be granted now. If
+   * several of its locks are not free, the result describes the lock that is expected to be free
+   * last.
    */
   public Failure.@Nullable LastBusyLock blockingHolder(LockAcquire acquire) {
     return LockResults.of(state, latestMillis)
@@ -364,17 +367,17 @@ public final class KvView {
   }
 
   /**
-   * Finds the waiters that an entry after {@code index} began to confirm or marked as disconnected,
-   * and that have not been confirmed since. Passes {@link Waiter#futureLease} of each of them to
-   * {@code leases}.
+   * Passes the {@link Waiter#futureLease} of each newly unconfirmed waiter to {@code leases}. Such
+   * a waiter is being confirmed or is disconnected, and got this status from an entry after {@code
+   * index}.
    */
   public void unconfirmedSince(long index, Consumer<LeaseId> leases) {
     state.tickets().unconfirmedSince(index, waiter -> leases.accept(waiter.futureLease()));
   }
 
   /**
-   * Whether the waiter with this ticket is granted its locks only after its node has confirmed that
-   * the client is connected.
+   * Whether this ticket belongs to a waiter that is being confirmed or is disconnected. Its node
+   * must confirm that the client is connected before the waiter can get its locks.
    */
   public boolean needsConfirmation(TicketId ticket) {
     LockName name = state.tickets().lockOf(ticket);
@@ -383,18 +386,20 @@ public final class KvView {
   }
 
   /**
-   * The waiter that gets the lock when the grant {@code claim} ends, if the waiter must be
-   * confirmed before. Null if the end of that grant does not free the lock, if the lease of the
-   * holder continues and could take the lock again, or if the next waiter needs no confirmation or
-   * waits for other locks too.
+   * Returns the waiter that will get the lock when the referenced grant ends, provided that the
+   * waiter must be confirmed first.
+   *
+   * <p>Returns null if the end of the grant does not free the lock, or if the holder's lease
+   * outlives the grant and so could take the lock again. Also returns null if the next waiter needs
+   * no confirmation or waits for other locks too.
    */
-  public @Nullable Waiter nextWaiter(LockName name, GrantReference claim) {
+  public @Nullable Waiter nextWaiter(LockName name, GrantReference reference) {
     Lock lock = state.locks().get(name);
     if (lock == null || lock.grants().size() != 1) {
       return null;
     }
     Grant grant = lock.grants().latest();
-    if (grant == null || !grant.matches(claim) || !grant.ownsLease()) {
+    if (grant == null || !grant.matches(reference) || !grant.ownsLease()) {
       return null;
     }
     TicketId reserved = lock.nextWaiter();
@@ -407,8 +412,8 @@ public final class KvView {
   }
 
   /**
-   * The nodes whose clients wait for locks, in order. Requests that keep waiting without their node
-   * do not count.
+   * The nodes whose clients wait for locks, sorted. Ignores requests with {@code keepWaiting},
+   * because they do not end when their node stops.
    */
   public List<Server> waitingServers() {
     return state.tickets().servers();
@@ -421,7 +426,7 @@ public final class KvView {
     return grant == null ? null : grant.lease();
   }
 
-  /** The grant that a lease has of a lock, election or semaphore; null if it has none. */
+  /** A lease's grant for a lock, election or semaphore; null if the lease does not hold it. */
   public @Nullable GrantView grant(LockName name, LeaseId id) {
     Lease lease = state.leases().get(id);
     TicketId ticket = lease == null ? null : lease.locks().get(name);
@@ -484,7 +489,7 @@ public final class KvView {
   }
 
   /**
-   * Decides what a client may do by this state.
+   * Returns what a client is allowed to do according to this state.
    *
    * @param principal the text of a {@link io.lockstep.kv.command.Principal}
    */
@@ -497,10 +502,10 @@ public final class KvView {
   }
 
   /**
-   * The current state of one name in {@code topic}, with which a watch begins.
+   * Returns the initial state for a watch of one name in {@code topic}.
    *
-   * @param founders the first members of the cluster; the state lists members only after their
-   *     first change
+   * @param founders the first members of the cluster; needed because the state lists no members
+   *     until the first membership change
    */
   public InitialStateCursor initialState(Topic topic, Bytes name, List<NodeId> founders) {
     return new InitialStateReader(state, founders).one(topic, name);

@@ -32,9 +32,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of users, roles, tokens and the {@link AuthMode}, and the owners of leases. */
+/** Applies changes to users, roles, tokens and the {@link AuthMode}, and records lease owners. */
 final class AccessCommands {
-  /** Members at an earlier level do not know these commands. */
+  /** The lowest cluster level that supports these commands. */
   private static final int LEVEL = 2;
 
   private AccessCommands() {}
@@ -102,7 +102,10 @@ final class AccessCommands {
         : refusal;
   }
 
-  /** A full cluster still lets administrators take permissions away. */
+  /**
+   * Checks the quota only if the state grows, so that an administrator can remove permissions even
+   * when the cluster is full.
+   */
   private static @Nullable Failure refusal(Draft draft, long growth) {
     return growth > 0 ? draft.growthRefusal(growth) : null;
   }

@@ -18,7 +18,7 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Decides what one client may do, by the users, roles and leases of one state. */
+/** Decides what one client may do, based on the users, roles and leases in one state. */
 public final class Authorization {
   private final AccessState access;
   private final LeaseTable leases;
@@ -44,7 +44,7 @@ public final class Authorization {
         access, leases, principal, access.table().rights(principal, clusterTimeMillis));
   }
 
-  /** As {@link #of(AccessState, LeaseTable, String, long)}, by a whole state. */
+  /** As {@link #of(AccessState, LeaseTable, String, long)}, with the tables of {@code state}. */
   public static Authorization of(State state, String principal, long clusterTimeMillis) {
     return of(state.access(), state.leases(), principal, clusterTimeMillis);
   }
@@ -55,8 +55,9 @@ public final class Authorization {
   }
 
   /**
-   * Whether a request without the permission for {@code need} is refused. Users, roles and the mode
-   * are protected in every mode: a client could otherwise give itself permissions for later.
+   * Whether the permission {@code need} is enforced. Access to users, roles and the mode is
+   * enforced in every mode. Otherwise a client could give itself permissions before enforcement is
+   * turned on.
    */
   public boolean isEnforced(Need need) {
     boolean onUsers = need instanceof Need.OnRange range && range.on() == ObjectKind.USER;
@@ -85,7 +86,8 @@ public final class Authorization {
   }
 
   /**
-   * Whether the client is known: it has valid credentials, or anonymous clients have permissions.
+   * Whether the client is known. It is known if it has valid credentials, or if anonymous clients
+   * have permissions.
    */
   public boolean isKnown() {
     return rights.isKnown();
@@ -111,8 +113,8 @@ public final class Authorization {
   }
 
   /**
-   * Whether the client may use a lease. The id of a lease that is not alive gives access to
-   * nothing, so every known client may learn that the lease has ended.
+   * Whether the client may use a lease. Every known client may use the id of a lease that is not
+   * alive. Such an id gives access to nothing, and the client only learns that the lease has ended.
    */
   private boolean allows(LeaseId id, Verb verb) {
     Lease lease = leases.get(id);

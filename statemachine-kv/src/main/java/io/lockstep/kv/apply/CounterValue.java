@@ -5,10 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The value of a counter: a signed 64-bit decimal number in its shortest form. Other forms, such as
- * {@code 07} or {@code +7}, are not accepted, so each number has only one text.
+ * {@code 07} or {@code +7}, are not accepted, so each number has exactly one representation.
  */
 final class CounterValue {
-  /** The content type of a counter that an addition creates. */
+  /** The content type of a counter that is created by adding to a missing key. */
   static final String CONTENT_TYPE = "text/plain; charset=utf-8";
 
   private static final int BYTES_MAX = 20;

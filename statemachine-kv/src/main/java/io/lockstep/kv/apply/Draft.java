@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state while one entry is applied. All other state is immutable; a draft is mutable and used
- * for one entry only. It collects the changes that watches report as events, until {@link
- * #closeRevision} makes one revision of them.
+ * for one entry only. It collects the events for watches, and {@link #closeRevision} turns them
+ * into one revision.
  */
 final class Draft {
   final SafetyRules rules;
@@ -81,8 +81,8 @@ final class Draft {
   @Nullable SkippedWaiters skipped;
 
   /**
-   * Leases that ended but are still in {@link #leases}, in the order of their deadlines; null if
-   * each lease is removed when it ends.
+   * Leases that have ended but are still in {@link #leases}, in the order of their deadlines. Null
+   * unless {@link #deferLeaseRemoval} is in effect.
    */
   private @Nullable List<EndingLease> endedLeases;
 
@@ -168,14 +168,14 @@ final class Draft {
   }
 
   /**
-   * The revision that contains all changes of this draft: {@link #nextRevision} if some are not in
-   * a revision yet, otherwise {@link #revision}.
+   * The revision that contains all changes made so far: {@link #nextRevision} if there are pending
+   * events, otherwise {@link #revision}.
    */
   long currentRevision() {
     return events.isEmpty() ? revision() : nextRevision();
   }
 
-  /** Makes one revision of all changes since the last call; none if nothing changed. */
+  /** Appends the pending events to the history as one revision. Does nothing if there are none. */
   void closeRevision() {
     if (!events.isEmpty()) {
       log = log.append(now, keys, events);
@@ -223,7 +223,7 @@ final class Draft {
   }
 
   /**
-   * Adds an event: a grant of {@code lock} or its queue changed.
+   * Adds an event for a change to the grants or the queue of {@code lock}.
    *
    * @param grant the grant to report; null if no client holds the lock
    */
@@ -266,9 +266,9 @@ final class Draft {
   }
 
   /**
-   * Defers the removal of leases: from now on, a lease that ends stays in {@link #leases} as if it
-   * were running, until {@link #removeEndedLeases} removes all ended leases together. This is
-   * faster than to remove each one when it ends.
+   * Defers the removal of leases. From now on, a lease that ends stays in {@link #leases} as if it
+   * were alive, until {@link #removeEndedLeases} is called. Removing the leases together is faster
+   * than removing them one by one.
    */
   void deferLeaseRemoval() {
     endedLeases = new ArrayList<>();
@@ -300,8 +300,8 @@ final class Draft {
   /**
    * Returns why the state may not grow by {@code bytes}; null if it may. History above its share of
    * the quota does not count, because it can be compacted. If the quota would still be exceeded,
-   * this method removes old stored answers, but only if all stored answers together take at least
-   * the missing space.
+   * this method removes old stored answers to make room. It removes none if even removing all of
+   * them would not be enough.
    */
   @Nullable Failure growthRefusal(long bytes) {
     if (limits.quotaBytes() == 0) {
@@ -317,13 +317,16 @@ final class Draft {
         : null;
   }
 
-  /** The size of the history above its share of the quota: {@link #compactForQuota} can free it. */
+  /**
+   * The bytes by which the history exceeds its share of the quota. {@link #compactForQuota} can
+   * free them.
+   */
   private long spareHistoryBytes() {
     return level >= 2 ? Math.max(0, log.weightBytes() - limits.historyBytesMax()) : 0;
   }
 
   /**
-   * Compacts history until the state is within its quota, but never to less than the history's
+   * Compacts the history until the state fits its quota, but does not shrink the history below its
    * share of the quota. The latest revision always stays, so the values that it replaced are freed
    * only after the next revision.
    */

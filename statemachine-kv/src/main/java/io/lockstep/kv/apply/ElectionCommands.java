@@ -15,7 +15,10 @@ import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.map.MapCursor;
 import org.jspecify.annotations.Nullable;
 
-/** Commands of the winner of an election: publish a value, and transfer the leadership. */
+/**
+ * Applies the commands that the winner of an election sends to publish a value or to transfer the
+ * leadership.
+ */
 final class ElectionCommands {
   private ElectionCommands() {}
 
@@ -23,7 +26,7 @@ final class ElectionCommands {
     Lock lock = draft.locks.get(proclaim.name());
     Grant grant = lock == null ? null : LockCommands.currentGrant(draft, lock, proclaim.claim());
     if (lock == null || grant == null) {
-      return draft.results().claimAbsence(proclaim.name(), proclaim.claim());
+      return draft.results().missingGrantFailure(proclaim.name(), proclaim.claim());
     }
     long valueBytesMax = draft.limits.valueBytesMax();
     if (proclaim.value().length() > valueBytesMax) {
@@ -44,7 +47,7 @@ final class ElectionCommands {
     Lock lock = draft.locks.get(transfer.name());
     Grant grant = lock == null ? null : LockCommands.currentGrant(draft, lock, transfer.claim());
     if (lock == null || grant == null) {
-      return draft.results().claimAbsence(transfer.name(), transfer.claim());
+      return draft.results().missingGrantFailure(transfer.name(), transfer.claim());
     }
     Waiter candidate = findCandidate(draft, lock, transfer.to());
     if (candidate == null) {

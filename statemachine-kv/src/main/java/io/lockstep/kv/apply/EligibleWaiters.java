@@ -11,9 +11,9 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the waiters that a lock can be granted to now, in the order of its queue. {@link #next}
- * returns null early when the caller has taken {@link #CONFIRMING_MAX} waiters that must be
- * confirmed before the grant ({@link WaiterConfirmation}).
+ * Iterates, in queue order, over the waiters that are eligible for a lock now. {@link #next} stops
+ * early once the caller has taken {@link #CONFIRMING_MAX} waiters that need confirmation (see
+ * {@link WaiterConfirmation}).
  */
 final class EligibleWaiters {
   private static final int CONFIRMING_MAX = 64;
@@ -21,10 +21,13 @@ final class EligibleWaiters {
   private final Draft draft;
   private final Lock lock;
 
-  /** The waiters that an earlier search for the same entry began to confirm. They come first. */
+  /**
+   * The waiters whose confirmation began in an earlier search during this log entry. They are
+   * returned first.
+   */
   private final Iterator<Position> alreadyConfirming;
 
-  /** The connected waiters that no earlier search for the same entry has read. */
+  /** The connected waiters that have not been searched yet during this log entry. */
   private final MapCursor<Position, Waiter> unsearched;
 
   /** The waiter that {@link #next} returned last. */
@@ -48,10 +51,10 @@ final class EligibleWaiters {
       return null;
     }
     while (alreadyConfirming.hasNext()) {
-      Position turn = alreadyConfirming.next();
-      Waiter waiter = lock.queue().get(turn.ticket());
+      Position position = alreadyConfirming.next();
+      Waiter waiter = lock.queue().get(position.ticket());
       if (waiter != null && LockGrants.isEligible(draft, waiter)) {
-        latest = new Entry<>(turn, waiter);
+        latest = new Entry<>(position, waiter);
         return waiter;
       }
     }
@@ -83,10 +86,10 @@ final class EligibleWaiters {
     skipTo(taken.key());
   }
 
-  private void skipTo(Position turn) {
+  private void skipTo(Position position) {
     SkippedWaiters skipped = draft.skipped;
     if (skipped != null) {
-      skipped.skipTo(lock.name(), turn);
+      skipped.skipTo(lock.name(), position);
     }
   }
 }

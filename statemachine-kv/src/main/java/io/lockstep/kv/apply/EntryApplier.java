@@ -102,7 +102,7 @@ public final class EntryApplier {
     return applied(draft, result);
   }
 
-  /** The permission for which the request must be refused; null if it is allowed. */
+  /** Returns an enforced permission that the client lacks, or null if the request is allowed. */
   private static @Nullable Need missingPermission(Draft draft, Request request) {
     if (draft.access.table().mode() != AuthMode.ENFORCE
         && !(request.command() instanceof ChangeAccess)) {

@@ -12,18 +12,18 @@ import io.lockstep.kv.primitive.StoredAnswer;
 import io.lockstep.kv.watch.Event.LeaseEnd;
 
 /**
- * Ends everything whose time has passed. This is the first step when an entry is applied. The order
- * is:
+ * Ends everything whose deadline has passed. This is the first step when an entry is applied. The
+ * order is:
  *
  * <ol>
- *   <li>Waits that timed out, by (deadline, ticket), each with its own revision. They come first,
- *       so that no waiter is granted a lock after its timeout.
+ *   <li>Waits that timed out, ordered by (deadline, ticket), each with its own revision. They come
+ *       first, so that no waiter is granted a lock after its timeout.
  *   <li>Acquire requests of clients that are connected to a silent node, with one revision for each
  *       node.
  *   <li>Confirmations of waiters that timed out, in the order in which they began.
- *   <li>Leases, by (deadline, id), with one revision for each lease that holds something.
- *   <li>Lock delays, by (end, name), with one revision for each lock that is granted.
- *   <li>Public keys that no running grant is signed with.
+ *   <li>Leases, ordered by (deadline, id), with one revision for each lease that holds something.
+ *   <li>Lock delays, ordered by (end, name), with one revision for each lock that is granted.
+ *   <li>Replaced public keys, once all grants signed with them must have ended.
  * </ol>
  *
  * <p>Before these steps, idle locks and old stored answers are removed. No watch reports these
@@ -31,7 +31,7 @@ import io.lockstep.kv.watch.Event.LeaseEnd;
  * entry only to remove them.
  */
 final class Expiry {
-  /** The most idle locks, and the most stored answers, that one entry removes. */
+  /** One entry removes at most this many idle locks and this many stored answers. */
   static final int REMOVALS_MAX = 64;
 
   private Expiry() {}
@@ -122,7 +122,7 @@ final class Expiry {
     if (lease == null || !draft.rules.due(draft.now, lease.deadlineMillis())) {
       return;
     }
-    // The end of a lease makes no other lease due, so this order stays valid.
+    // Ending a lease never makes another lease due, so this cursor stays valid during the loop.
     MapCursor<?, LeaseId> byDeadline = draft.leases.byDeadline();
     draft.deferLeaseRemoval();
     for (LeaseId id = byDeadline.nextValue(); id != null; id = byDeadline.nextValue()) {

@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class IdempotentRequests {
   /**
-   * The most answers that {@link #removeAnswers} removes. They free more space than the largest
-   * request needs.
+   * The maximum number of answers that one call of {@link #removeAnswers} removes. This many
+   * answers free enough space for the largest request.
    */
   private static final int REMOVALS_MAX = 4_096;
 
   private IdempotentRequests() {}
 
   /**
-   * Returns the answer to a request that must not be executed, because it is a retry or because its
-   * answer could not be stored. Returns null if the request must be executed. Then this method has
-   * made room for the answer.
+   * Answers a request without executing it, if it is a retry or if there is no room to store its
+   * answer. Otherwise makes room for the answer and returns null. The caller must then execute the
+   * request.
    */
   static @Nullable AppliedResult replay(Draft draft, RequestKey key, Command command) {
     StoredAnswer stored = firstAnswer(draft, key);
@@ -50,8 +50,9 @@ final class IdempotentRequests {
   }
 
   /**
-   * The stored answer to the first attempt of a request; null if there is none. The client may have
-   * sent the first attempt before it had credentials.
+   * The stored answer to the first attempt of a request; null if there is none. Also searches the
+   * answers to anonymous clients, because the client may have sent the first attempt before it had
+   * credentials.
    */
   private static @Nullable StoredAnswer firstAnswer(Draft draft, RequestKey key) {
     StoredAnswer stored = draft.rules.remembered(draft.requests, key);
@@ -65,8 +66,8 @@ final class IdempotentRequests {
   }
 
   /**
-   * Refuses a request for which the client does not have the permission {@code missing}. If this is
-   * a retry, the client only learns whether the first attempt took effect.
+   * Refuses a request because the client lacks the permission {@code missing}. If this is a retry,
+   * the client only learns whether the first attempt took effect.
    */
   static AppliedResult forbidden(Draft draft, @Nullable RequestKey key, Need missing) {
     Result refusal = new Forbidden(missing);
@@ -98,9 +99,8 @@ final class IdempotentRequests {
   }
 
   /**
-   * Records that {@code ticket} was granted, in the stored answer to the request that created the
-   * ticket. Otherwise a retry after the end of the grant would report that the wait was
-   * unsuccessful.
+   * Marks {@code ticket} as granted in the stored answer to the request that created it. Without
+   * this mark, a retry that arrives after the grant has ended would report that the wait failed.
    */
   static void markGranted(Draft draft, TicketId ticket) {
     StoredAnswer stored = draft.requests.at(ticket.index());
@@ -118,8 +118,8 @@ final class IdempotentRequests {
    * because the limits allow no answers or because the oldest answer is too young to be removed.
    * After {@link Expiry#REMOVALS_MAX} removals it returns true in any case.
    *
-   * <p>A command that does not make the state grow is accepted until the answers take twice their
-   * share of the quota.
+   * <p>For a command that does not grow the state, the answers may take twice their usual share of
+   * the quota.
    */
   private static boolean makeRoom(Draft draft, Command command) {
     long max = draft.limits.storedAnswersMax();

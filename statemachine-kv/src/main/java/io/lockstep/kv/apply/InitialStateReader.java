@@ -41,8 +41,8 @@ public final class InitialStateReader {
   /**
    * Creates a reader of {@code state}.
    *
-   * @param founders the first members of the cluster. They are needed until the first membership
-   *     change, because the state does not list the members before it
+   * @param founders the first members of the cluster. They are needed because the state lists no
+   *     members until the first membership change
    */
   public InitialStateReader(State state, List<NodeId> founders) {
     this.state = state;
@@ -62,7 +62,7 @@ public final class InitialStateReader {
       case LEASE -> {
         LeaseId id = LeaseId.parse(name.utf8());
         Lease lease = id == null ? null : state.leases().get(id);
-        yield lease == null ? InitialStateCursor.NONE : running(lease);
+        yield lease == null ? InitialStateCursor.NONE : liveLease(lease);
       }
       case FENCE -> number(NumberKind.FENCE, name, state.sequencesAndFences().fence(name));
       case SEQUENCE ->
@@ -73,8 +73,8 @@ public final class InitialStateReader {
   }
 
   /**
-   * All objects whose name starts with {@code prefix}, without free locks that have no waiters and
-   * without names that were never used.
+   * All objects whose name starts with {@code prefix}. Skips locks that have neither holders nor
+   * waiters, and names that were never used.
    */
   public InitialStateCursor all(Topic topic, Bytes prefix) {
     return switch (topic) {
@@ -85,7 +85,7 @@ public final class InitialStateReader {
         MapCursor<LeaseId, Lease> leases = state.leases().running();
         yield concat(
             leases::nextValue,
-            lease -> isNamed(lease.id(), prefix) ? running(lease) : InitialStateCursor.NONE);
+            lease -> isNamed(lease.id(), prefix) ? liveLease(lease) : InitialStateCursor.NONE);
       }
       case FENCE ->
           withPrefix(
@@ -143,8 +143,8 @@ public final class InitialStateReader {
         grant -> item(LockEvents.of(state.revision(), 0, LockChange.ACQUIRED, lock, grant, "")));
   }
 
-  /** A live lease, if its end will be reported. */
-  private InitialStateCursor running(Lease lease) {
+  /** One item for a live lease if watches will report its end, otherwise no item. */
+  private InitialStateCursor liveLease(Lease lease) {
     boolean reported =
         lease.holdsSomething() || state.latchesAndPeriods().workOf(lease.id()) != null;
     return reported ? item(new InitialStateItem.Running(lease.id())) : InitialStateCursor.NONE;

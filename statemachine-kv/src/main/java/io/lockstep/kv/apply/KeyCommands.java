@@ -74,7 +74,7 @@ final class KeyCommands {
       draft.leases = draft.leases.with(draft.leases.require(lease).withKey(put.key()));
     }
     KeyMeta meta = metaAfter(draft.nextRevision(), previous, lease);
-    // All versions of a key share its bytes.
+    // Reuse the stored key, so that all versions of the key share one byte array.
     Bytes key = previous == null ? put.key() : previous.key();
     KeyRecord record = new KeyRecord(key, put.value(), put.contentType(), meta);
     draft.keys = draft.keys.put(record, previous);
@@ -235,7 +235,7 @@ final class KeyCommands {
   private static @Nullable Failure attachRefusal(Draft draft, LeaseId id, Bytes key) {
     Lease lease = draft.leases.get(id);
     if (lease == null) {
-      return LeaseCommands.absence(draft, id);
+      return LeaseCommands.missingLeaseFailure(draft, id);
     }
     long max = draft.limits.keysOnLeaseMax();
     boolean room = lease.keys().size() < max || lease.keys().contains(key);

@@ -141,8 +141,8 @@ final class LatchOnceCommands {
   }
 
   /**
-   * Ends the claim for which a lease was created, if there is one. If the lease was released, the
-   * work of the period is done. Otherwise the period can be claimed again.
+   * If {@code lease} was created for the claim of a period, ends that claim. If the lease was
+   * released, the work of the period is done. Otherwise the period can be claimed again.
    */
   static void endClaim(Draft draft, Lease lease, LeaseEnd end) {
     LatchOnceTable.Work work = draft.latchesAndPeriods.workOf(lease.id());

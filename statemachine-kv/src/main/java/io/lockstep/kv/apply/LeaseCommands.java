@@ -86,8 +86,8 @@ final class LeaseCommands {
       results.add(
           switch (renewal) {
             case OfLease(LeaseId id) -> renewLease(draft, id);
-            case OfGrant(LockName name, GrantReference claim) ->
-                LockCommands.renew(draft, name, claim);
+            case OfGrant(LockName name, GrantReference reference) ->
+                LockCommands.renew(draft, name, reference);
             case OfKey(Bytes key) -> renewKey(draft, key);
             case OfTicket(LockName name, TicketId ticket) ->
                 LockCommands.polled(draft, name, ticket);
@@ -113,15 +113,15 @@ final class LeaseCommands {
   static Result revoke(Draft draft, LeaseRevoke revoke) {
     Lease lease = draft.leases.get(revoke.lease());
     if (lease == null) {
-      return absence(draft, revoke.lease());
+      return missingLeaseFailure(draft, revoke.lease());
     }
     end(draft, lease, LeaseEnd.REVOKED);
     return new LeaseRevoked(lease.id(), lease.keys().size());
   }
 
   /**
-   * Ends a lease with all that it holds, in this order: its keys, the claim for which it was
-   * created, its grants and its waiters. Keys, grants and waiters are sorted by name. Then grants
+   * Ends a lease and everything it holds, in this order: its keys, its claim of a period, its
+   * grants and its waiters. Keys, grants and waiters are each processed in name order. Then grants
    * the locks to their next waiters.
    */
   static void end(Draft draft, Lease lease, LeaseEnd leaseEnd) {
@@ -149,7 +149,7 @@ final class LeaseCommands {
    *
    * @param grantEnd how the grants of the lease end
    * @param reason why the grants are forced to end; empty if they are not forced
-   * @param freed receives the locks for which the caller must call {@link LockGrants#grantNext}
+   * @param freed collects the locks that the caller must pass to {@link LockGrants#grantNext}
    */
   static void endWithLocks(
       Draft draft,
@@ -164,11 +164,11 @@ final class LeaseCommands {
       LockGrants.endGrant(draft, draft.locks.require(held.key()), held.value(), grantEnd, reason);
       freed.add(held.key());
     }
-    MapCursor<LockName, TicketId> places = lease.waitingFor().cursor();
-    for (var place = places.next(); place != null; place = places.next()) {
-      WaitOutcome.storeLeaseEnd(draft, lease.id(), place.value());
-      LockGrants.removeFromQueue(draft, draft.locks.require(place.key()), place.value());
-      freed.add(place.key());
+    MapCursor<LockName, TicketId> waits = lease.waitingFor().cursor();
+    for (var queued = waits.next(); queued != null; queued = waits.next()) {
+      WaitOutcome.storeLeaseEnd(draft, lease.id(), queued.value());
+      LockGrants.removeFromQueue(draft, draft.locks.require(queued.key()), queued.value());
+      freed.add(queued.key());
     }
   }
 
@@ -189,9 +189,9 @@ final class LeaseCommands {
     draft.endLease(lease, revision);
   }
 
-  /** Returns why a lease is not alive. */
-  static Failure absence(Draft draft, LeaseId id) {
-    return draft.results().absence(id, draft.index - 1);
+  /** Returns the failure for a lease that is not alive. */
+  static Failure missingLeaseFailure(Draft draft, LeaseId id) {
+    return draft.results().missingLeaseFailure(id, draft.index - 1);
   }
 
   static @Nullable Failure ttlRefusal(Draft draft, long ttlMillis) {
@@ -202,7 +202,7 @@ final class LeaseCommands {
 
   private static RenewalResult renewLease(Draft draft, LeaseId id) {
     Lease lease = draft.leases.get(id);
-    return lease == null ? new Refused(absence(draft, id)) : renew(draft, lease);
+    return lease == null ? new Refused(missingLeaseFailure(draft, id)) : renew(draft, lease);
   }
 
   private static RenewalResult renewKey(Draft draft, Bytes key) {

@@ -78,7 +78,7 @@ final class LockCommands {
       case ExistingLease(LeaseId id) -> {
         Lease lease = draft.leases.get(id);
         yield lease == null
-            ? LeaseCommands.absence(draft, id)
+            ? LeaseCommands.missingLeaseFailure(draft, id)
             : acquireForLease(draft, acquire, lock, lease);
       }
     };
@@ -102,7 +102,7 @@ final class LockCommands {
       return new GrantForgotten(draft.results().holder(lock));
     }
     return past == null || past.lost()
-        ? draft.results().claimAbsence(lock.name(), release.grant())
+        ? draft.results().missingGrantFailure(lock.name(), release.grant())
         : new LockReleased(lock.name(), past.token());
   }
 
@@ -134,9 +134,9 @@ final class LockCommands {
 
   static Result cancel(Draft draft, CancelWait cancel) {
     TicketId ticket = cancel.ticket();
-    Failure absence = ticketAbsence(draft, cancel.name(), ticket);
-    if (absence != null) {
-      return absence;
+    Failure refusal = ticketRefusal(draft, cancel.name(), ticket);
+    if (refusal != null) {
+      return refusal;
     }
     Long request = cancel.request();
     Grant grant = draft.locks.require(cancel.name()).grants().get(ticket);
@@ -157,18 +157,18 @@ final class LockCommands {
 
   /** The result of a poll: the ticket waits, is granted, or has ended. */
   static RenewalResult polled(Draft draft, LockName name, TicketId ticket) {
-    Failure absence = ticketAbsence(draft, name, ticket);
-    return absence == null ? new Polled(draft.results().ofTicket(ticket)) : new Refused(absence);
+    Failure refusal = ticketRefusal(draft, name, ticket);
+    return refusal == null ? new Polled(draft.results().ofTicket(ticket)) : new Refused(refusal);
   }
 
   /**
-   * Extends the wait of a ticket after a poll, if the ticket waits. A disconnected waiter becomes
-   * connected again, unless its node must confirm the client.
+   * Handles a poll: extends the ticket's wait if the ticket is still queued. A disconnected waiter
+   * becomes connected again, unless its node must confirm the client.
    *
-   * @param freed receives the locks for which the caller must call {@link LockGrants#grantNext}
+   * @param freed collects the locks that the caller must pass to {@link LockGrants#grantNext}
    */
   static void poll(Draft draft, LockName name, TicketId ticket, SortedSet<LockName> freed) {
-    if (ticketAbsence(draft, name, ticket) != null) {
+    if (ticketRefusal(draft, name, ticket) != null) {
       return;
     }
     for (LockName one : draft.tickets.locksOf(ticket)) {
@@ -183,10 +183,10 @@ final class LockCommands {
   }
 
   /**
-   * Returns why a ticket neither waits for the lock nor holds it; null if the ticket waits or
-   * holds.
+   * Returns null if {@code ticket} waits for {@code lock} or holds it. Otherwise returns {@link
+   * TicketEnded} or {@link TicketNotFound}.
    */
-  static @Nullable Failure ticketAbsence(Draft draft, LockName lock, TicketId ticket) {
+  static @Nullable Failure ticketRefusal(Draft draft, LockName lock, TicketId ticket) {
     LockName firstLock = draft.tickets.lockOf(ticket);
     if (firstLock == null && ticket.index() > 0 && ticket.index() < draft.index) {
       return new TicketEnded(ticket);
@@ -194,33 +194,33 @@ final class LockCommands {
     return draft.tickets.locksOf(ticket).contains(lock) ? null : new TicketNotFound(ticket);
   }
 
-  /** Renews the lease of the grant that {@code claim} refers to. */
-  static RenewalResult renew(Draft draft, LockName name, GrantReference claim) {
+  /** Renews the lease of the grant that {@code reference} refers to. */
+  static RenewalResult renew(Draft draft, LockName name, GrantReference reference) {
     Lock lock = draft.locks.get(name);
     boolean ambiguous =
-        lock != null && claim instanceof ByToken(long token) && lock.ambiguous(token);
-    Grant grant = lock == null || ambiguous ? null : currentGrant(draft, lock, claim);
+        lock != null && reference instanceof ByToken(long token) && lock.ambiguous(token);
+    Grant grant = lock == null || ambiguous ? null : currentGrant(draft, lock, reference);
     if (lock == null || grant == null) {
-      return new Refused(renewalRefusal(draft, name, claim));
+      return new Refused(renewalRefusal(draft, name, reference));
     }
     LeaseCommands.renew(draft, draft.leases.require(grant.lease()));
     return new Held(draft.results().granted(lock, grant));
   }
 
-  private static Failure renewalRefusal(Draft draft, LockName name, GrantReference claim) {
-    Failure refusal = draft.results().claimAbsence(name, claim);
+  private static Failure renewalRefusal(Draft draft, LockName name, GrantReference reference) {
+    Failure refusal = draft.results().missingGrantFailure(name, reference);
     boolean lost = refusal instanceof GrantLost;
-    return !lost && claim instanceof ByLease(LeaseId id) && draft.leases.get(id) == null
-        ? LeaseCommands.absence(draft, id)
+    return !lost && reference instanceof ByLease(LeaseId id) && draft.leases.get(id) == null
+        ? LeaseCommands.missingLeaseFailure(draft, id)
         : refusal;
   }
 
   /**
-   * The current grant that {@code claim} refers to; null if there is none. A token must not be
-   * ambiguous.
+   * The current grant that {@code reference} refers to; null if there is none. The caller must
+   * ensure that a token in {@code reference} is not shared by several grants.
    */
-  static @Nullable Grant currentGrant(Draft draft, Lock lock, GrantReference claim) {
-    return switch (claim) {
+  static @Nullable Grant currentGrant(Draft draft, Lock lock, GrantReference reference) {
+    return switch (reference) {
       case ByToken(long token) -> lock.grants().firstByToken(token);
       case ByLease(LeaseId id) -> {
         Lease lease = draft.leases.get(id);
@@ -256,7 +256,8 @@ final class LockCommands {
   }
 
   /**
-   * Adds another acquire request of the same lease to a waiter, unless the request does not wait.
+   * Adds a repeated acquire request from the same lease to an existing waiter. Does nothing if the
+   * new request has no wait time.
    */
   static void addRequest(Draft draft, Lock lock, Waiter before, LockAcquire again) {
     if (again.ticketWaitMillis() > 0) {
@@ -321,7 +322,9 @@ final class LockCommands {
     return draft.results().ofTicket(waiter.ticket());
   }
 
-  /** Whether a new request can be granted at once. It cannot if the queue has connected waiters. */
+  /**
+   * Whether a new request can be granted at once. A new request never overtakes connected waiters.
+   */
   static boolean isFree(SafetyRules rules, Lock lock, LockRequest request) {
     if (lock.vacant()) {
       return true;

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Grants locks, ends grants, and removes waiters. When a grant ends or a waiter is removed, {@link
  * #grantNext} grants the lock to the next waiter, or to all next waiters that can share it. A
- * ticket for several locks waits in all their queues, and is granted all of them once it is first
- * in each.
+ * ticket for several locks waits in all their queues, and gets all the locks once it is first in
+ * each queue.
  */
 final class LockGrants {
   private LockGrants() {}
@@ -53,7 +53,7 @@ final class LockGrants {
     draft.lockChanged(LockChange.QUEUE, longer, longer.grants().latest());
   }
 
-  /** Releases a grant at all its locks. If its lease was made for it, the lease ends too. */
+  /** Releases all locks of a grant. If the lease was created for this grant, the lease ends too. */
   static void release(Draft draft, Grant grant) {
     if (grant.ownsLease()) {
       LeaseCommands.end(draft, draft.leases.require(grant.lease()), LeaseEnd.RELEASED);
@@ -74,7 +74,10 @@ final class LockGrants {
     removeGrant(draft, lock, lock.grants().require(ticket), end, reason);
   }
 
-  /** Ends a grant at all its locks. The caller must call {@link #grantNext} for them. */
+  /**
+   * Removes a grant from all its locks and returns their names. The caller must pass them to {@link
+   * #grantNext}.
+   */
   private static List<LockName> removeFromAllLocks(
       Draft draft, Grant grant, GrantEnd end, String reason) {
     List<LockName> names = draft.tickets.locksOf(grant.ticket());
@@ -103,8 +106,8 @@ final class LockGrants {
   }
 
   /**
-   * Forces grants to end, at all locks that were granted together. A lease that was made for such a
-   * grant ends with all that it holds; other leases continue.
+   * Forces grants to end. A grant for several locks loses all of them. If a lease was created for
+   * one of the grants, it ends with everything it holds. Other leases stay alive.
    */
   static void force(Draft draft, List<Grant> ending, String reason) {
     SortedSet<LockName> freed = new TreeSet<>();
@@ -112,7 +115,7 @@ final class LockGrants {
       freed.addAll(removeFromAllLocks(draft, grant, GrantEnd.FORCED, reason));
     }
     List<LeaseId> ownLeases = ending.stream().filter(Grant::ownsLease).map(Grant::lease).toList();
-    // First their waiters, so that none of these leases is granted another lock before it ends.
+    // Remove their waiters first, so that none of these leases gets another lock before it ends.
     ownLeases.forEach(id -> removeWaitersOf(draft, id, freed));
     ownLeases.forEach(
         id ->
@@ -122,18 +125,18 @@ final class LockGrants {
   }
 
   private static void removeWaitersOf(Draft draft, LeaseId id, SortedSet<LockName> freed) {
-    MapCursor<LockName, TicketId> places = draft.leases.require(id).waitingFor().cursor();
-    for (var place = places.next(); place != null; place = places.next()) {
-      Lock lock = draft.locks.require(place.key());
-      if (lock.queue().get(place.value()) != null) {
-        WaitOutcome.storeLeaseEnd(draft, id, place.value());
-        removeWaiter(draft, lock, place.value());
-        freed.add(place.key());
+    MapCursor<LockName, TicketId> waits = draft.leases.require(id).waitingFor().cursor();
+    for (var queued = waits.next(); queued != null; queued = waits.next()) {
+      Lock lock = draft.locks.require(queued.key());
+      if (lock.queue().get(queued.value()) != null) {
+        WaitOutcome.storeLeaseEnd(draft, id, queued.value());
+        removeWaiter(draft, lock, queued.value());
+        freed.add(queued.key());
       }
     }
   }
 
-  /** Ends the delay of a lock, and grants it to the next waiters. */
+  /** Ends the lock delay and grants the lock to the next waiters. */
   static void open(Draft draft, Lock lock) {
     Lock opened = lock.opened(draft.now);
     draft.locks = draft.locks.with(opened);
@@ -164,7 +167,10 @@ final class LockGrants {
     return !names.isEmpty();
   }
 
-  /** Returns the locks of the ticket if its last request was removed, otherwise an empty list. */
+  /**
+   * Removes the matching requests from a ticket. If none remains, the ticket leaves its queues and
+   * the names of its locks are returned. Otherwise returns an empty list.
+   */
   private static List<LockName> removeRequests(
       Draft draft, TicketId ticket, Predicate<WaitingRequest> removed) {
     for (LockName name : draft.tickets.locksOf(ticket)) {
@@ -180,8 +186,8 @@ final class LockGrants {
   }
 
   /**
-   * Ends the acquire requests that clients sent to {@code server}, except those that keep waiting
-   * without it.
+   * Ends the acquire requests that clients sent to {@code server}, except those with {@code
+   * keepWaiting}.
    */
   static void endRequestsOf(Draft draft, Server server) {
     SortedSet<LockName> freed = new TreeSet<>();
@@ -191,13 +197,13 @@ final class LockGrants {
     grantNext(draft, freed);
   }
 
-  /** Adds another acquire request of the same lease to its grant. */
+  /** Adds a repeated acquire request to the grant that its lease already holds. */
   static void addRequest(Draft draft, Lock lock, TicketId ticket, long nonce) {
     Grant grant = lock.grants().require(ticket);
     draft.locks = draft.locks.with(lock.withGrant(grant.withRequest(nonce)));
   }
 
-  /** Removes one of several acquire requests from their common grant. */
+  /** Removes one acquire request from a grant that several requests share. */
   static void removeRequest(Draft draft, TicketId ticket, long nonce) {
     for (LockName name : draft.tickets.locksOf(ticket)) {
       Lock lock = draft.locks.require(name);
@@ -206,7 +212,10 @@ final class LockGrants {
     }
   }
 
-  /** Removes a ticket from all its queues. The caller must call {@link #grantNext} for them. */
+  /**
+   * Removes a ticket from all its queues and returns the names of the locks. The caller must pass
+   * them to {@link #grantNext}.
+   */
   private static List<LockName> removeFromAllQueues(Draft draft, TicketId ticket) {
     List<LockName> names = draft.tickets.locksOf(ticket);
     for (LockName name : names) {
@@ -270,7 +279,7 @@ final class LockGrants {
 
   /**
    * Whether a waiter can be granted a lock now: it is not disconnected, and neither its lease nor
-   * its wait ends with the current entry.
+   * its wait expires in the current log entry.
    */
   static boolean isEligible(Draft draft, Waiter waiter) {
     if (waiter.isDisconnected()) {
@@ -335,8 +344,9 @@ final class LockGrants {
   }
 
   /**
-   * Whether a waiter that is first at {@code lock} can also be granted all other locks of its
-   * ticket. Until then it blocks the waiters behind it at each lock ({@link MultiLocks}).
+   * Whether a waiter that is first in the queue of {@code lock} can also get all other locks of its
+   * ticket now. Until it can, it blocks the waiters behind it in each queue (see {@link
+   * MultiLocks}).
    */
   private static boolean isFirstAtOtherLocks(Draft draft, Lock lock, Waiter waiter) {
     for (LockName name : draft.tickets.locksOf(waiter.ticket())) {
@@ -354,12 +364,12 @@ final class LockGrants {
     return first == null ? null : first.ticket();
   }
 
-  /** The most holders of one lock. */
+  /** The maximum number of holders of one lock. */
   static long holdersMax(Draft draft) {
     return Math.max(1, draft.limits.waitersOnLockMax());
   }
 
-  /** Grants one lock. A lease that is made for the grant starts now. */
+  /** Grants one lock. If the request asked for its own lease, that lease starts now. */
   private static void grant(Draft draft, Lock lock, Waiter waiter, boolean tokenShared) {
     TicketId ticket = waiter.ticket();
     Lease lease =

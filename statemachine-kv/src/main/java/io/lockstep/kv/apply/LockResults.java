@@ -100,7 +100,7 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
     return new LockHeld(reason, holder, Math.max(freeIn, delay), queue);
   }
 
-  /** How long a lock without holders is reserved for its next waiter. */
+  /** How much longer a lock without holders stays reserved for its next waiter. */
   private long reservedMillis(Lock lock) {
     TicketId reservedFor = lock.nextWaiter();
     Waiter next = reservedFor == null ? null : lock.queue().get(reservedFor);
@@ -129,11 +129,11 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
     return delay == 0 ? 0 : leases.require(latest.lease()).deadlineMillis() + delay - now + 2;
   }
 
-  /** Returns why a request for these locks has to wait; null if it can be granted. */
+  /** Returns the lock that blocks {@code request}, or null if the request can be granted now. */
   public @Nullable LastBusyLock blockingHolder(
       SafetyRules rules, List<LockName> names, LockRequest request) {
     if (names.size() > 1) {
-      return lastFree(names);
+      return lastBusyLock(names);
     }
     Lock lock = locks.get(names.getFirst());
     if (lock == null || LockCommands.isFree(rules, lock, request)) {
@@ -145,9 +145,10 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
   }
 
   /**
-   * Returns the lock in {@code names} with the longest expected wait; null if all of them are free.
+   * Returns the busy lock in {@code names} that is expected to become free last, or null if none is
+   * busy.
    */
-  @Nullable LastBusyLock lastFree(List<LockName> names) {
+  @Nullable LastBusyLock lastBusyLock(List<LockName> names) {
     LastBusyLock last = null;
     for (LockName name : names) {
       Lock lock = locks.get(name);
@@ -161,15 +162,15 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
     return last;
   }
 
-  /** How long the current delay of a lock still lasts; 0 if there is none. */
+  /** The remaining time of the current lock delay; 0 if there is none. */
   public long remainingDelayMillis(Lock lock) {
     return lock.closed() ? Math.max(0, lock.delayEndMillis() - now) + 1 : 0;
   }
 
   /**
-   * Returns the first holder whose expiry makes enough permits free for {@code wanted}. Reads the
-   * holders in the order in which their leases expire, and at most {@code wanted.count()} of them,
-   * because each has at least one permit.
+   * Returns the holder that a request for {@code wanted} has to wait for. Adds up the holders'
+   * permits, in the order of lease expiry, until enough would be free. This reads at most {@code
+   * wanted.count()} holders, because each has at least one permit.
    */
   private @Nullable HolderInfo holderToWaitFor(Lock lock, Permits wanted) {
     long free = lock.permitsFree();
@@ -189,12 +190,15 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
   }
 
   /**
-   * Returns the failure for an id that names no live lease. The id may belong to a waiter that gets
-   * its lease only with the grant. That lease is reported as not found rather than ended.
+   * Returns the failure for a lease that is not alive.
    *
-   * @param appliedIndex the index of the last applied entry: no lease has a greater index
+   * <p>A waiter that asked for its own lease gets that lease only when it is granted the lock.
+   * While the waiter is queued, the id of its future lease is reported as not found, not as ended.
+   *
+   * @param appliedIndex the index of the last applied entry; an id with a greater index is reported
+   *     as not found
    */
-  public Failure absence(LeaseId id, long appliedIndex) {
+  public Failure missingLeaseFailure(LeaseId id, long appliedIndex) {
     TicketId ticket = new TicketId(id.index(), id.nonce());
     LockName name = tickets.lockOf(ticket);
     Waiter waiter = name == null ? null : locks.require(name).queue().get(ticket);
@@ -203,22 +207,22 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
         : leases.absence(id, appliedIndex);
   }
 
-  /** Returns why no current grant of the lock matches {@code claim}. */
-  Failure claimAbsence(LockName name, GrantReference claim) {
+  /** Returns the failure for a {@code reference} that matches no current grant of the lock. */
+  Failure missingGrantFailure(LockName name, GrantReference reference) {
     Lock lock = locks.get(name);
     if (lock == null) {
       return new NotHolder(null);
     }
-    if (claim instanceof ByToken(long token) && lock.ambiguous(token)) {
+    if (reference instanceof ByToken(long token) && lock.ambiguous(token)) {
       return new AmbiguousToken(token);
     }
-    PastGrant past = lock.past(claim);
+    PastGrant past = lock.past(reference);
     return past != null && past.lost() ? new GrantLost(past.token()) : new NotHolder(holder(lock));
   }
 
   /**
-   * The holder of a lock; null for a free lock. Of several holders, the one whose lease expires
-   * last.
+   * The holder of a lock; null for a free lock. If the lock has several holders, returns the one
+   * whose lease expires last.
    */
   public @Nullable HolderInfo holder(Lock lock) {
     Grant latest = lock.grants().latest();

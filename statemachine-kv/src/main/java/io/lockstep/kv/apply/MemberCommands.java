@@ -16,11 +16,11 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.codec.MembershipCodec;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of the members, of their addresses for clients, and of their public keys. */
+/** Applies changes to the membership and to the members' client addresses and public keys. */
 final class MemberCommands {
   /**
-   * How long a replaced key is kept after the latest possible end of a grant that it signed. A
-   * resource whose clock is slow still accepts such a grant, and needs the key to verify it.
+   * How long a replaced public key is kept after all grants signed with it must have ended. A
+   * resource with a slow clock may still accept such a grant, and needs the key to verify it.
    */
   private static final long CLOCK_LAG_MILLIS_MAX = 3_600_000;
 
@@ -55,8 +55,8 @@ final class MemberCommands {
 
   /**
    * Stores the address at which clients reach a member. No event reports the first address of a
-   * founding member, because it belongs to the first start. The address of a node that has left is
-   * ignored.
+   * founding member, because announcing it is part of the cluster's first start. The address of a
+   * node that has left is ignored.
    */
   static Result announce(Draft draft, AnnounceAddress announce) {
     NodeId id = announce.member();
@@ -74,9 +74,9 @@ final class MemberCommands {
   }
 
   /**
-   * Stores the key with which a member signs grants from now on. Changes nothing if the member
-   * already uses the key, has left, or has too many keys that may still be needed. The result is
-   * the same in all cases.
+   * Stores the public key for the grants that a member signs from now on. Changes nothing if the
+   * member already uses the key, has left, or has too many keys that may still be needed. The
+   * result is the same in all cases.
    */
   static Result publish(Draft draft, PublishKey publish) {
     MemberTable known = draft.members;
@@ -90,15 +90,15 @@ final class MemberCommands {
   }
 
   /**
-   * The cluster time at which a key expires if its member stops signing with it now. No grant that
-   * the key has signed can last longer, even if its lease was created before the limits were
-   * lowered.
+   * The cluster time at which a public key expires if it is replaced now. Uses the highest possible
+   * TTL instead of the current limit, because a signed grant may have a lease that was created
+   * before the limit was lowered.
    */
   private static long replacedKeyExpiryMillis(Draft draft) {
     return draft.now + Limits.LEASE_TTL_MILLIS_HIGHEST + CLOCK_LAG_MILLIS_MAX;
   }
 
-  /** Removes the keys that have expired: no running grant is signed with them. */
+  /** Removes the expired public keys. All grants signed with them have ended. */
   static void removeExpiredKeys(Draft draft) {
     if (draft.rules.due(draft.now, draft.members.keys().firstDueMillis())) {
       draft.members = draft.members.withoutExpiredKeys(draft.now);

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Why these requests neither deadlock nor starve</h2>
  *
- * A request joins the queues of all its locks in one entry. Tickets increase with each entry, and
- * locks have no priorities, so two tickets have the same order in every queue that they share. A
- * waiting ticket holds none of its locks. So it waits only for holders and for older tickets, never
- * for a younger one: there is no cycle of waiters.
+ * A request joins the queues of all its locks in one entry. Ticket ids increase with each entry,
+ * and locks have no priorities, so two tickets have the same order in every queue that they share.
+ * A waiting ticket holds none of its locks. So it waits only for holders and for older tickets,
+ * never for a younger one: there is no cycle of waiters.
  *
  * <p>The oldest waiting ticket is first in all its queues. Its locks are not granted to any other
  * ticket once they are free, so it waits only for their current holders. When the last of their
@@ -55,7 +55,7 @@ final class MultiLocks {
       case ExistingLease(LeaseId id) -> {
         Lease lease = draft.leases.get(id);
         yield lease == null
-            ? LeaseCommands.absence(draft, id)
+            ? LeaseCommands.missingLeaseFailure(draft, id)
             : acquireForLease(draft, acquire, lease);
       }
     };
@@ -91,7 +91,7 @@ final class MultiLocks {
 
   private static Result grantOrEnqueue(Draft draft, LockAcquire acquire) {
     List<LockName> names = acquire.names();
-    LastBusyLock held = draft.results().lastFree(names);
+    LastBusyLock held = draft.results().lastBusyLock(names);
     if (held != null && acquire.ticketWaitMillis() == 0) {
       return held;
     }

@@ -58,10 +58,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Lists the permissions that each command needs. A result or an error may show everything about the
- * object that a client may write, except the values of keys: for those it must be allowed to read.
+ * Lists the permissions that each command needs. If a client may write an object, results and
+ * errors may reveal anything about that object. The exception is the value of a key, which requires
+ * read permission.
  *
- * <p>The switches have no default, so that a new command does not compile without its needs.
+ * <p>The switches have no default, so that a new command does not compile until its permissions are
+ * listed here.
  */
 public final class Needs {
   private final Consumer<Need> out;
@@ -111,13 +113,13 @@ public final class Needs {
     switch (command) {
       case Put put -> {
         key(Verb.WRITE, put.key());
-        keyIf(put.returnCurrent(), put.key());
+        readKeyIf(put.returnCurrent(), put.key());
         binding(put.lease());
         guards(put.guards());
       }
       case Delete delete -> {
         key(Verb.WRITE, delete.key());
-        keyIf(delete.returnCurrent(), delete.key());
+        readKeyIf(delete.returnCurrent(), delete.key());
         guards(delete.guards());
       }
       case DeletePrefix delete -> {
@@ -254,7 +256,7 @@ public final class Needs {
     name(ObjectKind.KEY, verb, key);
   }
 
-  private void keyIf(boolean returnsValue, Bytes key) {
+  private void readKeyIf(boolean returnsValue, Bytes key) {
     if (returnsValue) {
       key(Verb.READ, key);
     }

@@ -39,10 +39,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Answers a retry from the stored answer to the first attempt. Remaining times and positions in
- * queues are current, so that a client never relies on time that has passed. All other fields are
- * those of the first answer, and so is the revision. If the type of the result has changed, for
- * example because a lease has ended, the revision is the current one.
+ * Answers a retry from the stored answer to the first attempt. Remaining times and queue positions
+ * are recomputed, so that a client never counts on time that has already passed. The revision and
+ * all other fields come from the first answer. If the type of the result has changed, for example
+ * because a lease has ended, the revision is the current one.
  */
 public final class ReplayedAnswer {
   private ReplayedAnswer() {}
@@ -100,8 +100,8 @@ public final class ReplayedAnswer {
     return LockResults.of(state, now).ofTicket(ticket);
   }
 
-  private static Failure absence(State state, LeaseId lease) {
-    return results(state).absence(lease, state.appliedIndex());
+  private static Failure missingLeaseFailure(State state, LeaseId lease) {
+    return results(state).missingLeaseFailure(lease, state.appliedIndex());
   }
 
   private static LockResults results(State state) {
@@ -109,34 +109,34 @@ public final class ReplayedAnswer {
   }
 
   /**
-   * The stored result with current times and positions, or what has replaced it since: for example,
-   * a failure if its lease has ended.
+   * Updates the times and queue positions in a stored result. Returns a different result if the
+   * stored one is no longer true, for example a failure if its lease has ended.
    */
   private static Result current(State state, Result stored) {
     return switch (stored) {
       case LeaseGranted granted -> {
         Lease lease = state.leases().get(granted.lease());
         yield lease == null
-            ? absence(state, granted.lease())
+            ? missingLeaseFailure(state, granted.lease())
             : new LeaseGranted(lease.id(), lease.ttlMillis(), expiresIn(state, lease));
       }
       case TtlKeyPut put -> {
         LeaseId id = Invariant.present(put.meta().lease(), "a key with a time to live has a lease");
         Lease lease = state.leases().get(id);
         yield lease == null
-            ? absence(state, id)
+            ? missingLeaseFailure(state, id)
             : new TtlKeyPut(put.meta(), put.created(), put.ttlMillis(), expiresIn(state, lease));
       }
       case PeriodClaimed claimed -> {
         Lease lease = state.leases().get(claimed.lease());
         yield lease == null
-            ? absence(state, claimed.lease())
+            ? missingLeaseFailure(state, claimed.lease())
             : claimed.expiringIn(expiresIn(state, lease));
       }
       case WorkerLeased worker -> {
         Lease lease = state.leases().get(worker.lease());
         yield lease == null
-            ? absence(state, worker.lease())
+            ? missingLeaseFailure(state, worker.lease())
             : worker.expiringIn(expiresIn(state, lease));
       }
       case TxnDone done -> {
@@ -150,7 +150,7 @@ public final class ReplayedAnswer {
       case Proclaimed(LockName name, long token) -> {
         Lock lock = state.locks().get(name);
         boolean stillHeld = lock != null && lock.grants().firstByToken(token) != null;
-        yield stillHeld ? stored : results(state).claimAbsence(name, new ByToken(token));
+        yield stillHeld ? stored : results(state).missingGrantFailure(name, new ByToken(token));
       }
       case LockGranted granted -> granted(state, granted);
       case LockQueued queued -> ticket(state, queued.ticket());
@@ -185,7 +185,7 @@ public final class ReplayedAnswer {
     Lock lock = state.locks().get(first.name());
     Grant grant = lock == null ? null : lock.grants().get(first.ticket());
     return lock == null || grant == null
-        ? new Refused(results(state).claimAbsence(first.name(), new ByLease(first.lease())))
+        ? new Refused(results(state).missingGrantFailure(first.name(), new ByLease(first.lease())))
         : new Held(results(state).granted(lock, grant));
   }
 
@@ -197,7 +197,7 @@ public final class ReplayedAnswer {
             case Alive(LeaseId id, long ttlMillis, long expiresIn) -> {
               Lease lease = state.leases().get(id);
               yield lease == null
-                  ? new Refused(absence(state, id))
+                  ? new Refused(missingLeaseFailure(state, id))
                   : new Alive(id, ttlMillis, expiresIn(state, lease));
             }
             case Held(LockGranted granted) -> held(state, granted);
@@ -222,7 +222,7 @@ public final class ReplayedAnswer {
       return ticket(state, granted.ticket());
     }
     return state.leases().get(granted.lease()) == null
-        ? absence(state, granted.lease())
+        ? missingLeaseFailure(state, granted.lease())
         : new TicketEnded(granted.ticket());
   }
 
@@ -237,7 +237,10 @@ public final class ReplayedAnswer {
     return new LockHeld(held.reason(), holder, retryAfter, held.queueLength());
   }
 
-  /** A holder with the current remaining time of its lease; 0 if the lease has ended. */
+  /**
+   * Returns {@code holder} with the current remaining time of its lease, or with 0 if the lease has
+   * ended.
+   */
   private static HolderInfo withCurrentTime(State state, HolderInfo holder) {
     Lease lease = state.leases().get(holder.lease());
     return new HolderInfo(

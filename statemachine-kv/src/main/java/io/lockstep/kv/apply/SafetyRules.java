@@ -17,13 +17,13 @@ import io.lockstep.kv.primitive.StoredAnswer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decisions on which safety depends, each in its own method. Stateless. Tests override a method
- * with a wrong decision, to prove that they find the bug; nodes use this class as it is.
+ * The safety-critical decisions of the state machine, one in each method. Stateless. Tests override
+ * a method with a wrong decision to prove that they detect the bug. Nodes use this class unchanged.
  */
 public class SafetyRules {
   /**
-   * Whether the time until {@code deadlineMillis} has passed. Cluster time must be greater than the
-   * deadline, so that rounding to milliseconds never ends anything early.
+   * Whether {@code deadlineMillis} has passed. Cluster time must be greater than the deadline, so
+   * that rounding to milliseconds never ends anything early.
    */
   protected boolean due(long clusterTimeMillis, long deadlineMillis) {
     return clusterTimeMillis > deadlineMillis;
@@ -58,8 +58,8 @@ public class SafetyRules {
   }
 
   /**
-   * The cluster time until which the lock delay of {@code grant} keeps the lock closed, if the
-   * lease of the grant expires now; 0 without a delay.
+   * The cluster time at which the lock delay of {@code grant} ends if its lease expires now; 0 if
+   * the grant has no delay.
    */
   protected long closedUntil(Grant grant, long clusterTimeMillis) {
     return grant.request().delayMillis() == 0
@@ -94,19 +94,19 @@ public class SafetyRules {
             || take.stampFirst() > 0 && take.stampFirst() + take.count() <= sequence.stampEnd());
   }
 
-  /** The end of the quarantine of a worker id whose lease expires now. */
+  /** The cluster time at which a worker id leaves quarantine if its lease expires now. */
   protected long reservedUntil(long clusterTimeMillis, long ttlMillis) {
     return clusterTimeMillis + ttlMillis;
   }
 
   /**
-   * The latest wall-clock time that earlier holders of a worker id can have used in the ids that
-   * they generated.
+   * An upper bound of the timestamps in the ids that earlier holders of a worker id generated.
    *
    * @param wallMillis the current wall-clock time
-   * @param wallMillisMax the latest wall-clock time that was recorded for earlier holders, advanced
-   *     with cluster time
-   * @param leaderlessMillis the latest time that a holder can have used while there was no leader
+   * @param wallMillisMax the latest wall-clock time recorded for earlier holders, plus the cluster
+   *     time that has passed since
+   * @param leaderlessMillis an upper bound of the timestamps that a holder used while there was no
+   *     leader
    */
   protected long usedUpTo(long wallMillis, long wallMillisMax, long leaderlessMillis) {
     return Math.max(wallMillis, Math.max(wallMillisMax, leaderlessMillis));

@@ -37,9 +37,9 @@ final class SequenceCommands {
   }
 
   /**
-   * Reserves a block of ids for a node, which then gives them to clients without further entries.
-   * Earlier blocks of the node stay valid, unless another node has reserved a block since, or
-   * {@link #take} has taken new ids.
+   * Reserves a block of ids for a node, which then gives them to clients without further log
+   * entries. Earlier blocks of the node stay valid, unless another node has reserved a block since,
+   * or {@link #take} has taken new ids.
    */
   private static Result reserve(Draft draft, ReserveIds reserve) {
     Sequence before = draft.sequencesAndFences.sequence(reserve.name());
@@ -61,8 +61,8 @@ final class SequenceCommands {
 
   /**
    * Takes ids for one request. If the request names ids of a valid block, it gets these ids.
-   * Otherwise it gets new ids, and all blocks become invalid: a later request must not get their
-   * remaining ids, which are smaller than the new ids.
+   * Otherwise it gets new ids, and all blocks become invalid: their unused ids are smaller than the
+   * new ids, so a later request must not get them.
    */
   private static Result take(Draft draft, TakeIds take) {
     Sequence before = draft.sequencesAndFences.sequence(take.name());

@@ -13,9 +13,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Remembers how far each queue was searched while {@link Expiry} ends everything that is due. A
- * waiter that cannot be granted a lock stays ineligible for the whole entry, and no request is
- * queued meanwhile. So each waiter is skipped only once, even if many leases and waits end.
+ * Remembers how far each queue was searched while {@link Expiry} ends everything that is due. An
+ * ineligible waiter stays ineligible for the whole log entry, and no new waiter joins a queue
+ * during expiry. So a search can resume where the previous one stopped. Each waiter is then skipped
+ * only once, even if many leases and waits end.
  */
 final class SkippedWaiters {
   /** The last position that was searched in the queue of each lock. */
@@ -31,8 +32,8 @@ final class SkippedWaiters {
     return List.copyOf(confirming.getOrDefault(lock, Collections.emptySortedSet()));
   }
 
-  void addConfirming(LockName lock, Position turn) {
-    confirming.computeIfAbsent(lock, none -> new TreeSet<>()).add(turn);
+  void addConfirming(LockName lock, Position position) {
+    confirming.computeIfAbsent(lock, none -> new TreeSet<>()).add(position);
   }
 
   /** The connected waiters after the last searched position, in order. */
@@ -41,8 +42,8 @@ final class SkippedWaiters {
     return searched == null ? lock.queue().connected() : lock.queue().connectedAfter(searched);
   }
 
-  /** Marks the queue as searched up to {@code turn}. */
-  void skipTo(LockName lock, Position turn) {
-    searchedTo.merge(lock, turn, (one, other) -> one.compareTo(other) < 0 ? other : one);
+  /** Marks the queue as searched up to {@code position}. */
+  void skipTo(LockName lock, Position position) {
+    searchedTo.merge(lock, position, (one, other) -> one.compareTo(other) < 0 ? other : one);
   }
 }

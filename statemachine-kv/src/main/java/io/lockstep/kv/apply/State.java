@@ -42,14 +42,14 @@ public record State(
     AccessState access,
     long expiryLagMillis) {
   /**
-   * The version of the hash function {@link #digest}. A program refuses snapshots with another
-   * version.
+   * The version of the hash function {@link #digest}. A node refuses a snapshot that has a
+   * different version.
    */
   public static final int DIGEST_FORMAT = 16;
 
   /**
-   * Revisions up to this age are recent: they are kept longer, so that a watch of all changes can
-   * read them.
+   * Revisions up to this age count as recent. Compaction keeps them longer, so that a watch of all
+   * changes has time to read them.
    */
   private static final long WATCH_LAG_MILLIS_MAX = 5_000;
 
@@ -80,7 +80,7 @@ public record State(
     return log.keys();
   }
 
-  /** Returns this state with other users and roles. */
+  /** Returns a copy of this state with the given users and roles. */
   public State with(AccessState changed) {
     return new State(
         appliedIndex,
@@ -114,8 +114,8 @@ public record State(
   }
 
   /**
-   * The earliest deadline, in cluster time, of a lease, a wait, a confirmation, the next message
-   * from a node whose clients wait, a lock delay or a public key.
+   * The earliest cluster time at which something expires. This covers leases, waits, confirmations,
+   * lock delays, public keys, and the silence timeout of nodes with waiting clients.
    */
   public long nextDueMillis() {
     var lease = leases.firstDue();
@@ -129,9 +129,9 @@ public record State(
   }
 
   /**
-   * The last revision that is due for compaction; the last compacted one if none is due. Recent
-   * revisions above the size limit are kept a little longer while there is space, so that watches
-   * can read a burst of changes before it is compacted.
+   * The revision to compact up to; the last compacted revision if no compaction is needed. Recent
+   * revisions that exceed the history's size limit are kept a little longer while there is space,
+   * so that watches can read a burst of changes before it is compacted.
    *
    * @param useFreeSpace whether the history may use all space that the quota leaves free, not only
    *     its share
@@ -154,8 +154,8 @@ public record State(
   }
 
   /**
-   * The size limit of a history with recent revisions: up to twice the history's share of the
-   * quota, but never so much that the quota refuses a write because of the history.
+   * The size that the history may reach in order to keep recent revisions. This is at most twice
+   * its share of the quota, and never so much that the history causes a write to be refused.
    */
   private long recentHistoryBytesMax() {
     long share = limits.historyBytesMax();
@@ -170,7 +170,10 @@ public record State(
     return limits.quotaBytes() - limits.quotaBytes() / 8 - otherBytes;
   }
 
-  /** The last revision before the latest ones that must stay readable. */
+  /**
+   * The last revision that can be compacted while {@link Limits#historyRevisionsMin} revisions stay
+   * readable.
+   */
   private long floorByCount() {
     return Math.max(log.compacted(), revision() - limits.historyRevisionsMin());
   }

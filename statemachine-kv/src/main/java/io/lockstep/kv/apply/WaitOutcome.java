@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores why a wait ended without a grant, for retries with the same idempotency key.
  *
- * <p>Example: a client waits 5 seconds for a lock, and is then told that the lock is still held.
- * But the stored answer is the result of the acquire command, which was a ticket. When the wait
- * ends, this class replaces the stored answer with "held", so that a retry gets the same answer as
- * the first attempt. Call {@link #of} before a change that may end a wait, and {@link #store} after
- * it.
+ * <p>Example: a client waits 5 seconds for a lock, and then gets the answer that the lock is still
+ * held. But the stored answer is the result of the acquire command, and says that the request was
+ * queued. When the wait ends, this class replaces the stored answer with "held", so that a retry
+ * gets the same answer as the first attempt. Call {@link #of} before a change that may end a wait,
+ * and {@link #store} after it.
  *
- * <p>Only the answer to the request that created the ticket is replaced. It is not replaced if the
- * client polls the ticket, because then the first attempt was answered with the ticket.
+ * <p>Only the answer to the request that created the ticket is replaced. If the client polls the
+ * ticket, the answer stays, because the ticket is what the first attempt returned.
  */
 final class WaitOutcome {
-  /** The outcome if the lock has become free by the time at which the wait ends. */
+  /** The outcome to store if the lock is already free when the wait ends. */
   private static final LockHeld HELD_UNTIL_NOW = new LockHeld(LockBusyReason.HELD, null, 0, 0);
 
   private final TicketId ticket;
@@ -44,8 +44,8 @@ final class WaitOutcome {
   }
 
   /**
-   * Prepares to store the outcome of a wait that may end now; null if there is no stored answer to
-   * replace.
+   * Prepares to store the outcome of a wait that may end now. Returns null if there is no stored
+   * answer to replace.
    */
   static @Nullable WaitOutcome of(Draft draft, TicketId ticket) {
     WaitingRequest first =

@@ -40,9 +40,9 @@ final class WaiterConfirmation {
 
   static Result answer(Draft draft, ConfirmWaiter answer) {
     TicketId ticket = answer.ticket();
-    Failure absence = LockCommands.ticketAbsence(draft, answer.name(), ticket);
-    if (absence != null) {
-      return absence;
+    Failure refusal = LockCommands.ticketRefusal(draft, answer.name(), ticket);
+    if (refusal != null) {
+      return refusal;
     }
     draft.tickets = draft.tickets.lastContacts(answer.server(), draft.now);
     Waiter waiter = draft.locks.require(answer.name()).queue().get(ticket);
@@ -58,8 +58,8 @@ final class WaiterConfirmation {
   }
 
   /**
-   * Whether no other client waits with the same ticket, after a client of {@code server} has
-   * disconnected.
+   * Whether the client that disconnected from {@code server} was the last one waiting with this
+   * ticket.
    */
   private static boolean wasLastClient(Draft draft, Waiter waiter, Server server) {
     boolean last = waiter.requests().size() == 1 || waitsOnlyAt(waiter, server);
@@ -70,7 +70,7 @@ final class WaiterConfirmation {
    * Marks a waiter as connected after a poll of its ticket.
    *
    * @param ticket a ticket that waits or was granted
-   * @param freed receives the locks for which the caller must call {@link LockGrants#grantNext}
+   * @param freed collects the locks that the caller must pass to {@link LockGrants#grantNext}
    */
   static void polled(Draft draft, TicketId ticket, SortedSet<LockName> freed) {
     List<LockName> names = draft.tickets.locksOf(ticket);
@@ -84,9 +84,9 @@ final class WaiterConfirmation {
   }
 
   /**
-   * Marks a waiter as disconnected, because its node did not confirm the client in time. If the
-   * node has sent nothing else since {@code sinceMillis}, when the confirmation began, the node is
-   * silent. Then its other waiters for the same locks are marked as disconnected too.
+   * Marks a waiter as disconnected, because its node did not confirm the client in time. {@code
+   * sinceMillis} is the time at which the confirmation began. If the node has sent nothing since
+   * then, its other waiters for the same locks are marked as disconnected too.
    */
   static void timedOut(Draft draft, Waiter waiter, long sinceMillis) {
     Server server = waiter.requests().getLast().server();
@@ -111,7 +111,7 @@ final class WaiterConfirmation {
   }
 
   /**
-   * Marks waiters as disconnected. Returns the locks for which the caller must call {@link
+   * Marks waiters as disconnected. Returns the locks that the caller must pass to {@link
    * LockGrants#grantNext}.
    */
   private static SortedSet<LockName> disconnect(Draft draft, Collection<Waiter> silent) {

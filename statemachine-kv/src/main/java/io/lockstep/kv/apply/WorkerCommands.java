@@ -69,13 +69,14 @@ final class WorkerCommands {
   }
 
   /**
-   * Records the leader's wall-clock time when the lease of a worker id is renewed or ends; does
-   * nothing for other leases. The next holder must use later times in the ids that it generates.
+   * Records the leader's wall-clock time when the lease of a worker id is renewed, released or
+   * revoked. Does nothing for other leases. The next holder must use later times in the ids that it
+   * generates.
    *
    * <p>If the term has changed, the holder may have generated ids while there was no leader.
    * Cluster time does not advance without a leader, and wall clocks may have been set back since,
-   * so neither shows the times that the holder used. But a holder stops at most one TTL after its
-   * last answer, so the last recorded time plus the TTL is an upper bound.
+   * so neither clock bounds the timestamps that the holder used. But a holder stops at most one TTL
+   * after the last response it received. So the last recorded time plus the TTL is an upper bound.
    */
   static void recordTime(Draft draft, Lease lease) {
     Held held = draft.wallMillis == 0 ? null : draft.workers.heldBy(lease.id());
