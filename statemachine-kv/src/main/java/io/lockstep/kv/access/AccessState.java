@@ -5,7 +5,7 @@ import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.OrderedMap;
 
 /**
- * The part of the state that says who may do what. Immutable.
+ * The access control state: users, roles and the owners of leases. Immutable.
  *
  * @param leaseOwners the users who created the live leases. A lease without an entry has no owner:
  *     an anonymous client created it, or it was made for a key or a lock
@@ -22,17 +22,20 @@ public record AccessState(AccessTable table, OrderedMap<LeaseId, String> leaseOw
     return new AccessState(changed, leaseOwners);
   }
 
-  /** Records who created a lease. */
+  /** Records {@code user} as the owner of {@code lease}. */
   public AccessState withOwner(LeaseId lease, String user) {
     return new AccessState(table, leaseOwners.put(lease, user));
   }
 
-  /** Forgets a lease that has ended. */
+  /** Removes the owner of a lease that has ended. */
   public AccessState withoutLease(LeaseId lease) {
     return leaseOwners.isEmpty() ? this : new AccessState(table, leaseOwners.remove(lease));
   }
 
-  /** Whether nothing was ever recorded, as at the first level. */
+  /**
+   * Whether access control was never changed and no lease has an owner. This is always true at the
+   * first cluster level.
+   */
   public boolean isEmpty() {
     return table.version() == 0 && leaseOwners.isEmpty();
   }

@@ -17,8 +17,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of the {@link AccessState} in snapshots: the mode and the version, the roles, the
- * users, and the owners of leases, each list in the order of its names.
+ * The encoding of the {@link AccessState} in snapshots. The mode and the version come first. Three
+ * lists follow: the roles by name, the users by name, and the lease owners by lease id.
  */
 public final class AccessStateCodec {
   private AccessStateCodec() {}

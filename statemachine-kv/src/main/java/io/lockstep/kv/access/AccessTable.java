@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** All users and roles, and the {@link AuthMode}. Immutable. */
 public final class AccessTable {
-  /** The most users. */
+  /** The maximum number of users. */
   public static final int USERS_MAX = 10_000;
 
-  /** The most roles, without {@link Role#ROOT}. */
+  /** The maximum number of roles, not counting {@link Role#ROOT}. */
   public static final int ROLES_MAX = 1_000;
 
   private static final OrderedMap<String, Client> NO_CLIENTS =
@@ -41,7 +41,7 @@ public final class AccessTable {
   private static final long ENTRY_WEIGHT_BYTES = 128;
   private static final int RECENT_CLIENTS = 1_024;
 
-  /** A client's rights until a cluster time. */
+  /** The rights of a client. They expire after cluster time {@code untilMillis}. */
   private record Client(String principal, Rights rights, long untilMillis) {}
 
   private final AuthMode mode;
@@ -49,24 +49,28 @@ public final class AccessTable {
   private final OrderedMap<String, User> users;
   private final OrderedMap<String, Role> roles;
 
-  /** The user of each token, by the token's id. */
+  /** Maps the id of each token to the name of its user. */
   private final OrderedMap<String, String> tokenUsers;
 
   private final long weightBytes;
 
   /**
-   * The clients that were checked with this table, by the texts of their principals. Any thread may
-   * replace the map. If two do at the same time, one of the clients is checked again later.
+   * A cache of the clients whose rights were computed from this table, keyed by principal. Any
+   * thread may replace the map. If two threads race, one entry is lost and is computed again later.
    */
   private volatile OrderedMap<String, Client> known = NO_CLIENTS;
 
   /**
-   * Some of the {@link #known} clients, by the hash of their principals, because each request needs
-   * its client once on each node. Any thread may replace an element. Null before the first check.
+   * A small hash table in front of {@link #known}, indexed by the hash of the principal. The lookup
+   * must be fast, because every node looks up the client of every request. Any thread may replace
+   * an element. Null before the first lookup.
    */
   private volatile @Nullable Client @Nullable [] recent;
 
-  /** The rights of the known clients, by the names of their roles. Replaced like {@link #known}. */
+  /**
+   * A cache of rights, keyed by the joined role names. Any thread may replace the map, as with
+   * {@link #known}.
+   */
   private volatile OrderedMap<String, Rights> rightsOfRoles = NO_RIGHTS;
 
   private AccessTable(
@@ -98,7 +102,7 @@ public final class AccessTable {
     return users.get(name);
   }
 
-  /** The role with this name; null if there is none. Does not contain {@link Role#ROOT}. */
+  /** The role with this name; null if there is none. The table does not store {@link Role#ROOT}. */
   public @Nullable Role role(String name) {
     return roles.get(name);
   }
@@ -127,7 +131,10 @@ public final class AccessTable {
     return roles.cursor();
   }
 
-  /** The rights of a client at a cluster time. A client that is not known has none. */
+  /**
+   * Returns the rights of {@code principal} at {@code clusterTimeMillis}. An unknown client has no
+   * rights.
+   */
   public Rights rights(String principal, long clusterTimeMillis) {
     @Nullable Client[] clients = recent;
     if (clients == null) {
@@ -173,7 +180,7 @@ public final class AccessTable {
         text, rightsOf(names), token == null ? AccessToken.FOREVER : token.untilMillis());
   }
 
-  /** All clients with the same roles share the result. */
+  /** Returns the combined rights of the roles. Clients with the same roles share one instance. */
   private Rights rightsOf(List<String> roleNames) {
     if (roleNames.contains(Role.ROOT)) {
       return Rights.ALL;
@@ -251,7 +258,7 @@ public final class AccessTable {
         mode, index, users, roles.put(role.name(), role), tokenUsers, weightBytes + growth);
   }
 
-  /** Removes a role that exists, also from all users. */
+  /** Removes an existing role from the table and from every user who has it. */
   public AccessTable without(Role role, long index) {
     AccessTable table =
         new AccessTable(

@@ -13,7 +13,7 @@ final class NameRanges {
   /** No names. */
   static final NameRanges NONE = new NameRanges(List.of());
 
-  /** In ascending order, without overlaps, and with a gap between two ranges. */
+  /** Sorted in ascending order. The ranges neither overlap nor touch. */
   private final List<KeyRange> ranges;
 
   private NameRanges(List<KeyRange> ranges) {
@@ -66,7 +66,7 @@ final class NameRanges {
     return count;
   }
 
-  /** Whether this set contains all names of {@code wanted}, also those that do not exist. */
+  /** Whether this set contains every possible name in {@code wanted}, including unused names. */
   boolean containsAll(KeyRange wanted) {
     Bytes end = wanted.end();
     if (end != null && end.compareTo(wanted.from()) <= 0) {

@@ -55,8 +55,8 @@ public final class Rights {
   }
 
   /**
-   * Whether the client is known: its user exists, and its token is valid. Such a client may have no
-   * permissions.
+   * Whether the user of the client exists and its token is valid. This can be true even if the
+   * client has no permissions.
    */
   public boolean isKnown() {
     return this != NONE;

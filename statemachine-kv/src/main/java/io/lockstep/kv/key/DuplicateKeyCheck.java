@@ -59,7 +59,7 @@ public final class DuplicateKeyCheck {
   private void addAll(DuplicateKeyCheck inner) {
     report(inner.duplicate);
     // Only one branch of the inner transaction is executed, so both branches may write the same
-    // key. Compare the keys of each with this outer branch only.
+    // key. Check their keys against this outer branch, but not against each other.
     inner.puts.forEach(this::check);
     inner.deletes.forEach(this::check);
     puts.addAll(inner.puts);

@@ -20,7 +20,7 @@ public final class KeySpace {
   public static final KeySpace EMPTY =
       new KeySpace(OrderedMap.natural((key, record) -> record.digest()), 0);
 
-  /** Builds a key space from records in key order. Used once. */
+  /** Builds a key space from records in key order. Do not reuse a builder. */
   public static final class Builder {
     private final OrderedMapBuilder<Bytes, KeyRecord> records = EMPTY.records.builder();
     private long weightBytes;
@@ -106,7 +106,7 @@ public final class KeySpace {
     return count(KeyRange.prefix(prefix));
   }
 
-  /** How many keys the range holds. O(log n). */
+  /** Counts the keys in {@code range}, in O(log n). */
   public long count(KeyRange range) {
     Bytes end = range.end();
     int before = records.rank(range.from());
@@ -132,8 +132,8 @@ public final class KeySpace {
    * A page of the records whose keys start with {@code prefix}.
    *
    * @param after the page begins after this key; null for the first page
-   * @param bytesMax the most bytes of keys and values; the page contains its first record even if
-   *     that is larger
+   * @param bytesMax the size limit for the keys and values on the page. The first record is
+   *     returned even if it exceeds the limit
    */
   public RangePage range(Bytes prefix, @Nullable Bytes after, int limit, long bytesMax) {
     List<KeyRecord> items = new ArrayList<>();
@@ -155,14 +155,14 @@ public final class KeySpace {
   /**
    * Lists the keys that start with {@code prefix}. If a key contains {@code delimiter} after the
    * prefix, the page contains only the part of the key up to and including the first such
-   * delimiter. All keys with this common prefix share one place on the page. The time for each
-   * place is O(log n), however many keys share it.
+   * delimiter. This common prefix is listed once for all keys that share it. Each listed item takes
+   * O(log n), no matter how many keys it stands for.
    *
    * @param delimiter empty to list every key
    * @param after {@link KeyListing#next} of the previous page; null for the first page
-   * @param limit the most keys and common prefixes on the page
-   * @param bytesMax the most bytes of keys and common prefixes; the page contains the first one
-   *     even if that is longer
+   * @param limit the maximum number of keys and common prefixes on the page
+   * @param bytesMax the size limit for the keys and common prefixes on the page. The first item is
+   *     returned even if it exceeds the limit
    */
   public KeyListing list(
       Bytes prefix, Bytes delimiter, @Nullable Bytes after, int limit, long bytesMax) {
@@ -194,8 +194,8 @@ public final class KeySpace {
   }
 
   /**
-   * The least possible key from {@code prefix} on that comes after {@code after}. If {@code after}
-   * is null, this is {@code prefix}.
+   * Returns the smallest possible key that is at least {@code prefix} and greater than {@code
+   * after}. Returns {@code prefix} if {@code after} is null.
    */
   private static Bytes start(Bytes prefix, @Nullable Bytes after) {
     if (after == null || after.compareTo(prefix) < 0) {
@@ -206,8 +206,9 @@ public final class KeySpace {
   }
 
   /**
-   * The least possible key on the page after {@code after}. If {@code after} contains the
-   * delimiter, the page skips all keys with the same common prefix. Null if no key can follow.
+   * Returns the smallest possible key of the page that follows {@code after}. If {@code after}
+   * contains the delimiter, the page skips all keys with the same common prefix. Null if no key can
+   * follow.
    */
   private static @Nullable Bytes startOfListing(
       Bytes prefix, Bytes delimiter, @Nullable Bytes after) {

@@ -15,11 +15,12 @@ public final class QueryEvaluator {
   private QueryEvaluator() {}
 
   /**
-   * How many keys the query reads: the whole range if the query has an order or bounds on
-   * revisions. Otherwise it reads one key more than its limit, to find out whether there are more.
+   * Returns the number of keys that the query reads. A query with a sort order or revision bounds
+   * reads the whole range. Any other query reads at most one key more than its limit, to find out
+   * whether there are more.
    *
-   * <p>So a query without an order, but with another target than the key, sorts only the first keys
-   * of the range. etcd does the same.
+   * <p>As a result, a query that has a sort target other than the key, but no sort order, sorts
+   * only the first keys of the range. etcd does the same.
    */
   public static long keysRead(KeyQuery query, KeySpace keys) {
     long count = keys.count(query.range());
@@ -33,10 +34,10 @@ public final class QueryEvaluator {
 
   /**
    * Returns the matching records. The {@code count} in the result is the number of all keys in the
-   * range, also of those outside the bounds on revisions.
+   * range, including those outside the revision bounds.
    *
-   * @param keysMax the most keys to read
-   * @param bytesMax the most bytes of records to return
+   * @param keysMax the maximum number of keys to read
+   * @param bytesMax the maximum total size of the returned records
    * @return null if the query exceeds one of these limits
    */
   public static @Nullable RecordsFound find(

@@ -28,12 +28,12 @@ public final class TxnEvaluator {
   /** How many more keys the conditions may compare. */
   private long keysLeft = Transaction.COMPARED_KEYS_MAX;
 
-  /** The state that conditions compare besides keys. */
+  /** Gives conditions access to the state other than keys: locks, leases and fences. */
   public interface Facts {
     /** Whether the lock of {@code guard} is held with the guard's token. */
     boolean holds(LockGuard guard);
 
-    /** Whether the lease has not ended. */
+    /** Whether the lease is alive. */
     boolean runs(LeaseId lease);
 
     /** The greatest token that the fence has accepted. */
@@ -45,7 +45,7 @@ public final class TxnEvaluator {
     /** All conditions hold. */
     record Holds() implements Verdict {}
 
-    /** The condition at this position, from 0, is the first that does not hold. */
+    /** A condition is false. {@code condition} is the zero-based index of the first such one. */
     record False(int condition) implements Verdict {}
 
     /** The conditions compare more than {@link Transaction#COMPARED_KEYS_MAX} keys. */

@@ -15,7 +15,7 @@ import java.util.List;
  * A live lease, and the keys, grants and waiters that end with it. Immutable.
  *
  * @param deadlineMillis the last moment of cluster time at which the lease is alive
- * @param labels in the order of their names, each name once
+ * @param labels sorted by name, without duplicate names
  * @param keys the keys that are attached to the lease
  * @param locks the locks, elections and semaphores that the lease holds, each with the ticket of
  *     the grant
@@ -79,7 +79,7 @@ public record Lease(
     return kind == LeaseKind.OF_LOCK;
   }
 
-  /** The remaining time at {@code clusterTimeMillis}. */
+  /** The time left until the lease expires, as of {@code clusterTimeMillis}. */
   public long expiresInMillis(long clusterTimeMillis) {
     return Math.max(0, deadlineMillis - clusterTimeMillis);
   }
@@ -89,7 +89,7 @@ public record Lease(
     return !keys.isEmpty() || isInLocks();
   }
 
-  /** Whether it holds a lock or waits for one. */
+  /** Whether the lease holds a lock or waits for one. */
   public boolean isInLocks() {
     return !locks.isEmpty() || !waitingFor.isEmpty();
   }
@@ -123,10 +123,12 @@ public record Lease(
     return with(deadlineMillis, keys, locks.remove(name), shared.remove(name), waitingFor);
   }
 
+  /** Returns this lease after it has joined the queue of a lock. */
   public Lease withPlace(LockName name, TicketId ticket) {
     return with(deadlineMillis, keys, locks, shared, waitingFor.put(name, ticket));
   }
 
+  /** Returns this lease after it has left the queue of a lock. */
   public Lease withoutPlace(LockName name) {
     return with(deadlineMillis, keys, locks, shared, waitingFor.remove(name));
   }
@@ -139,7 +141,7 @@ public record Lease(
         + ATTACHED_WEIGHT_BYTES * waitingFor.size();
   }
 
-  /** How many bytes labels count against the quota. */
+  /** How many bytes {@code labels} count against the quota. */
   public static long weightOf(List<Label> labels) {
     long sum = 0;
     for (Label label : labels) {
@@ -179,8 +181,16 @@ public record Lease(
       OrderedMap<Bytes, Boolean> newKeys,
       OrderedMap<LockName, TicketId> newLocks,
       OrderedMap<LockName, SharedGrant> newShared,
-      OrderedMap<LockName, TicketId> newPlaces) {
+      OrderedMap<LockName, TicketId> newWaitingFor) {
     return new Lease(
-        id, ttlMillis, newDeadlineMillis, kind, labels, newKeys, newLocks, newShared, newPlaces);
+        id,
+        ttlMillis,
+        newDeadlineMillis,
+        kind,
+        labels,
+        newKeys,
+        newLocks,
+        newShared,
+        newWaitingFor);
   }
 }

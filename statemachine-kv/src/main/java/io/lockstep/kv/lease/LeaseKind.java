@@ -1,14 +1,13 @@
 package io.lockstep.kv.lease;
 
-/** The purpose of a lease. The codes are part of the format: never renumber. */
+/** The purpose of a lease. The codes are part of the snapshot format: never renumber them. */
 public enum LeaseKind {
-  /** For anything that clients attach to it. */
+  /** A general-purpose lease. Clients can attach anything to it. */
   PLAIN(0),
-  /** For one grant of a lock: it ends when the lock is released. */
+  /** A lease created for one grant of a lock. It ends when the lock is released. */
   OF_LOCK(1),
   /**
-   * For one key that was put with a time to live: it ends when nothing is attached to it any
-   * longer.
+   * A lease created for one key by a put with a TTL. It ends as soon as nothing is attached to it.
    */
   OF_KEY(2);
 

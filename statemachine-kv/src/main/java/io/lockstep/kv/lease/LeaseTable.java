@@ -17,13 +17,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All live leases, by id and by deadline, and the leases that ended last. Immutable; each change
- * takes O(log n).
+ * All live leases, indexed by id and by deadline, and a record of the most recently ended leases.
+ * Immutable; each change takes O(log n).
  */
 public final class LeaseTable {
   /**
-   * If more than one in this many leases end together, {@link #endFirst} builds a new table from
-   * the remaining leases. That is faster than removing the ended leases one by one.
+   * If more than {@code 1 / REBUILD_RATIO} of all leases end together, {@link #endFirst} builds a
+   * new table from the remaining leases. That is faster than removing the ended leases one by one.
    */
   private static final int REBUILD_RATIO = 8;
 
@@ -41,7 +41,7 @@ public final class LeaseTable {
   /**
    * A lease that has ended.
    *
-   * @param order greater than the {@code order} of each lease in the table that ended earlier
+   * @param order a sequence number; a lease that ended later has a greater one
    * @param revision the revision at which the lease ended
    */
   public record Ended(LeaseId id, long order, long revision) {}
@@ -68,33 +68,33 @@ public final class LeaseTable {
     }
   }
 
-  /** The end of a lease, as in {@link Ended}. */
+  /** An {@link Ended} without the lease id. */
   private record End(long order, long revision) {}
 
-  private final OrderedMap<LeaseId, Lease> running;
+  private final OrderedMap<LeaseId, Lease> live;
   private final OrderedMap<Due, LeaseId> due;
   private final OrderedMap<LeaseId, End> ended;
   private final Fifo<LeaseId> endOrder;
 
-  /** The {@link Ended#order} of the latest end in the table. */
+  /** The {@link Ended#order} of the most recently ended lease in the table. */
   private final long lastOrder;
 
   private final SharedGrantExpiries sharedGrantExpiries;
   private final long weightBytes;
 
   /**
-   * Creates the table from the leases and ends in a snapshot.
+   * Creates the table from the live and the ended leases of a snapshot.
    *
-   * @param leases in the order of their ids
-   * @param ends in their order
+   * @param leases the live leases, sorted by id
+   * @param ends the ended leases, sorted by {@link Ended#order}
    */
   public static LeaseTable restored(List<Lease> leases, List<Ended> ends) {
-    OrderedMapBuilder<LeaseId, Lease> running = EMPTY.running.builder();
+    OrderedMapBuilder<LeaseId, Lease> live = EMPTY.live.builder();
     List<Due> deadlines = new ArrayList<>(leases.size());
     SharedGrantExpiries sharedGrantExpiries = SharedGrantExpiries.NONE;
     long weight = 0;
     for (Lease lease : leases) {
-      running.add(lease.id(), lease);
+      live.add(lease.id(), lease);
       deadlines.add(Due.of(lease));
       sharedGrantExpiries = sharedGrantExpiries.changed(null, lease);
       weight += lease.weightBytes();
@@ -107,25 +107,25 @@ public final class LeaseTable {
     long last = 0;
     for (Ended end : ends) {
       if (end.order() <= last) {
-        throw new Malformed("the ends of leases are not in ascending order");
+        throw new Malformed("the ended leases are not in ascending order");
       }
       last = end.order();
       ended = ended.put(end.id(), new End(last, end.revision()));
       endOrder = endOrder.with(end.id());
     }
     return new LeaseTable(
-        running.build(), due.build(), ended, endOrder, last, sharedGrantExpiries, weight);
+        live.build(), due.build(), ended, endOrder, last, sharedGrantExpiries, weight);
   }
 
   private LeaseTable(
-      OrderedMap<LeaseId, Lease> running,
+      OrderedMap<LeaseId, Lease> live,
       OrderedMap<Due, LeaseId> due,
       OrderedMap<LeaseId, End> ended,
       Fifo<LeaseId> endOrder,
       long lastOrder,
       SharedGrantExpiries sharedGrantExpiries,
       long weightBytes) {
-    this.running = running;
+    this.live = live;
     this.due = due;
     this.ended = ended;
     this.endOrder = endOrder;
@@ -140,7 +140,7 @@ public final class LeaseTable {
 
   /** The number of live leases. */
   public int size() {
-    return running.size();
+    return live.size();
   }
 
   public long weightBytes() {
@@ -148,22 +148,22 @@ public final class LeaseTable {
   }
 
   public long digest() {
-    return new Digest(running.digest()).add(ended.digest()).value();
+    return new Digest(live.digest()).add(ended.digest()).value();
   }
 
   /** Returns the lease if it is alive, else null. */
   public @Nullable Lease get(LeaseId id) {
-    return running.get(id);
+    return live.get(id);
   }
 
   /** Returns a lease that must be alive. */
   public Lease require(LeaseId id) {
-    return running.require(id);
+    return live.require(id);
   }
 
   /** A cursor over the live leases, in the order of their ids. */
   public MapCursor<LeaseId, Lease> running() {
-    return running.cursor();
+    return live.cursor();
   }
 
   /**
@@ -172,16 +172,16 @@ public final class LeaseTable {
    */
   public MapCursor<LeaseId, Lease> running(@Nullable LeaseId after) {
     if (after == null) {
-      return running.cursor();
+      return live.cursor();
     }
-    MapCursor<LeaseId, Lease> cursor = running.cursor(after);
-    if (running.contains(after)) {
+    MapCursor<LeaseId, Lease> cursor = live.cursor(after);
+    if (live.contains(after)) {
       cursor.nextKey();
     }
     return cursor;
   }
 
-  /** The ends that are remembered, in their order. */
+  /** The ended leases that the table still remembers, in the order in which they ended. */
   public List<Ended> ended() {
     List<Ended> all = new ArrayList<>(ended.size());
     for (LeaseId id : endOrder.items()) {
@@ -196,10 +196,10 @@ public final class LeaseTable {
     return sharedGrantExpiries;
   }
 
-  /** The lease with the earliest deadline; null if none is running. */
+  /** The lease with the earliest deadline; null if there are no live leases. */
   public @Nullable Lease firstDue() {
     Due first = due.firstKey();
-    return first == null ? null : running.require(first.id());
+    return first == null ? null : live.require(first.id());
   }
 
   /** A cursor over the ids of the live leases, in the order of their deadlines. */
@@ -210,7 +210,8 @@ public final class LeaseTable {
   /**
    * Returns why a lease is not alive.
    *
-   * @param createdUpTo a lease whose id has a greater index was never created
+   * @param createdUpTo the last log index that can have created a lease. An id with a greater index
+   *     is reported as not found
    */
   public Failure absence(LeaseId id, long createdUpTo) {
     if (id.index() == 0 || id.index() > createdUpTo) {
@@ -222,7 +223,7 @@ public final class LeaseTable {
 
   /** Returns this table with {@code lease}, which is new or changed. */
   public LeaseTable with(Lease lease) {
-    Lease before = running.get(lease.id());
+    Lease before = live.get(lease.id());
     OrderedMap<Due, LeaseId> changedDue = due;
     if (before == null || before.deadlineMillis() != lease.deadlineMillis()) {
       if (before != null) {
@@ -232,7 +233,7 @@ public final class LeaseTable {
     }
     long weight = weightBytes - (before == null ? 0 : before.weightBytes()) + lease.weightBytes();
     return new LeaseTable(
-        running.put(lease.id(), lease),
+        live.put(lease.id(), lease),
         changedDue,
         ended,
         endOrder,
@@ -242,11 +243,11 @@ public final class LeaseTable {
   }
 
   /**
-   * Returns this table without {@code lease}, and remembers its end. The end of a lease that a
-   * client named is not remembered, because the name can be used again.
+   * Returns this table without {@code lease}, and remembers that the lease has ended. A lease with
+   * a client-chosen id is not remembered, because that id can be used again.
    *
-   * @param revision at which it ended
-   * @param endedMax how many ends are remembered
+   * @param revision the revision at which the lease ended
+   * @param endedMax the maximum number of ended leases to remember
    */
   public LeaseTable end(Lease lease, long revision, long endedMax) {
     return without(lease).remembering(List.of(new EndingLease(lease, revision)), endedMax);
@@ -259,7 +260,7 @@ public final class LeaseTable {
    */
   public LeaseTable endFirst(List<EndingLease> ends, long endedMax) {
     LeaseTable remaining = this;
-    if ((long) ends.size() * REBUILD_RATIO > running.size()) {
+    if ((long) ends.size() * REBUILD_RATIO > live.size()) {
       remaining = withoutFirst(ends);
     } else {
       for (EndingLease end : ends) {
@@ -271,7 +272,7 @@ public final class LeaseTable {
 
   private LeaseTable without(Lease lease) {
     return new LeaseTable(
-        running.remove(lease.id()),
+        live.remove(lease.id()),
         due.remove(Due.of(lease)),
         ended,
         endOrder,
@@ -281,13 +282,13 @@ public final class LeaseTable {
   }
 
   /**
-   * Returns this table without the leases that end. It builds a new table from the remaining
-   * leases, so the time depends on their number, and hardly on the number of leases that end.
+   * Returns this table without the leases that end. Builds a new table from the remaining leases,
+   * so the cost depends mostly on how many leases remain.
    */
   private LeaseTable withoutFirst(List<EndingLease> ends) {
     Due last = Due.of(ends.getLast().lease);
-    OrderedMapBuilder<LeaseId, Lease> builder = running.builder();
-    MapCursor<LeaseId, Lease> leases = running.cursor();
+    OrderedMapBuilder<LeaseId, Lease> builder = live.builder();
+    MapCursor<LeaseId, Lease> leases = live.cursor();
     for (Lease lease = leases.nextValue(); lease != null; lease = leases.nextValue()) {
       if (Due.of(lease).compareTo(last) > 0) {
         builder.add(lease.id(), lease);
@@ -301,7 +302,7 @@ public final class LeaseTable {
     }
     OrderedMap<LeaseId, Lease> remaining = builder.build();
     Invariant.check(
-        remaining.size() == running.size() - ends.size(),
+        remaining.size() == live.size() - ends.size(),
         "the leases that end together have the earliest deadlines",
         remaining.size(),
         ends.size());
@@ -310,9 +311,8 @@ public final class LeaseTable {
   }
 
   /**
-   * Returns this table with the ends of leases added in their order, except for leases that a
-   * client named. The table stores at most {@code endedMax} ends, so it removes or skips the oldest
-   * ones.
+   * Returns this table with {@code ends} appended to the ended leases. Leases with a client-chosen
+   * id are left out. Only the latest {@code endedMax} ended leases are kept.
    */
   private LeaseTable remembering(List<EndingLease> ends, long endedMax) {
     List<EndingLease> unnamed = new ArrayList<>(ends);
@@ -321,7 +321,7 @@ public final class LeaseTable {
       return this;
     }
     int skipped = (int) Math.max(0, unnamed.size() - endedMax);
-    // A table without ends starts at 0 again, because a snapshot does not contain lastOrder.
+    // Count from 0 if no ended lease is stored, because a snapshot does not contain lastOrder.
     long order = (endOrder.size() == 0 ? 0 : lastOrder) + skipped;
     OrderedMap<LeaseId, End> newEnded = ended;
     Fifo<LeaseId> newEndOrder = endOrder;
@@ -335,6 +335,6 @@ public final class LeaseTable {
       newEndOrder = newEndOrder.with(end.id());
     }
     return new LeaseTable(
-        running, due, newEnded, newEndOrder, order, sharedGrantExpiries, weightBytes);
+        live, due, newEnded, newEndOrder, order, sharedGrantExpiries, weightBytes);
   }
 }

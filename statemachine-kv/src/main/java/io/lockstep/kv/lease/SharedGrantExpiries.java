@@ -10,9 +10,9 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The times at which shared locks and permits expire if their holders do not renew their leases, by
- * lock and time. This index is computed from the leases alone, so the state digest and snapshots do
- * not contain it. Immutable; each change takes O(log n).
+ * An index of the times at which shared locks and permits expire unless their holders renew their
+ * leases. It is sorted by lock, then by time. It is computed from the leases alone, so the state
+ * digest and snapshots do not contain it. Immutable; each change takes O(log n).
  */
 public final class SharedGrantExpiries {
   /** No shared locks. */
@@ -52,8 +52,8 @@ public final class SharedGrantExpiries {
    * The expiries of one lock.
    *
    * @param grants the holders, by the time at which their grants expire
-   * @param delays the holders whose grants have a lock delay, by the time at which the delay ends
-   *     if the grant expires
+   * @param delays the holders whose grants have a lock delay, sorted by the time at which that
+   *     delay would end after an expiry
    */
   private record LockExpiries(
       OrderedMap<Expiry, LeaseId> grants, OrderedMap<Expiry, LeaseId> delays) {}
@@ -73,7 +73,7 @@ public final class SharedGrantExpiries {
 
   /**
    * The lease whose grant of {@code lock} expires last; null if no lease shares the lock. If
-   * several grants expire at that time, this is the lease with the first ticket.
+   * several grants expire at that time, returns the lease with the oldest ticket.
    */
   public @Nullable LeaseId last(LockName lock) {
     OrderedMap<Expiry, LeaseId> grants = expiriesOf(lock).grants;

@@ -14,14 +14,14 @@ import java.util.List;
  *
  * @param ticket the ticket of the acquire request that was granted
  * @param lease the lease that holds the lock; the grant ends with it
- * @param request the options of the acquire request. For an election, its value is the one that the
+ * @param request the options of the acquire request. For an election, it holds the value that the
  *     leader published last
  * @param token the revision of the grant: greater than any earlier token of this lock
  * @param tokenShared whether several grants of the lock were made in the same revision: then the
  *     token does not identify this grant
  * @param sinceMillis when it was granted, in cluster time
- * @param requests the nonces of the acquire requests that this grant answers. Cancelling one of
- *     them releases the lock only if no other is left
+ * @param requests the nonces of the acquire requests that share this grant. Cancelling one of them
+ *     releases the lock only if it was the last one
  */
 public record Grant(
     TicketId ticket,
@@ -65,8 +65,8 @@ public record Grant(
   }
 
   /**
-   * Whether the lease was created for this grant. Such a lease ends with this grant, but not with
-   * other grants that it got later.
+   * Whether the lease was created for this grant. Such a lease ends when this grant ends. Other
+   * grants that the lease acquired later do not end it.
    */
   public boolean ownsLease() {
     return lease.equals(new LeaseId(ticket.index(), ticket.nonce()));
@@ -77,7 +77,7 @@ public record Grant(
   }
 
   /**
-   * Adds an acquire request that this grant answers. If there are then more than {@link
+   * Adds an acquire request that shares this grant. If there are then more than {@link
    * WaitingRequest#COUNT_MAX} requests, the oldest one is removed.
    */
   public Grant withRequest(long nonce) {

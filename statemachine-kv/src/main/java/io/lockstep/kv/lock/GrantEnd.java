@@ -1,6 +1,6 @@
 package io.lockstep.kv.lock;
 
-/** How a grant ended. The codes are part of the format: never renumber them. */
+/** How a grant ended. The codes are part of the snapshot format: never renumber them. */
 public enum GrantEnd {
   /** The holder released it. */
   RELEASED(0),

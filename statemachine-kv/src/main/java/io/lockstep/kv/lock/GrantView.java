@@ -8,7 +8,8 @@ import io.lockstep.kv.command.Permits;
 /**
  * A grant and the remaining time of its lease.
  *
- * @param expiresInMillis the time until the lease expires, from the cluster time of the view
+ * @param expiresInMillis the time until the lease expires, measured from the cluster time of the
+ *     view
  * @param permits {@link Permits#NONE} except for a semaphore
  */
 public record GrantView(

@@ -75,7 +75,7 @@ public final class Grants {
     return byTicket.get(ticket);
   }
 
-  /** The grant with this ticket, which must hold the lock. */
+  /** Returns the grant with this ticket. The grant must exist. */
   public Grant require(TicketId ticket) {
     return byTicket.require(ticket);
   }
@@ -86,7 +86,10 @@ public final class Grants {
     return last == null ? null : byTicket.require(last.ticket());
   }
 
-  /** The first grant with this token, by ticket; null if there is none. */
+  /**
+   * Returns the grant with this token, or the one with the oldest ticket if there are several; null
+   * if there is none.
+   */
   public @Nullable Grant firstByToken(long token) {
     TokenKey first = byToken.cursor(new TokenKey(token, FIRST_TICKET)).nextKey();
     return first == null || first.token() != token ? null : byTicket.require(first.ticket());
@@ -119,7 +122,7 @@ public final class Grants {
     return first;
   }
 
-  /** Returns these grants and {@code grant}. */
+  /** Returns a copy with {@code grant} added. */
   public Grants with(Grant grant) {
     Invariant.check(
         isEmpty() || !exclusive() && grant.request().mode() == LockMode.SHARED,
@@ -144,7 +147,7 @@ public final class Grants {
     return permits;
   }
 
-  /** The length of all values that election leaders have published. */
+  /** The total length of the values that election leaders have published. */
   long valueBytes() {
     return valueBytes;
   }

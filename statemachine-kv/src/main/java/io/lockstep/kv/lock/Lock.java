@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A lock, an election or a semaphore: its grants, its waiters and its past grants. Immutable.
  *
- * @param past the last {@link #PAST_MAX} grants that ended, the oldest end first
+ * @param past the last {@link #PAST_MAX} grants that ended, in the order in which they ended
  * @param idleSinceMillis the cluster time at which the lock became {@link #idle}; not valid while
  *     the lock is not idle
  * @param delayEndMillis the last moment of cluster time at which a lock delay keeps the lock
@@ -30,13 +30,13 @@ public record Lock(
     long idleSinceMillis,
     long delayEndMillis,
     @Nullable TicketId nextWaiter) {
-  /** The most past grants that are remembered. */
+  /** The maximum number of past grants that a lock remembers. */
   public static final int PAST_MAX = 16;
 
-  /** The size of a lock with one holder, as the quota counts it, without its name. */
+  /** How many bytes a lock with one holder counts against the quota, excluding its name. */
   public static final long WEIGHT_BYTES = 900;
 
-  /** The size of each waiter, and of each holder but the first, as the quota counts it. */
+  /** How many bytes each waiter and each additional holder counts against the quota. */
   public static final long WAITER_WEIGHT_BYTES = 400;
 
   private static final long PAST_WEIGHT_BYTES = 64;
@@ -68,20 +68,23 @@ public record Lock(
     return delayEndMillis > 0;
   }
 
-  /** Ends the delay. */
+  /** Ends the lock delay. */
   public Lock opened(long clusterTimeMillis) {
     return new Lock(name, grants, queue, past, clusterTimeMillis, 0, nextWaiter);
   }
 
-  /** Begins a delay until {@code millis}, or extends the present one to that time. */
+  /**
+   * Starts a lock delay that lasts until {@code millis}, or extends the current delay to that time.
+   */
   public Lock closedUntil(long millis) {
     return new Lock(
         name, grants, queue, past, idleSinceMillis, Math.max(delayEndMillis, millis), nextWaiter);
   }
 
   /**
-   * The number of all permits of a semaphore. All holders and waiters have requested the same
-   * number. 0 for a semaphore without holders and waiters, and for a lock or an election.
+   * Returns the total number of permits of a semaphore. All its holders and waiters have specified
+   * the same limit. Returns 0 for a semaphore without holders and waiters, and for a lock or an
+   * election.
    */
   public int limit() {
     Grant grant = grants.latest();
@@ -108,8 +111,8 @@ public record Lock(
   }
 
   /**
-   * Whether {@code claim} may refer to a past grant that is no longer remembered. A token that was
-   * not granted yet refers to none.
+   * Whether {@code claim} may refer to a past grant that is no longer remembered. False for a token
+   * that has not been issued yet.
    */
   public boolean mayHaveForgotten(GrantReference claim) {
     if (past.size() < PAST_MAX) {

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All locks, elections and semaphores that are in use, and the idle ones that were not removed yet.
- * The table has an index of all locks by name, one of the idle locks by age, and one of the locks
- * with a lock delay by the end of the delay. Immutable; a change takes O(log n).
+ * The table indexes all locks by name. It also indexes idle locks by how long they have been idle,
+ * and locks with a lock delay by the time at which the delay ends. Immutable; a change takes O(log
+ * n).
  */
 public final class LockTable {
   /** No locks. */
@@ -22,7 +23,7 @@ public final class LockTable {
           0,
           0);
 
-  /** The order of locks by a moment of cluster time, then by name. */
+  /** A sort key that orders locks by a cluster time, then by name. */
   private record TimeKey(long millis, LockName name) implements Comparable<TimeKey> {
     private static final Comparator<TimeKey> ORDER =
         Comparator.comparingLong(TimeKey::millis).thenComparing(TimeKey::name);
@@ -104,7 +105,7 @@ public final class LockTable {
     return locks.cursor();
   }
 
-  /** A cursor over the locks from {@code name} on, by name. */
+  /** A cursor over the locks in name order, starting at {@code name}. */
   public MapCursor<LockName, Lock> cursor(LockName name) {
     return locks.cursor(name);
   }

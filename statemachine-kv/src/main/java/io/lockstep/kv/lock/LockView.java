@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param holders the first holders, in the order of their tickets
  * @param queueLength the number of all waiters
  * @param queue the first waiters, in the order of the queue
- * @param past the last grants that ended, the oldest end first
+ * @param past the last grants that ended, in the order in which they ended
  * @param opensInMillis the remaining time of the lock delay; 0 without a delay
  */
 public record LockView(
@@ -44,9 +44,9 @@ public record LockView(
   /**
    * A waiter.
    *
-   * @param lease the lease that waits; null if the lease starts only with the grant
+   * @param lease the lease that waits; null if the lease will be created when the lock is granted
    * @param ageMillis the time since it was queued
-   * @param priority of a candidate in an election; else 0
+   * @param priority the priority of a candidate in an election; else 0
    * @param requests the nonces of the acquire requests that wait for this grant
    * @param disconnected whether the client is disconnected. The lock is granted to other waiters
    *     until the client is connected again

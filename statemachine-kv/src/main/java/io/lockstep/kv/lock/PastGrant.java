@@ -8,7 +8,7 @@ import io.lockstep.kv.map.Digest;
 /**
  * A grant that has ended.
  *
- * @param tokenShared as in {@link Grant}
+ * @param tokenShared see {@link Grant#tokenShared}
  * @param sinceMillis when it was granted, in cluster time
  * @param endedMillis when it ended, in cluster time
  * @param reason why it was ended by force; else empty

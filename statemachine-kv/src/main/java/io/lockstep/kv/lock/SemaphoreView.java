@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * A semaphore, as clients see it.
  *
- * @param limit the number of all permits; 0 if the semaphore has no holders and no waiters, because
- *     the next request then sets the limit
+ * @param limit the total number of permits; 0 if the semaphore has no holders and no waiters,
+ *     because the next request then sets the limit
  * @param permitsHeld the number of permits that are held
  * @param holderCount the number of all holders
  * @param holders the first holders, in the order of their tickets
@@ -36,6 +36,7 @@ public record SemaphoreView(
   /**
    * A waiter.
    *
+   * @param place the details that it has in common with a waiter for a lock
    * @param permits the number of permits that it waits for
    */
   public record PermitWaiter(LockView.WaiterView place, long permits) {}

@@ -17,16 +17,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the locks of each ticket, the waiters whose wait ends next, the waiters that may be
- * disconnected, and the nodes whose clients wait. Immutable; a change takes O(log n), plus a step
- * for each node.
+ * Indexes the tickets of all waiters and grants. It finds the locks of a ticket, the next waiter to
+ * time out, the waiters that may be disconnected, and the nodes that have waiting clients.
+ *
+ * <p>A <em>contact</em> is a log entry that shows that a node is alive. A node is <em>silent</em>
+ * if its last contact is too old. The requests of its clients then end, unless they have set {@link
+ * WaitingRequest#keepWaiting}.
+ *
+ * <p>Immutable; a change takes O(log n), plus one step for each node.
  */
 public final class TicketIndex {
   /** Less than every ticket. */
   private static final TicketId FIRST_TICKET = new TicketId(0, Long.MIN_VALUE);
 
-  /** A node without waiting clients is removed after this time without a contact. */
-  private static final long KNOWN_MILLIS = 10_000;
+  /** A node that has no waiting clients is removed once its last contact is older than this. */
+  private static final long IDLE_NODE_MILLIS = 10_000;
 
   /** No tickets. */
   public static final TicketIndex EMPTY =
@@ -40,17 +45,17 @@ public final class TicketIndex {
           Long.MAX_VALUE);
 
   /**
-   * A node whose clients wait.
+   * A node that has, or recently had, waiting clients.
    *
    * @param lastContactMillis when the log last showed that the node is alive, in cluster time
-   * @param tickets the tickets with an acquire request that ends when the node is silent
+   * @param tickets the tickets that lose an acquire request if this node goes silent
    */
   private record WaitingNode(long lastContactMillis, OrderedMap<TicketId, Boolean> tickets) {
     private static final OrderedMap<TicketId, Boolean> NONE =
         OrderedMap.natural((ticket, present) -> new Digest(4).addNullable(ticket).value());
   }
 
-  /** The order of waiters by the end of their wait. */
+  /** A sort key that orders waiters by deadline, then by ticket. */
   private record Due(long deadlineMillis, TicketId ticket) implements Comparable<Due> {
     private static final Comparator<Due> ORDER =
         Comparator.comparingLong(Due::deadlineMillis).thenComparing(Due::ticket);
@@ -62,11 +67,11 @@ public final class TicketIndex {
   }
 
   /**
-   * The order of the waiters that may be disconnected: first the waiters that are being confirmed,
-   * then the disconnected ones.
+   * A sort key for the waiters that may be disconnected. Waiters that await confirmation come
+   * before disconnected ones.
    *
-   * @param index the index of the log entry that changed the status. All confirmations may take the
-   *     same time, so this is also the order in which they time out
+   * @param index the index of the log entry that changed the status. All confirmations have the
+   *     same timeout, so index order is also the order in which they time out
    */
   private record Unconfirmed(boolean disconnected, long index, TicketId ticket)
       implements Comparable<Unconfirmed> {
@@ -89,10 +94,13 @@ public final class TicketIndex {
     }
   }
 
-  /** The first lock, by name, that each ticket waits for or holds. */
+  /**
+   * Maps each ticket to the lock that it waits for or holds. If the ticket has several locks, this
+   * is the first one by name.
+   */
   private final OrderedMap<TicketId, LockName> tickets;
 
-  /** For each ticket with several locks: all its locks, by name. */
+  /** Maps each ticket that has several locks to all of them, sorted by name. */
   private final OrderedMap<TicketId, List<LockName>> groups;
 
   private final OrderedMap<Due, LockName> due;
@@ -136,7 +144,7 @@ public final class TicketIndex {
     return tickets.get(ticket);
   }
 
-  /** The locks that this ticket waits for or holds, ascending. */
+  /** The locks that this ticket waits for or holds, sorted by name. */
   public List<LockName> locksOf(TicketId ticket) {
     List<LockName> group = groups.get(ticket);
     if (group != null) {
@@ -183,8 +191,8 @@ public final class TicketIndex {
   }
 
   /**
-   * Calls {@code waiters} for each waiter that is being confirmed or is disconnected, if a log
-   * entry after {@code index} has given it this status.
+   * Passes to {@code waiters} each waiter that started to await confirmation, or was disconnected,
+   * after log entry {@code index} and still has that status.
    */
   public void unconfirmedSince(long index, Consumer<Waiter> waiters) {
     var confirming = unconfirmed.cursor(new Unconfirmed(false, index + 1, FIRST_TICKET));
@@ -200,16 +208,16 @@ public final class TicketIndex {
   }
 
   /**
-   * The earliest of the last contacts with {@link #servers}, in cluster time; {@link
-   * Long#MAX_VALUE} if there are no such nodes.
+   * The last contact, in cluster time, of the node in {@link #servers()} that was heard from least
+   * recently; {@link Long#MAX_VALUE} if there is no such node.
    */
   public long oldestContactMillis() {
     return oldestContactMillis;
   }
 
   /**
-   * The nodes of {@link #servers} whose last contact was before {@code clusterTimeMillis}, in
-   * order.
+   * The nodes in {@link #servers()} whose last contact was before {@code clusterTimeMillis},
+   * sorted.
    */
   public List<Server> silentSince(long clusterTimeMillis) {
     List<Server> silent = new ArrayList<>();
@@ -223,19 +231,22 @@ public final class TicketIndex {
     return silent;
   }
 
-  /** The nodes with requests that end when the node is silent, in order. */
+  /**
+   * The nodes that have waiting requests without {@link WaitingRequest#keepWaiting}, sorted. These
+   * requests end if their node goes silent.
+   */
   public List<Server> servers() {
     return silentSince(Long.MAX_VALUE);
   }
 
   /** The last contact with each known node, in cluster time. */
   public SortedMap<Server, Long> lastContacts() {
-    SortedMap<Server, Long> heard = new TreeMap<>();
+    SortedMap<Server, Long> contacts = new TreeMap<>();
     MapCursor<Server, WaitingNode> cursor = servers.cursor();
     for (var next = cursor.next(); next != null; next = cursor.next()) {
-      heard.put(next.key(), next.value().lastContactMillis());
+      contacts.put(next.key(), next.value().lastContactMillis());
     }
-    return heard;
+    return contacts;
   }
 
   /** Whether the last contact with {@code server} was after {@code clusterTimeMillis}. */
@@ -244,12 +255,12 @@ public final class TicketIndex {
     return node != null && node.lastContactMillis() > clusterTimeMillis;
   }
 
-  /** The last contact with {@code server}, which must be known, in cluster time. */
+  /** The cluster time of the last contact with {@code server}. The index must contain the node. */
   public long lastContactMillis(Server server) {
     return servers.require(server).lastContactMillis();
   }
 
-  /** The tickets with requests that end when {@code server} is silent, in order. */
+  /** The tickets that lose a request if {@code server} goes silent, sorted. */
   public List<TicketId> ticketsOf(Server server) {
     List<TicketId> tickets = new ArrayList<>();
     WaitingNode node = servers.get(server);
@@ -264,13 +275,13 @@ public final class TicketIndex {
 
   /**
    * Stores the time of a contact with {@code server}. Removes the other nodes that have no waiting
-   * clients and whose last contact was more than {@code KNOWN_MILLIS} ago.
+   * clients and whose last contact was more than {@code IDLE_NODE_MILLIS} ago.
    */
   public TicketIndex lastContacts(Server server, long clusterTimeMillis) {
-    OrderedMap<Server, WaitingNode> known = withHeard(servers, server, clusterTimeMillis);
+    OrderedMap<Server, WaitingNode> known = withContact(servers, server, clusterTimeMillis);
     MapCursor<Server, WaitingNode> cursor = servers.cursor();
     for (var next = cursor.next(); next != null; next = cursor.next()) {
-      boolean old = next.value().lastContactMillis() < clusterTimeMillis - KNOWN_MILLIS;
+      boolean old = next.value().lastContactMillis() < clusterTimeMillis - IDLE_NODE_MILLIS;
       if (old && next.value().tickets().isEmpty() && !next.key().equals(server)) {
         known = known.remove(next.key());
       }
@@ -279,7 +290,7 @@ public final class TicketIndex {
   }
 
   /**
-   * Replaces the known nodes and their last contacts by those of a snapshot.
+   * Replaces the known nodes and their last contacts with those of a snapshot.
    *
    * @param lastContacts the last contact with each node, in cluster time; must contain all {@link
    *     #servers}
@@ -291,12 +302,12 @@ public final class TicketIndex {
       known = lastContacts.containsKey(next) ? known : known.remove(next);
     }
     for (var contact : lastContacts.entrySet()) {
-      known = withHeard(known, contact.getKey(), contact.getValue());
+      known = withContact(known, contact.getKey(), contact.getValue());
     }
     return withServers(known);
   }
 
-  private static OrderedMap<Server, WaitingNode> withHeard(
+  private static OrderedMap<Server, WaitingNode> withContact(
       OrderedMap<Server, WaitingNode> servers, Server server, long clusterTimeMillis) {
     WaitingNode before = servers.get(server);
     return servers.put(
@@ -336,7 +347,7 @@ public final class TicketIndex {
         }
       }
     }
-    // The loop above has removed the nodes at which the waiter still has a request.
+    // oldServers now contains only the nodes where the waiter no longer has a request.
     for (Server server : oldServers) {
       newServers =
           withoutTicketOf(
@@ -367,7 +378,7 @@ public final class TicketIndex {
     return servers.put(server, new WaitingNode(node.lastContactMillis(), remaining));
   }
 
-  /** Adds a lock to those that a ticket waits for or holds. */
+  /** Records that {@code ticket} waits for or holds {@code lock}. */
   public TicketIndex withTicket(TicketId ticket, LockName lock) {
     List<LockName> before = locksOf(ticket);
     if (before.contains(lock)) {

@@ -12,17 +12,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The waiters of a lock, in the order in which the lock is granted to them: by priority, the
- * highest first, then by ticket, the oldest first. Disconnected waiters keep their positions, but
- * are stored apart, so that a search for the next waiter does not read them. Immutable; a change or
- * a step of a cursor takes O(log n).
+ * The waiters of a lock, in the order in which they get the lock: highest priority first, then
+ * oldest ticket first. Disconnected waiters keep their positions. They are stored separately, so
+ * that the search for the next waiter does not have to skip them. Immutable; a change or a step of
+ * a cursor takes O(log n).
  */
 public final class WaitQueue {
   /** No waiters. */
   public static final WaitQueue EMPTY =
       new WaitQueue(
-          OrderedMap.natural((turn, waiter) -> waiter.digest()),
-          OrderedMap.natural((turn, waiter) -> waiter.digest()),
+          OrderedMap.natural((position, waiter) -> waiter.digest()),
+          OrderedMap.natural((position, waiter) -> waiter.digest()),
           OrderedMap.natural((ticket, priority) -> 0),
           0);
 
@@ -77,9 +77,9 @@ public final class WaitQueue {
   }
 
   public @Nullable Waiter get(TicketId ticket) {
-    Position turn = turn(ticket);
-    Waiter waiter = connected.get(turn);
-    return waiter == null && !disconnected.isEmpty() ? disconnected.get(turn) : waiter;
+    Position position = positionOf(ticket);
+    Waiter waiter = connected.get(position);
+    return waiter == null && !disconnected.isEmpty() ? disconnected.get(position) : waiter;
   }
 
   /** The waiter with this ticket, which must be in the queue. */
@@ -87,10 +87,10 @@ public final class WaitQueue {
     return Invariant.present(get(ticket), "the ticket is in the queue");
   }
 
-  /** The number of waiters before this one, which must be in the queue. */
+  /** The number of waiters ahead of {@code ticket}. The ticket must be in the queue. */
   public int rank(TicketId ticket) {
-    Position turn = turn(ticket);
-    return connected.rank(turn) + disconnected.rank(turn);
+    Position position = positionOf(ticket);
+    return connected.rank(position) + disconnected.rank(position);
   }
 
   /** The first {@code max} waiters, connected or not, in order. */
@@ -119,10 +119,10 @@ public final class WaitQueue {
     return connected.cursor();
   }
 
-  /** A cursor over the connected waiters after {@code turn}, in order. */
-  public MapCursor<Position, Waiter> connectedAfter(Position turn) {
-    MapCursor<Position, Waiter> cursor = connected.cursor(turn);
-    if (connected.contains(turn)) {
+  /** A cursor over the connected waiters after {@code position}, in order. */
+  public MapCursor<Position, Waiter> connectedAfter(Position position) {
+    MapCursor<Position, Waiter> cursor = connected.cursor(position);
+    if (connected.contains(position)) {
       cursor.next();
     }
     return cursor;
@@ -135,10 +135,12 @@ public final class WaitQueue {
     Invariant.check(
         before == null || before.request().priority() == priority,
         "the priority of a waiter never changes");
-    Position turn = Position.of(waiter);
+    Position position = Position.of(waiter);
     return new WaitQueue(
-        waiter.isDisconnected() ? connected.remove(turn) : connected.put(turn, waiter),
-        waiter.isDisconnected() ? disconnected.put(turn, waiter) : disconnected.remove(turn),
+        waiter.isDisconnected() ? connected.remove(position) : connected.put(position, waiter),
+        waiter.isDisconnected()
+            ? disconnected.put(position, waiter)
+            : disconnected.remove(position),
         priority == 0 ? priorities : priorities.put(waiter.ticket(), priority),
         valueBytes - valueBytes(before) + valueBytes(waiter));
   }
@@ -155,7 +157,7 @@ public final class WaitQueue {
             valueBytes - valueBytes(before));
   }
 
-  /** The length of the values of all candidates in an election. */
+  /** The total length of the values of all candidates in an election. */
   long valueBytes() {
     return valueBytes;
   }
@@ -166,7 +168,7 @@ public final class WaitQueue {
         : new Digest(connected.digest()).add(disconnected.digest()).value();
   }
 
-  private Position turn(TicketId ticket) {
+  private Position positionOf(TicketId ticket) {
     Integer priority = priorities.get(ticket);
     return new Position(priority == null ? 0 : priority, ticket);
   }

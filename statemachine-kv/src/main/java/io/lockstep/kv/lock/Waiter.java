@@ -36,7 +36,7 @@ public record Waiter(
     requests = List.copyOf(requests);
   }
 
-  /** The lease that waits; null if the lease starts only with the grant. */
+  /** The lease that waits; null if the lease will be created when the lock is granted. */
   public @Nullable LeaseId lease() {
     return switch (holder) {
       case LeaseSource.ExistingLease(LeaseId lease) -> lease;
@@ -44,13 +44,13 @@ public record Waiter(
     };
   }
 
-  /** The lease that its grant will have. */
+  /** The lease that will hold the lock when this waiter gets it. */
   public LeaseId futureLease() {
     LeaseId existing = lease();
     return existing == null ? new LeaseId(ticket.index(), ticket.nonce()) : existing;
   }
 
-  /** The last moment of cluster time at which one of the requests still waits. */
+  /** The latest deadline among the requests, in cluster time. */
   public long deadlineMillis() {
     long last = Long.MIN_VALUE;
     for (WaitingRequest request : requests) {
@@ -63,7 +63,10 @@ public record Waiter(
     return Math.max(0, deadlineMillis() - clusterTimeMillis);
   }
 
-  /** The nodes with a request that ends when the node is silent. */
+  /**
+   * The nodes of the requests that do not have {@link WaitingRequest#keepWaiting} set. Such a
+   * request ends if its node goes silent.
+   */
   List<Server> servers() {
     List<Server> servers = new ArrayList<>(1);
     for (WaitingRequest request : requests) {
@@ -79,9 +82,9 @@ public record Waiter(
    * If there are still more than {@link WaitingRequest#COUNT_MAX}, the request whose wait ends
    * first is removed too.
    *
-   * <p>The new request shows that a client is connected. So a disconnected waiter becomes
-   * connected. So does a waiter that is being confirmed, if the node of the new request cannot
-   * confirm clients.
+   * <p>The new request shows that a client is connected, so a disconnected waiter becomes
+   * connected. A waiter that awaits confirmation also becomes connected if the new request is not
+   * {@linkplain WaitingRequest#confirmable confirmable}.
    */
   public Waiter refreshed(LockAcquire again, long clusterTimeMillis) {
     List<WaitingRequest> waiting = new ArrayList<>(requests);
@@ -97,7 +100,7 @@ public record Waiter(
         : refreshed;
   }
 
-  /** Extends the requests that wait only as long as their ticket is polled. */
+  /** Records a poll of the ticket. This extends the deadline of each request with a queue TTL. */
   public Waiter polled(long clusterTimeMillis) {
     return with(
         request, requests.stream().map(request -> request.polled(clusterTimeMillis)).toList());
@@ -116,7 +119,7 @@ public record Waiter(
 
   /**
    * Whether a node must confirm that the client is connected before the waiter is granted the lock.
-   * That is so if each request that still waits is at a node that can confirm its client.
+   * This is true if every unexpired request is {@linkplain WaitingRequest#confirmable confirmable}.
    */
   public boolean mustConfirm(long clusterTimeMillis) {
     for (WaitingRequest request : requests) {
@@ -127,7 +130,10 @@ public record Waiter(
     return true;
   }
 
-  /** Whether the lock is granted to other waiters until this waiter is connected again. */
+  /**
+   * Whether the client is disconnected. The lock then goes to other waiters until the client
+   * reconnects.
+   */
   public boolean isDisconnected() {
     return status instanceof WaiterStatus.Disconnected;
   }

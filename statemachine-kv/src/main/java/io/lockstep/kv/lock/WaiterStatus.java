@@ -4,16 +4,16 @@ import io.lockstep.kv.map.Digest;
 
 /** Whether the client of a waiter is connected, as far as the log shows. */
 public sealed interface WaiterStatus {
-  /** How long a confirmation may take, in cluster time. */
+  /** The time that a node has to confirm that its client is connected, in cluster time. */
   long CONFIRM_MILLIS = 1_000;
 
-  /** No entry shows that the client is disconnected. */
+  /** No log entry shows that the client is disconnected. */
   record Connected() implements WaiterStatus {}
 
   /**
    * The client disconnected, or was not confirmed in time. The lock is granted to other waiters.
    *
-   * @param index of the entry that disconnected it
+   * @param index the index of the log entry that marked the waiter as disconnected
    */
   record Disconnected(long index) implements WaiterStatus {}
 
@@ -21,12 +21,15 @@ public sealed interface WaiterStatus {
    * The waiter is next in the queue. It is granted the lock when its node confirms that the client
    * is connected.
    *
-   * @param index of the entry that began the confirmation
+   * @param index the index of the log entry that began the confirmation
    * @param untilMillis the last moment of cluster time at which the node can confirm
    */
   record Confirming(long index, long untilMillis) implements WaiterStatus {}
 
-  /** Adds the status to a hash: nothing for a connected waiter, as in the first release. */
+  /**
+   * Adds the status to {@code digest}. A connected waiter adds nothing, so its hash is the same as
+   * in the first release.
+   */
   default void addTo(Digest digest) {
     switch (this) {
       case Connected connected -> {}

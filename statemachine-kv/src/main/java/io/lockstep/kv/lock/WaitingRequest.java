@@ -6,13 +6,15 @@ import io.lockstep.kv.map.Digest;
 
 /**
  * An acquire request that waits for a lock. All requests of one lease for the same lock share one
- * {@link Waiter}, which waits as long as any of these requests.
+ * {@link Waiter}, which stays in the queue until the last of them ends.
  *
- * @param nonce of the command
- * @param deadlineMillis the last moment of cluster time at which it waits
+ * @param nonce the nonce of the acquire command
+ * @param deadlineMillis the cluster time after which the request times out
  * @param server the node to which the client is connected
- * @param keepWaiting whether the request continues to wait when {@code server} is silent
- * @param queueTtlMillis how long it waits after each poll of its ticket; 0 if it is not polled
+ * @param keepWaiting whether the request continues to wait if {@code server} goes silent (see
+ *     {@link TicketIndex})
+ * @param queueTtlMillis how long the request stays queued after each poll of its ticket; 0 if it
+ *     does not depend on polls
  * @param confirmable whether {@code server} can confirm that the client is connected
  */
 public record WaitingRequest(
@@ -22,7 +24,7 @@ public record WaitingRequest(
     boolean keepWaiting,
     long queueTtlMillis,
     boolean confirmable) {
-  /** The most requests of one waiter or grant. */
+  /** The maximum number of requests that share one waiter or grant. */
   public static final int COUNT_MAX = 16;
 
   /** An acquire request that begins to wait at {@code clusterTimeMillis}. */
@@ -36,7 +38,7 @@ public record WaitingRequest(
         acquire.confirmable());
   }
 
-  /** Whether the request ends when {@code node} is silent. */
+  /** Whether the request ends if {@code node} goes silent. */
   public boolean endsWith(Server node) {
     return !keepWaiting && server.equals(node);
   }

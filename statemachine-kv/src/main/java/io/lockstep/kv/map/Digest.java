@@ -4,8 +4,8 @@ import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A 64-bit hash over a sequence of fields, the same in every process. It finds accidental
- * differences between replicas, but does not resist an attacker. Not thread-safe.
+ * A 64-bit hash over a sequence of fields. The same fields give the same hash in every process. It
+ * finds accidental differences between replicas, but does not resist an attacker. Not thread-safe.
  */
 public final class Digest {
   private static final long STEP = 0x9e3779b97f4a7c15L;
@@ -47,7 +47,7 @@ public final class Digest {
     return this;
   }
 
-  /** Adds the text of {@code value}. The hash for null differs from that for every text. */
+  /** Adds {@code value.toString()}. Null hashes differently from every string. */
   public Digest addNullable(@Nullable Object value) {
     return value == null ? add(false) : add(true).add(value.toString());
   }

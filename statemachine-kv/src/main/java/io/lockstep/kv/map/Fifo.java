@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent queue: a change returns a new queue that shares its items with the old one, which
- * stays as it was. Any thread can read any queue.
+ * A persistent queue. A change returns a new queue and leaves the old one unchanged. The two queues
+ * share their items. Any thread can read any queue.
  *
  * <p>It consists of two lists. When the first is empty, the second one is reversed and replaces it
  * (Okasaki, Purely Functional Data Structures, 5.2). So a change takes O(1) on average, and O(n) if
@@ -53,13 +53,12 @@ public final class Fifo<T> {
 
   /** Returns the oldest item. The queue must not be empty. */
   public T first() {
-    return Invariant.present(front, "a queue that returns its first item is not empty").item;
+    return Invariant.present(front, "the queue is not empty").item;
   }
 
   /** Returns this queue without its oldest item. The queue must not be empty. */
   public Fifo<T> withoutFirst() {
-    Cell<T> rest =
-        Invariant.present(front, "a queue that removes its first item is not empty").next;
+    Cell<T> rest = Invariant.present(front, "the queue is not empty").next;
     return rest == null
         ? new Fifo<>(reversedBack(), null, size - 1)
         : new Fifo<>(rest, back, size - 1);

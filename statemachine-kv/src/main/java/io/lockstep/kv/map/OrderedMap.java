@@ -6,9 +6,9 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent ordered map: a change returns a new map that shares all but one path of nodes with
- * the old one, which stays as it was. Any thread can read any map. It is a B+ tree with the entries
- * in its leaves.
+ * A persistent ordered map, implemented as a B+ tree with the entries in its leaves. A change
+ * returns a new map and leaves the old one unchanged. The two maps share all nodes except those on
+ * the path to the changed entry. Any thread can read any map.
  *
  * <p>Cost for n entries: {@code get}, {@code put}, {@code remove}, {@code rank} and {@code from}
  * take O(log n); a change allocates about 1 KiB at a million entries. {@code size} takes O(1).
@@ -54,7 +54,7 @@ public final class OrderedMap<K, V> {
 
   /** Returns the value of a key that must exist. */
   public V require(K key) {
-    return Invariant.present(root.get(kind, key), "a key that other data refers to is in its map");
+    return Invariant.present(root.get(kind, key), "the map contains the required key");
   }
 
   public boolean contains(K key) {
@@ -76,7 +76,7 @@ public final class OrderedMap<K, V> {
     return changed == root ? this : ofRoot(changed);
   }
 
-  /** The entries with keys from {@code key} on. */
+  /** Returns a map of the entries whose keys are greater than or equal to {@code key}. */
   public OrderedMap<K, V> from(K key) {
     return isEmpty() ? this : ofRoot(root.from(kind, key));
   }
@@ -105,9 +105,9 @@ public final class OrderedMap<K, V> {
   }
 
   /**
-   * A hash over all entries that does not depend on the order of the changes. Nodes remember the
-   * sums of their subtrees, so the first call reads all entries, and a call after a change only the
-   * changed nodes.
+   * Returns a hash of all entries. It does not depend on the order in which they were added or
+   * removed. Each node caches the sum for its subtree, so the first call reads all entries, and
+   * later calls read only the changed nodes.
    */
   public long digest() {
     return new Digest(size()).add(sumOfDigests()).value();

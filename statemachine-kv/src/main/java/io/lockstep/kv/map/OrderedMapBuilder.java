@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds an {@link OrderedMap} with full nodes from entries in key order, in O(1) for each entry.
- * Owned by one thread, used once.
+ * Builds an {@link OrderedMap} from entries that are added in key order. Each entry takes O(1), and
+ * each node is filled before the next one is started. Owned by one thread. Do not reuse a builder.
  */
 public final class OrderedMapBuilder<K, V> {
   private final MapKind<K, V> kind;

@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An inner node, whose children all have the same height. The keys of the children before child
- * {@code i} are less than {@code lows[i]}; the keys of child {@code i} are not. {@code lows[0]} is
- * not used.
+ * An inner node, whose children all have the same height. {@code lows[i]} is the separator key for
+ * child {@code i}: all keys in earlier children are less than it, and all keys in child {@code i}
+ * are greater than or equal to it. {@code lows[0]} is not used.
  */
 final class TreeBranch<K, V> extends TreeNode<K, V> {
   private final Object[] lows;
@@ -125,7 +125,10 @@ final class TreeBranch<K, V> extends TreeNode<K, V> {
     return child.width() >= WIDTH_MIN ? withChild(position, child) : rebalanced(position, child);
   }
 
-  /** Returns this branch after {@code child} has lost an entry and is now empty or too narrow. */
+  /**
+   * Returns a rebalanced copy of this branch. {@code child} is the new child at {@code position};
+   * it has lost an entry and is now empty or too narrow.
+   */
   private TreeNode<K, V> rebalanced(int position, TreeNode<K, V> child) {
     if (child.size() == 0) {
       return withChildren(size - 1, position, 1);
@@ -203,8 +206,8 @@ final class TreeBranch<K, V> extends TreeNode<K, V> {
   }
 
   /**
-   * Returns this branch with {@code replacements} in place of {@code count} children from {@code
-   * position} on.
+   * Returns a copy of this branch in which {@code replacements} replace the {@code count} children
+   * that start at {@code position}.
    *
    * @param newSize the number of entries after the change
    */

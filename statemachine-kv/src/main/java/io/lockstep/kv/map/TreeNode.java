@@ -3,7 +3,7 @@ package io.lockstep.kv.map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of the B+ tree of an {@link OrderedMap}. Immutable, except that it remembers its digest.
+ * A node of the B+ tree of an {@link OrderedMap}. Immutable, except that it caches its digest.
  *
  * <p>An operation on a child can leave it one wider than {@link #WIDTH_MAX}, or narrower than
  * {@link #WIDTH_MIN}. Its parent then splits it, or joins it with a neighbour. The nodes at the
@@ -31,14 +31,14 @@ abstract sealed class TreeNode<K, V> permits TreeLeaf, TreeBranch {
   /**
    * Returns this node with {@code value} at {@code key}.
    *
-   * @param rightEdge whether this is the last node of its height
+   * @param rightEdge whether this is the rightmost node on its level of the tree
    */
   abstract TreeNode<K, V> put(MapKind<K, V> kind, K key, V value, boolean rightEdge);
 
   /** Returns this node without {@code key}, or the node itself if it does not contain the key. */
   abstract TreeNode<K, V> remove(MapKind<K, V> kind, K key);
 
-  /** The entries from {@code key} on. */
+  /** Returns a node with the entries whose keys are greater than or equal to {@code key}. */
   abstract TreeNode<K, V> from(MapKind<K, V> kind, K key);
 
   abstract K firstKey();
