@@ -1,6 +1,8 @@
 package io.lockstep.kv.member;
 
-/** The role of a member. The state digest and the API contain the names of the constants. */
+/**
+ * The role of a member. Do not rename the constants: the state digest and the API use their names.
+ */
 public enum MemberRole {
   /** Votes. */
   VOTER,

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * The members, the URLs at which clients reach them, and their public keys. Immutable. Its size is
  * bounded, so it does not count against the quota.
  *
- * @param members sorted by id; empty until the first membership change after the first start,
- *     because the log does not contain the initial members
- * @param addresses sorted by id; only of members whose URL is known
+ * @param members sorted by id; empty until the cluster's first membership change, because the log
+ *     does not contain the initial members
+ * @param addresses sorted by id; has no entry for a member whose URL is unknown
  * @param keys the public keys of the members, and of removed members whose signed grants may still
- *     run
+ *     be valid
  */
 public record MemberTable(
     List<MemberEntry> members, List<ClientAddress> addresses, PublicKeyTable keys) {
@@ -26,7 +26,7 @@ public record MemberTable(
   public static final MemberTable EMPTY =
       new MemberTable(List.of(), List.of(), PublicKeyTable.EMPTY);
 
-  /** The most members, also during a membership change. */
+  /** The maximum number of members, even during a joint configuration. */
   public static final int MEMBERS_MAX = 2 * Membership.VOTERS_MAX + Membership.LEARNERS_MAX;
 
   public MemberTable {
@@ -55,8 +55,9 @@ public record MemberTable(
   }
 
   /**
-   * Whether the table can store a URL for {@code id}. The node must be a member. While the members
-   * are not known, there must be room for another URL.
+   * Whether the table can store a URL for {@code id}. If the members are known, {@code id} must be
+   * one of them. Otherwise {@code id} must already have a URL, or the table must have room for one
+   * more.
    */
   public boolean mayHaveAddress(NodeId id) {
     return members.isEmpty()
@@ -81,12 +82,11 @@ public record MemberTable(
   }
 
   /**
-   * Returns this table with a key that a member signs with from now on. {@link #mayPublish} must be
-   * true for this key.
+   * Returns this table with {@code key} as the new signing key of member {@code id}. {@link
+   * #mayPublish} must be true for this key.
    *
-   * @param nowMillis in cluster time
-   * @param untilMillis when to remove the key with which the member has signed until now, in
-   *     cluster time
+   * @param nowMillis the current cluster time
+   * @param untilMillis the cluster time at which the member's previous key expires
    */
   public MemberTable withKey(NodeId id, Bytes key, long nowMillis, long untilMillis) {
     return new MemberTable(members, addresses, keys.with(id, key, nowMillis, untilMillis));
@@ -122,9 +122,10 @@ public record MemberTable(
   }
 
   /**
-   * Returns the members before {@code next}, which must be the first membership change after the
-   * first start. A cluster starts with voters only, and one change affects either the voters or the
-   * learners, so {@code next} shows the voters of the start.
+   * Derives the founders of the cluster from {@code next}, which must be the result of the
+   * cluster's first membership change. A cluster starts with voters only, and one change affects
+   * either the voters or the learners. So the founders are the outgoing voters of {@code next} if
+   * it is joint, and otherwise its voters.
    */
   public static List<MemberEntry> before(Membership next) {
     List<NodeId> voters = next.joint() ? next.outgoing() : next.voters();

@@ -16,7 +16,7 @@ import java.util.List;
  * both in the order of node ids. {@link PublicKeyTableCodec} encodes the public keys.
  */
 public final class MemberTableCodec {
-  /** The roles in the order of their codes, from 1. */
+  /** The roles in the order of their codes. The first code is 1. */
   public static final List<MemberRole> ROLES =
       List.of(MemberRole.VOTER, MemberRole.LEARNER, MemberRole.OBSERVER);
 
@@ -35,7 +35,7 @@ public final class MemberTableCodec {
     }
   }
 
-  /** The table without public keys, which {@link PublicKeyTableCodec} reads. */
+  /** Reads the table without its public keys. {@link PublicKeyTableCodec} reads those. */
   public static MemberTable read(ItemReader in) throws IOException {
     List<MemberEntry> members = new ArrayList<>();
     long count = readCount(in);

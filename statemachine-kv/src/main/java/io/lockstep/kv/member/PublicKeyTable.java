@@ -11,9 +11,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The public keys that verify signed grants. Each node signs with one key at most. After a node has
- * stopped signing with a key, the key stays in the table until all grants that it verifies must
- * have ended. Immutable, of bounded size.
+ * The public keys that verify signed grants. Each node signs with one key at most. When a node
+ * stops using a key, the key stays in the table until every grant signed with it is certain to have
+ * ended. Immutable, of bounded size.
  *
  * @param keys sorted by node, then by key
  */
@@ -24,17 +24,17 @@ public record PublicKeyTable(List<MemberPublicKey> keys) {
   /** No keys. */
   public static final PublicKeyTable EMPTY = new PublicKeyTable(List.of());
 
-  /** The most keys of one node. */
+  /** The maximum number of keys per node. */
   public static final int KEYS_OF_NODE_MAX = 4;
 
-  /** The most keys of all nodes. */
+  /** The maximum number of keys in the table. */
   public static final int KEYS_MAX = KEYS_OF_NODE_MAX * MemberTable.MEMBERS_MAX;
 
   public PublicKeyTable {
     keys = keys.stream().sorted(ORDER).toList();
   }
 
-  /** The key with which a node signs; null if it has published none. */
+  /** The current signing key of {@code node}; null if it has none. */
   public @Nullable MemberPublicKey inUse(NodeId node) {
     for (MemberPublicKey key : keys) {
       if (key.inUse() && key.node().equals(node)) {
@@ -59,9 +59,9 @@ public record PublicKeyTable(List<MemberPublicKey> keys) {
   }
 
   /**
-   * Returns this table with the key that {@code node} signs with from {@code nowMillis} on. The
-   * previous key of the node stays until {@code untilMillis}. {@link #hasRoomFor} must be true for
-   * the new key.
+   * Returns this table with {@code bytes} as the signing key of {@code node}, starting at {@code
+   * nowMillis}. The previous key of the node stays until {@code untilMillis}. {@link #hasRoomFor}
+   * must be true for the new key.
    */
   PublicKeyTable with(NodeId node, Bytes bytes, long nowMillis, long untilMillis) {
     List<MemberPublicKey> all = new ArrayList<>();
@@ -91,7 +91,7 @@ public record PublicKeyTable(List<MemberPublicKey> keys) {
     return new PublicKeyTable(keys.stream().filter(key -> key.untilMillis() >= nowMillis).toList());
   }
 
-  /** The earliest cluster time after which a key expires; {@link Long#MAX_VALUE} if no key does. */
+  /** The cluster time after which the first key expires; {@link Long#MAX_VALUE} if none expires. */
   public long firstDueMillis() {
     long first = Long.MAX_VALUE;
     for (MemberPublicKey key : keys) {

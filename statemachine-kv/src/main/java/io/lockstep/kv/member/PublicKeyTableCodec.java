@@ -32,7 +32,8 @@ public final class PublicKeyTableCodec {
   public static PublicKeyTable read(ItemReader in) throws IOException {
     long count = Fields.readCount(in);
     if (count > PublicKeyTable.KEYS_MAX) {
-      throw new Malformed(count + " keys, but at most " + PublicKeyTable.KEYS_MAX + " are allowed");
+      throw new Malformed(
+          count + " public keys, but at most " + PublicKeyTable.KEYS_MAX + " are allowed");
     }
     List<MemberPublicKey> keys = new ArrayList<>();
     for (long i = 0; i < count; i++) {
@@ -40,7 +41,7 @@ public final class PublicKeyTableCodec {
     }
     PublicKeyTable table = new PublicKeyTable(keys);
     if (!table.keys().equals(keys)) {
-      throw new Malformed("keys are not in ascending order");
+      throw new Malformed("the public keys are not in ascending order");
     }
     return table;
   }

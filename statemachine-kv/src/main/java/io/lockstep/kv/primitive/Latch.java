@@ -11,10 +11,10 @@ import io.lockstep.raft.bytes.Bytes;
  * @param arrived the ids of the parties that have arrived; at most {@code parties}
  */
 public record Latch(int parties, OrderedMap<Bytes, Boolean> arrived) {
-  /** The size of a latch, as the quota counts it, without its name. */
+  /** How many bytes a latch counts against the quota, excluding its name. */
   public static final long WEIGHT_BYTES = 200;
 
-  /** The size of an arrival, as the quota counts it, without the id. */
+  /** How many bytes an arrival counts against the quota, excluding the id of the party. */
   public static final long ARRIVAL_WEIGHT_BYTES = 80;
 
   /** A latch at which no party has arrived. */

@@ -38,7 +38,7 @@ public final class LatchOnceTable {
     this.weightBytes = weightBytes;
   }
 
-  /** The latch; null if no party has arrived. */
+  /** The latch with this name; null if no party has arrived. */
   public @Nullable Latch latch(Bytes name) {
     return latches.get(name);
   }
@@ -77,13 +77,13 @@ public final class LatchOnceTable {
     return new LatchOnceTable(latches.remove(name), onces, claims, weightBytes - weight);
   }
 
-  /** Removes all finished periods of a name. No period of the name may be claimed. */
+  /** Removes all finished periods of the work {@code name}. The work must have no current claim. */
   public LatchOnceTable withoutOnce(Bytes name) {
-    Invariant.check(once(name).running().isEmpty(), "no period of a removed name is claimed");
+    Invariant.check(once(name).running().isEmpty(), "the work to remove has no current claim");
     return with(name, OncePeriods.EMPTY, claims);
   }
 
-  /** The claimed and finished periods of a name. */
+  /** The claimed and finished periods of the work {@code name}. */
   public OncePeriods once(Bytes name) {
     OncePeriods once = onces.get(name);
     return once == null ? OncePeriods.EMPTY : once;
@@ -94,7 +94,7 @@ public final class LatchOnceTable {
     return claims.get(lease);
   }
 
-  /** A cursor over the leases of all claims. */
+  /** A cursor over the leases that hold a claim. */
   public MapCursor<LeaseId, ?> leases() {
     return claims.cursor();
   }
@@ -144,7 +144,7 @@ public final class LatchOnceTable {
     return onces.cursor();
   }
 
-  /** A cursor over the once-per-period work from {@code name} on, by name. */
+  /** A cursor over the once-per-period work in name order, starting at {@code name}. */
   public MapCursor<Bytes, OncePeriods> onces(Bytes name) {
     return onces.cursor(name);
   }

@@ -14,9 +14,10 @@ import io.lockstep.raft.spi.ItemWriter;
 import java.io.IOException;
 
 /**
- * The encoding of a {@link LatchOnceTable} in snapshots: the latches by name, each followed by the
- * ids that have arrived; then once-per-period work by name, each followed by its claims by period
- * and its finished periods by token.
+ * The encoding of a {@link LatchOnceTable} in snapshots. The latches come first, sorted by name,
+ * each followed by the ids of the parties that have arrived. The once-per-period work comes next,
+ * sorted by name. Each name is followed by its claims, sorted by period, and then by its finished
+ * periods, sorted by token.
  */
 public final class LatchOnceTableCodec {
   private LatchOnceTableCodec() {}
@@ -105,7 +106,8 @@ public final class LatchOnceTableCodec {
     long done = Fields.number(head);
     head.end();
     if (running == 0 && done == 0 || done > OncePeriods.DONE_MAX) {
-      throw new Malformed(running + " claimed and " + done + " finished periods of a name");
+      throw new Malformed(
+          "once-per-period work has " + running + " claimed and " + done + " finished periods");
     }
     LatchOnceTable table = before;
     Bytes period = null;

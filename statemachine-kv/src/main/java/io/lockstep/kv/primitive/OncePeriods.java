@@ -8,13 +8,13 @@ import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The claimed and finished periods of one name, whose work is done once in each period. A token
- * identifies one claim of the name. Immutable; a change takes O(log n).
+ * The claimed and finished periods of one named piece of once-per-period work. Each of its claims
+ * has a unique token. Immutable; a change takes O(log n).
  *
  * @param running the current claims, by period
  * @param runningTokens the claimed periods, by the token of the claim
  * @param done for each finished period, the token of the claim whose holder finished it
- * @param doneTokens the finished periods, by that token
+ * @param doneTokens the inverse of {@code done}: the finished periods, by token
  */
 public record OncePeriods(
     OrderedMap<Bytes, Claimed> running,
@@ -22,15 +22,15 @@ public record OncePeriods(
     OrderedMap<Bytes, Long> done,
     OrderedMap<Long, Bytes> doneTokens) {
   /**
-   * The most finished periods that are stored. Above this number, the period with the oldest claim
-   * is removed.
+   * The maximum number of finished periods to store. Above this number, the period with the oldest
+   * claim is removed.
    */
   public static final int DONE_MAX = 1_000;
 
-  /** The size of a period, as the quota counts it, without the name of the work. */
+  /** How many bytes a period counts against the quota, excluding the name of the work. */
   public static final long PERIOD_WEIGHT_BYTES = 512;
 
-  /** The claim of a period, which ends with its lease. */
+  /** A claim on a period. The claim ends when its lease ends. */
   public record Claimed(long token, LeaseId lease) {
     private long digest(Bytes period) {
       return new Digest(token).add(period).addNullable(lease).add(true).value();

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored answers to requests with an idempotency key, by key and by age. Immutable; a change
- * takes O(log n). The caller must remove old answers.
+ * The stored answers to requests with an idempotency key, indexed by key and by age. Immutable; a
+ * change takes O(log n). The caller must remove old answers.
  */
 public final class RequestTable {
   /** No answers. */
@@ -77,7 +77,7 @@ public final class RequestTable {
     return answers.get(new Name(scope, text));
   }
 
-  /** The answer to the request of the entry at {@code index}; null if none is stored. */
+  /** The answer to the request in the log entry at {@code index}; null if none is stored. */
   public @Nullable StoredAnswer at(long index) {
     Name name = byIndex.get(index);
     return name == null ? null : answers.require(name);

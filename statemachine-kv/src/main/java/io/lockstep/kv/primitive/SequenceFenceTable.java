@@ -11,7 +11,7 @@ import io.lockstep.raft.bytes.Bytes;
  * fence must not accept an outdated token. Immutable; a change takes O(log n).
  */
 public final class SequenceFenceTable {
-  /** The size of a fence, as the quota counts it, without its name. */
+  /** How many bytes a fence counts against the quota, excluding its name. */
   public static final long FENCE_WEIGHT_BYTES = 160;
 
   /** No sequences and no fences, in a cluster that was never restored. */
@@ -38,12 +38,12 @@ public final class SequenceFenceTable {
     this.weightBytes = weightBytes;
   }
 
-  /** Replaces the first values of the names that are not in the table. */
+  /** Replaces the initial values for sequences and fences that are not in the table. */
   public SequenceFenceTable withFirstValues(FirstValues newValues) {
     return new SequenceFenceTable(sequences, fences, newValues, weightBytes);
   }
 
-  /** The first values of the names that are not in the table. */
+  /** The initial values for sequences and fences that are not in the table. */
   public FirstValues firstValues() {
     return firstValues;
   }
@@ -98,7 +98,7 @@ public final class SequenceFenceTable {
     return sequences.cursor();
   }
 
-  /** A cursor over the sequences from {@code name} on, by name. */
+  /** A cursor over the sequences in name order, starting at {@code name}. */
   public MapCursor<Bytes, Sequence> sequences(Bytes name) {
     return sequences.cursor(name);
   }
@@ -113,7 +113,7 @@ public final class SequenceFenceTable {
     return fences.cursor();
   }
 
-  /** A cursor over the fences from {@code name} on, by name. */
+  /** A cursor over the fences in name order, starting at {@code name}. */
   public MapCursor<Bytes, Long> fences(Bytes name) {
     return fences.cursor(name);
   }

@@ -13,7 +13,7 @@ import java.io.IOException;
 
 /**
  * The encoding of a {@link SequenceFenceTable} in snapshots: the sequences by name, the fences by
- * name, and the first values of all other names.
+ * name, and the {@link FirstValues} for sequences and fences that do not exist yet.
  */
 public final class SequenceFenceTableCodec {
   private SequenceFenceTableCodec() {}

@@ -10,9 +10,9 @@ import java.util.List;
 /**
  * The first answer to a request with an idempotency key.
  *
- * @param index of the log entry with the request
- * @param revision after that entry
- * @param clusterTimeMillis of that entry
+ * @param index the index of the log entry that contains the request
+ * @param revision the revision after that entry was applied
+ * @param clusterTimeMillis the cluster time of that entry
  * @param resultBytes the length of the encoded result
  */
 public record StoredAnswer(
@@ -22,7 +22,7 @@ public record StoredAnswer(
     long clusterTimeMillis,
     Result result,
     int resultBytes) {
-  /** The size of an answer, as the quota counts it, without its key and result. */
+  /** How many bytes an answer counts against the quota, excluding its key and its result. */
   public static final long WEIGHT_BYTES = 400;
 
   /**

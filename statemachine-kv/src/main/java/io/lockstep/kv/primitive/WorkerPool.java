@@ -6,16 +6,16 @@ import io.lockstep.kv.map.OrderedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The worker ids of one pool. Each worker id is leased, free, or in quarantine. The quarantine
- * begins when the lease of a worker id expires: until it ends, no client can lease the worker id.
+ * The worker ids of one pool. Each worker id is leased, free, or in quarantine. A worker id goes
+ * into quarantine when its lease expires. No client can lease it until the quarantine ends.
  * Immutable; a change takes O(log n).
  *
- * <p>The pool never removes a worker id that was leased. For each one it stores the latest time
- * that the holders can have used in the ids that they generated.
+ * <p>The pool never forgets a worker id that was once leased. For each one it stores an upper bound
+ * on the timestamps that its holders may have put into the ids they generated.
  *
- * @param bits the pool has 2^{@code bits} worker ids, from 0 on
- * @param slots the worker ids that were ever leased, without a gap from 0 on
- * @param reserved the worker ids in quarantine, by its end
+ * @param bits the pool has 2^{@code bits} worker ids, numbered from 0
+ * @param slots the worker ids that were ever leased; their numbers are consecutive, starting at 0
+ * @param reserved the worker ids in quarantine, sorted by the time at which the quarantine ends
  * @param free the worker ids that were leased before and can be leased again
  */
 public record WorkerPool(
@@ -23,20 +23,20 @@ public record WorkerPool(
     OrderedMap<Integer, Slot> slots,
     OrderedMap<Reservation, Integer> reserved,
     OrderedMap<Integer, Boolean> free) {
-  /** The size of a worker id that was ever leased, as the quota counts it. */
+  /** How many bytes a worker id counts against the quota once it has been leased. */
   public static final long WEIGHT_BYTES = 200;
 
   /**
-   * A worker id that was leased.
+   * The state of a worker id that has been leased at least once.
    *
    * @param lease the lease of the holder; null if the worker id is not leased
    * @param wallMillisMax the latest wall-clock time that was known at {@code sinceMillis}. The
-   *     leader adds the time of its clock to the requests of holders. Between these requests,
-   *     {@link #wallMillisMax(long)} advances the time with cluster time
-   * @param sinceMillis the cluster time at which the lease was granted, renewed or released last
+   *     leader stamps each request of a holder with its wall-clock time. Between requests, {@link
+   *     #wallMillisMax(long)} adds the cluster time that has elapsed
+   * @param sinceMillis the cluster time at which the lease was last granted, renewed or released
    * @param reservedUntilMillis the cluster time at which the quarantine ends; 0 if the worker id is
    *     not in quarantine
-   * @param leaderlessMillis the latest wall-clock time that a holder can have used while the
+   * @param leaderlessMillis the latest wall-clock time that a holder may have used while the
    *     cluster had no leader
    * @param term the term of the last request of the holder; 0 if the term is not known or the
    *     worker id is not leased
@@ -54,7 +54,7 @@ public record WorkerPool(
     }
 
     /**
-     * This worker id after its lease has ended.
+     * Returns this slot as it is after its lease has ended.
      *
      * @param reservedUntil the cluster time at which the quarantine ends; 0 if the worker id is
      *     free at once
@@ -64,8 +64,8 @@ public record WorkerPool(
     }
 
     /**
-     * A hash of all fields. The last two are added only if one of them is set, so that earlier
-     * releases, which lack them, compute the same hash.
+     * A hash of all fields. {@code leaderlessMillis} and {@code term} are hashed only if one of
+     * them is set. This keeps the hash equal to that of earlier releases, which lack these fields.
      */
     private long digest(int number) {
       Digest digest =
@@ -99,7 +99,7 @@ public record WorkerPool(
         OrderedMap.natural((number, isFree) -> 0));
   }
 
-  /** The number of all worker ids in the pool. */
+  /** The total number of worker ids in the pool. */
   public long size() {
     return 1L << bits;
   }

@@ -34,7 +34,7 @@ public final class WorkerTable {
     this.weightBytes = weightBytes;
   }
 
-  /** The pool with this name; an unused one with {@code bits} if it does not exist. */
+  /** The pool with this name; if there is none, a new pool of 2^{@code bits} worker ids. */
   public WorkerPool pool(Bytes name, int bits) {
     WorkerPool pool = pools.get(name);
     return pool == null ? WorkerPool.unused(bits) : pool;
@@ -45,7 +45,7 @@ public final class WorkerTable {
     return held.get(lease);
   }
 
-  /** A cursor over the leases of all leased worker ids. */
+  /** A cursor over the leases that hold a worker id. */
   public MapCursor<LeaseId, ?> leases() {
     return held.cursor();
   }
@@ -55,7 +55,7 @@ public final class WorkerTable {
     return held.size();
   }
 
-  /** Replaces a pool, whose leases and number of slots must not have changed. */
+  /** Replaces a pool. The new pool must have the same leases and the same number of slots. */
   public WorkerTable with(Bytes name, WorkerPool pool) {
     return new WorkerTable(pools.put(name, pool), held, weightBytes);
   }
@@ -81,7 +81,7 @@ public final class WorkerTable {
         weightBytes + growth(name, pool, number));
   }
 
-  /** Removes a pool without leased worker ids. */
+  /** Removes a pool. None of its worker ids may be leased. */
   public WorkerTable without(Bytes name) {
     long weight = (WorkerPool.WEIGHT_BYTES + name.length()) * pools.require(name).slots().size();
     return new WorkerTable(pools.remove(name), held, weightBytes - weight);

@@ -14,7 +14,7 @@ import java.io.IOException;
 
 /**
  * The encoding of a {@link WorkerTable} in snapshots: its pools by name, each followed by its slots
- * from worker id 0 on.
+ * in the order of their worker ids.
  */
 public final class WorkerTableCodec {
   private WorkerTableCodec() {}
@@ -74,7 +74,7 @@ public final class WorkerTableCodec {
             Fields.number(in),
             Fields.number(in));
     if (slot.lease() != null && slot.reservedUntilMillis() > 0) {
-      throw new Malformed("a leased worker id is reserved after an expiry");
+      throw new Malformed("a worker id is both leased and in quarantine");
     }
     return slot;
   }

@@ -3,18 +3,17 @@ package io.lockstep.kv.snapshot;
 import io.lockstep.kv.command.Sequence;
 
 /**
- * The distance from the revisions, log indices and ids of an old state to those of the new epoch
- * that continues it.
+ * How far a new epoch moves the revisions, log indices and ids ahead of those in the old state.
  *
- * <p>Revisions, and so tokens, start at a multiple of 2^40. Log indices rise by the same number of
- * blocks of 2^40, and ids and stamps of sequences by the same number of blocks of 2^48. The new
- * epoch leaves out at least one whole block of each. So it repeats no number if the old cluster has
- * used less than one block of each since the state was saved. For revisions, one block lasts 34
- * years at 1,000 revisions a second.
+ * <p>Numbers are divided into blocks: 2^40 for revisions (and so tokens) and log indices, 2^48 for
+ * the ids and stamps of sequences. The new epoch advances each kind of number by the same count of
+ * blocks, to the start of a block, and skips at least one whole block. So no number repeats,
+ * provided that the old cluster has used less than one block of each kind since the state was
+ * saved. At 1,000 revisions a second, one block lasts 34 years.
  *
  * @param revision the first revision of the epoch
- * @param blocks how many blocks the epoch is ahead: the number of the block that begins at {@code
- *     revision}, minus the number of the block that contains the last old revision
+ * @param blocks the distance, in blocks, from the block of the last old revision to the block that
+ *     begins at {@code revision}
  */
 record EpochOffset(long revision, long blocks) {
   /** All revisions and indices are less than this, so that JSON numbers represent them exactly. */
@@ -23,20 +22,24 @@ record EpochOffset(long revision, long blocks) {
   private static final int REVISION_BITS = 40;
   private static final int ID_BITS = 48;
 
-  /** Leaves out one block, whose numbers the old cluster may have used. */
+  /** Advancing by two blocks skips one whole block, which the old cluster may have used. */
   private static final long BLOCKS = 2;
 
   /**
    * The offset for a state at {@code revision}.
    *
-   * @param above another revision after which the epoch must also leave out a block; 0 for none
+   * @param above another revision that may be in use; the epoch also skips a whole block after it.
+   *     0 for none
    */
   static EpochOffset from(long revision, long above) {
     long first = ((Math.max(revision, above) >>> REVISION_BITS) + BLOCKS) << REVISION_BITS;
     return new EpochOffset(first, (first >>> REVISION_BITS) - (revision >>> REVISION_BITS));
   }
 
-  /** Whether the new epoch has at least one whole block of revisions and one of indices. */
+  /**
+   * Whether the new epoch leaves at least one whole block of revisions and of log indices below
+   * {@link #END}.
+   */
   boolean hasRoom(long indexBefore) {
     long most = END - (1L << REVISION_BITS);
     return revision <= most && index(indexBefore) <= most;
@@ -46,7 +49,10 @@ record EpochOffset(long revision, long blocks) {
     return ((before >>> REVISION_BITS) + blocks) << REVISION_BITS;
   }
 
-  /** The next id or stamp of a sequence; {@link Sequence#END} if none are left. */
+  /**
+   * Moves the next id or stamp of a sequence into the new epoch. Returns {@link Sequence#END} if
+   * none are left.
+   */
   long id(long before) {
     return Math.min(Sequence.END, ((before >>> ID_BITS) + blocks) << ID_BITS);
   }

@@ -17,11 +17,11 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Writes a state as a snapshot, and reads it again.
+ * Writes a state as a snapshot, and reads it back.
  *
  * <p>The first item contains a magic number, the format, the log index, the cluster time, the
- * {@link Level} unless it is the first one, and the number of parts. The parts of the state follow,
- * each written by its {@link Section}. The last item is the digest of the state.
+ * {@link Level} (omitted at the first level), and the number of parts. The parts of the state
+ * follow, each written by its {@link Section}. The last item is the digest of the state.
  *
  * <p>The parts contain no data that can be computed from other data, so they cannot contradict each
  * other. Each key and each grant contains the id of its lease, but a lease does not contain its
@@ -38,7 +38,7 @@ public record KvSnapshot(State state) implements StateSnapshot {
 
   private static final int FORMAT = 2;
 
-  /** The number at the start of the last item, in place of the id of a section. */
+  /** Marks the last item. It is written where a section would have its id. */
   private static final int END = 0;
 
   private static final String NAME = "the snapshot of the state";

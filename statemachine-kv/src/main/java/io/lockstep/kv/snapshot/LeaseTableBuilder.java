@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * waiters, each kind sorted by name.
  */
 final class LeaseTableBuilder {
-  private final SortedMap<LeaseId, Holdings> running = new TreeMap<>();
+  private final SortedMap<LeaseId, Holdings> live = new TreeMap<>();
   private final List<Ended> ended = new ArrayList<>();
 
   /** A lease, and the keys, grants and waiters that were attached to it so far. */
@@ -33,14 +33,14 @@ final class LeaseTableBuilder {
     private final OrderedMapBuilder<Bytes, Boolean> keys;
     private final OrderedMapBuilder<LockName, TicketId> locks;
     private final OrderedMapBuilder<LockName, SharedGrant> shared;
-    private final OrderedMapBuilder<LockName, TicketId> places;
+    private final OrderedMapBuilder<LockName, TicketId> waitingFor;
 
     Holdings(LeaseId id, long ttlMillis, long deadlineMillis, LeaseKind kind, List<Label> labels) {
       empty = Lease.start(id, ttlMillis, kind, labels, deadlineMillis - ttlMillis);
       keys = empty.keys().builder();
       locks = empty.locks().builder();
       shared = empty.shared().builder();
-      places = empty.waitingFor().builder();
+      waitingFor = empty.waitingFor().builder();
     }
 
     Lease lease() {
@@ -53,15 +53,15 @@ final class LeaseTableBuilder {
           keys.build(),
           locks.build(),
           shared.build(),
-          places.build());
+          waitingFor.build());
     }
   }
 
   void add(LeaseId id, long ttlMillis, long deadlineMillis, LeaseKind kind, List<Label> labels) {
-    if (!running.isEmpty() && running.lastKey().compareTo(id) >= 0) {
+    if (!live.isEmpty() && live.lastKey().compareTo(id) >= 0) {
       throw new Malformed("the leases are not in the order of their ids");
     }
-    running.put(id, new Holdings(id, ttlMillis, deadlineMillis, kind, labels));
+    live.put(id, new Holdings(id, ttlMillis, deadlineMillis, kind, labels));
   }
 
   void addEnd(Ended end) {
@@ -80,21 +80,21 @@ final class LeaseTableBuilder {
     }
   }
 
-  void attachPlace(LeaseId lease, LockName name, TicketId ticket) {
-    holdings(lease).places.add(name, ticket);
+  void attachWaiter(LeaseId lease, LockName name, TicketId ticket) {
+    holdings(lease).waitingFor.add(name, ticket);
   }
 
   /** Throws {@code Malformed} unless the snapshot contains this lease as a live lease. */
-  void requireRunning(LeaseId lease) {
+  void requireLive(LeaseId lease) {
     holdings(lease);
   }
 
   LeaseTable build() {
-    return LeaseTable.restored(running.values().stream().map(Holdings::lease).toList(), ended);
+    return LeaseTable.restored(live.values().stream().map(Holdings::lease).toList(), ended);
   }
 
   private Holdings holdings(LeaseId lease) {
-    Holdings holdings = running.get(lease);
+    Holdings holdings = live.get(lease);
     if (holdings == null) {
       throw new Malformed(
           "a key, lock, worker id or claim belongs to a lease that is not in the snapshot");

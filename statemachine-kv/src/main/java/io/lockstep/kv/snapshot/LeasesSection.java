@@ -16,15 +16,16 @@ import io.lockstep.raft.spi.ItemWriter;
 import java.io.IOException;
 
 /**
- * The live leases with their deadlines, in the order of their ids; then the stored ends of leases,
- * in their order. This section does not contain the keys, grants and waiters of a lease, because
- * each of them contains the id of its lease.
+ * Encodes the leases in a snapshot. The live leases come first, with their deadlines, sorted by id.
+ * The remembered ended leases follow, in the order in which they ended. This section does not
+ * contain the keys, grants and waiters of a lease, because each of them contains the id of its
+ * lease.
  */
 final class LeasesSection {
   static void write(State state, ItemWriter out) throws IOException {
     Fields.writeCount(out, state.leases().size());
-    MapCursor<?, Lease> running = state.leases().running();
-    for (Lease lease = running.nextValue(); lease != null; lease = running.nextValue()) {
+    MapCursor<?, Lease> live = state.leases().running();
+    for (Lease lease = live.nextValue(); lease != null; lease = live.nextValue()) {
       ByteWriter item = out.begin();
       FieldCodec.write(item, lease.id());
       item.varint(lease.ttlMillis()).varint(lease.deadlineMillis()).u8(lease.kind().code());
@@ -41,8 +42,8 @@ final class LeasesSection {
   }
 
   static void read(ItemReader in, StateBuilder state) throws IOException {
-    long running = Fields.readCount(in);
-    for (long i = 0; i < running; i++) {
+    long live = Fields.readCount(in);
+    for (long i = 0; i < live; i++) {
       ByteReader item = in.next();
       LeaseId id = FieldCodec.leaseId(item);
       long ttlMillis = Fields.number(item);

@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the locks of a snapshot, and the index of their tickets. */
 final class LockTableBuilder {
-  private final SortedMap<Server, Long> heard = new TreeMap<>();
+  private final SortedMap<Server, Long> lastContacts = new TreeMap<>();
   private LockTable table = LockTable.EMPTY;
-  private TicketIndex places = TicketIndex.EMPTY;
+  private TicketIndex tickets = TicketIndex.EMPTY;
   private @Nullable LockName last;
 
   void addServer(Server server, long lastContactMillis) {
-    if (!heard.isEmpty() && heard.lastKey().compareTo(server) >= 0) {
-      throw new Malformed("the nodes that wait for clients are not in order");
+    if (!lastContacts.isEmpty() && lastContacts.lastKey().compareTo(server) >= 0) {
+      throw new Malformed("the nodes with waiting clients are not in ascending order");
     }
-    heard.put(server, lastContactMillis);
+    lastContacts.put(server, lastContactMillis);
   }
 
   /** Adds a lock, and attaches its grants and waiters to their leases. */
@@ -39,14 +39,14 @@ final class LockTableBuilder {
     MapCursor<TicketId, Grant> grants = lock.grants().cursor();
     for (Grant grant = grants.nextValue(); grant != null; grant = grants.nextValue()) {
       leases.attachLock(lock.name(), grant);
-      places = places.withTicket(grant.ticket(), lock.name());
+      tickets = tickets.withTicket(grant.ticket(), lock.name());
     }
     for (Waiter waiter : lock.queue().first(lock.queue().size())) {
       LeaseId lease = waiter.lease();
       if (lease != null) {
-        leases.attachPlace(lease, lock.name(), waiter.ticket());
+        leases.attachWaiter(lease, lock.name(), waiter.ticket());
       }
-      places = places.with(waiter, 0);
+      tickets = tickets.with(waiter, 0);
     }
   }
 
@@ -54,11 +54,10 @@ final class LockTableBuilder {
     return table;
   }
 
-  TicketIndex places() {
-    if (!heard.keySet().containsAll(places.servers())) {
-      throw new Malformed(
-          "the time of the last message is missing for a node that waits for clients");
+  TicketIndex tickets() {
+    if (!lastContacts.keySet().containsAll(tickets.servers())) {
+      throw new Malformed("a node with waiting clients has no time of last contact");
     }
-    return places.restored(heard);
+    return tickets.restored(lastContacts);
   }
 }

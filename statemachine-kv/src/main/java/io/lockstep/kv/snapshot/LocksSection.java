@@ -35,14 +35,15 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * First the nodes in the {@code TicketIndex}, each with the time of the last contact; then all
- * locks, elections and semaphores by name, each followed by its grants and its queue.
+ * Encodes the locks in a snapshot. The nodes in the {@code TicketIndex} come first, each with the
+ * time of its last contact. All locks, elections and semaphores follow, sorted by name. Each is
+ * followed by its grants and its queue.
  */
 final class LocksSection {
   static void write(State state, ItemWriter out) throws IOException {
-    SortedMap<Server, Long> heard = state.tickets().lastContacts();
-    Fields.writeCount(out, heard.size());
-    for (var server : heard.entrySet()) {
+    SortedMap<Server, Long> lastContacts = state.tickets().lastContacts();
+    Fields.writeCount(out, lastContacts.size());
+    for (var server : lastContacts.entrySet()) {
       ByteWriter item = out.begin();
       FieldCodec.write(item, server.getKey());
       item.varint(server.getValue());
@@ -163,7 +164,7 @@ final class LocksSection {
     if (before.permits() + permits.count() > permits.limit()
         || other != null && other.request().permits().limit() != permits.limit()) {
       throw new Malformed(
-          "the holders of a semaphore have more permits than it has, or different limits");
+          "the grants of a semaphore exceed its permit limit, or disagree about the limit");
     }
     return before.with(grant);
   }
@@ -206,7 +207,7 @@ final class LocksSection {
         return end;
       }
     }
-    throw new Malformed("unknown end of a grant " + code);
+    throw new Malformed("a past grant has the unknown end code " + code);
   }
 
   private static void writeWaiter(ByteWriter out, Waiter waiter) {
@@ -234,7 +235,7 @@ final class LocksSection {
       case 0 -> new WaiterStatus.Connected();
       case 1 -> new WaiterStatus.Disconnected(Fields.number(in));
       case 2 -> new WaiterStatus.Confirming(Fields.number(in), Fields.number(in));
-      default -> throw new Malformed("unknown status of a waiter " + code);
+      default -> throw new Malformed("a waiter has the unknown status code " + code);
     };
   }
 

@@ -36,32 +36,32 @@ import org.jspecify.annotations.Nullable;
  * from a backup, or recovered from the data directory of one node. The result depends only on the
  * arguments.
  *
- * <p>The old cluster may have continued after that state, and its clients may still rely on it. So
- * the new cluster never repeats a number that the old one may have used: see {@link EpochOffset}.
- * The holder of a lease or a grant may have lost it since, so the new cluster ends it or starts its
- * time again. In detail:
+ * <p>The old cluster may have kept running after that state was saved, and clients may still rely
+ * on what it did. So the new cluster never repeats a number that the old one may have used: see
+ * {@link EpochOffset}. A holder may also have lost its lease or grant in the meantime, so the new
+ * cluster ends all grants and restarts the TTL of leases. In detail:
  *
  * <ul>
  *   <li>Grants of locks, semaphores and elections are forced to end, and all waiters are removed. A
  *       lease that was made for a grant ends too, unless keys are attached to it.
- *   <li>Every other lease gets its full TTL from the cluster time of the state. That time passes
- *       only when the new cluster has a leader. The lease keeps its keys, worker ids and claims of
- *       once-per-period work.
+ *   <li>Every other lease gets its full TTL again, counted from the cluster time of the state.
+ *       Cluster time advances only while the new cluster has a leader. The lease keeps its keys,
+ *       worker ids and claims of once-per-period work.
  *   <li>Free worker ids that were leased before are put in quarantine, because the old cluster may
  *       have leased them since. Worker ids that were never leased are free at once, although the
  *       old cluster may have leased them since (see docs/limits.md).
- *   <li>Sequences and fences continue above all old values, also those that this state does not
- *       contain.
+ *   <li>Sequences and fences continue above all old values. This includes sequences and fences that
+ *       this state does not contain.
  *   <li>The history is compacted. So a watch from any old revision reports a gap, even if this
  *       state does not contain that revision.
  *   <li>The members and their public keys are removed, because they belong to the old cluster.
  *   <li>Keys, latches, finished periods, limits, users, roles, the level and stored answers stay.
- *       The requests of stored answers took effect in this state, and a retry gets the current
- *       status of a grant.
+ *       The stored answers remain valid, because their requests took effect in this state. A
+ *       retried acquire request gets the current status of its grant.
  * </ul>
  */
 public final class NewEpoch {
-  /** Why the grants ended, as the history of a lock shows it. */
+  /** The reason recorded in a lock's history for the grants that the new epoch ends. */
   private static final String REASON = "a restore began a new epoch";
 
   /** The shortest quarantine of a free worker id, in cluster time. */
@@ -101,8 +101,8 @@ public final class NewEpoch {
   /**
    * Returns the first state of the new epoch. {@link #refusal} must be null.
    *
-   * @param above a revision of another cluster that started from the same state: the epoch starts
-   *     above all numbers that this cluster may have used, too. 0 for none
+   * @param above a revision of another cluster that was started from the same state, or 0 for none.
+   *     The new epoch also starts above all numbers that the other cluster may have used
    */
   public static State begin(State before, long above) {
     return begin(before, above, before.revision());
@@ -110,9 +110,10 @@ public final class NewEpoch {
 
   /**
    * Returns the first state of the new epoch for a state whose last changes may not have been
-   * committed. Then the old cluster may have made other changes at the same revisions. So keys with
-   * such a change get the first revision of the epoch, and claims of once-per-period work with such
-   * a token are freed. So an old revision or token never matches the wrong change.
+   * committed. The old cluster may have made different changes at the revisions after {@code
+   * committed}. Keys that were written at these revisions therefore get the first revision of the
+   * epoch, and claims of once-per-period work with a token after {@code committed} are freed. This
+   * ensures that an old revision or token never matches the wrong change.
    *
    * @param above as in {@link #begin(State, long)}
    * @param committed the last revision that is known to be committed
@@ -173,23 +174,23 @@ public final class NewEpoch {
     return keys.build();
   }
 
-  /** Replaces a revision that may not have been committed. */
+  /** Maps a revision that may not have been committed to the first revision of the epoch. */
   private long renumber(long revision) {
     return revision > committed ? offset.revision() : revision;
   }
 
   private LeaseTable leases() {
-    List<Lease> running = new ArrayList<>();
+    List<Lease> live = new ArrayList<>();
     List<Lease> ending = new ArrayList<>();
     MapCursor<LeaseId, Lease> cursor = before.leases().running();
     for (Lease lease = cursor.nextValue(); lease != null; lease = cursor.nextValue()) {
       Lease after = restarted(lease);
-      running.add(after);
+      live.add(after);
       if (lease.isForOneGrant() && lease.keys().isEmpty()) {
         ending.add(after);
       }
     }
-    LeaseTable leases = LeaseTable.restored(running, before.leases().ended());
+    LeaseTable leases = LeaseTable.restored(live, before.leases().ended());
     for (Lease lease : ending) {
       leases = leases.end(lease, offset.revision(), before.limits().endedLeasesMax());
     }
@@ -197,7 +198,8 @@ public final class NewEpoch {
   }
 
   /**
-   * Starts a lease again, with its keys only. If it was made for a grant, it becomes a plain lease.
+   * Restarts the TTL of a lease, keeps its keys, and drops its grants and waiters. A lease that was
+   * created for a grant becomes a plain lease.
    */
   private Lease restarted(Lease lease) {
     LeaseKind kind = lease.isForOneGrant() ? LeaseKind.PLAIN : lease.kind();
@@ -248,9 +250,9 @@ public final class NewEpoch {
   }
 
   /**
-   * Frees the claims whose tokens the old cluster may have given to other claims as well. The
-   * holders of both then learn that they have lost their claim, instead of one finishing the work
-   * of the other.
+   * Frees the claims whose tokens may not have been committed. The old cluster may have issued the
+   * same token for a different claim. Both holders now learn that they have lost their claim, so
+   * neither can mark the other's work as finished.
    */
   private LatchOnceTable latchesAndPeriods() {
     LatchOnceTable latchesAndPeriods = before.latchesAndPeriods();
@@ -294,7 +296,7 @@ public final class NewEpoch {
     var pools = before.workers().pools();
     for (var next = pools.next(); next != null; next = pools.next()) {
       WorkerPool pool = next.value();
-      long quarantineEnd = now + longestTtl(pool);
+      long quarantineEnd = now + quarantineMillis(pool);
       for (int number = 0; number < pool.slots().size(); number++) {
         Slot slot = pool.slots().require(number);
         // Term 0: no leader of the new cluster has renewed the lease yet.
@@ -315,10 +317,11 @@ public final class NewEpoch {
   }
 
   /**
-   * The longest TTL of the leases in a pool. The leases that the old cluster granted later probably
-   * had no longer TTL.
+   * Returns the longest TTL of the leases in {@code pool}, but at least {@link
+   * #QUARANTINE_MILLIS_MIN}. This is an estimate of the longest TTL that the old cluster may have
+   * granted after the state was saved.
    */
-  private long longestTtl(WorkerPool pool) {
+  private long quarantineMillis(WorkerPool pool) {
     long longest = QUARANTINE_MILLIS_MIN;
     MapCursor<Integer, Slot> slots = pool.slots().cursor();
     for (Slot slot = slots.nextValue(); slot != null; slot = slots.nextValue()) {

@@ -24,7 +24,7 @@ import java.util.List;
  * of a part changes, its format number increases.
  *
  * @param title the name of the part in error messages
- * @param format the only format that is written and read
+ * @param format the format number of the part; this release reads and writes no other
  * @param writer writes the same bytes for equal states
  * @param reader throws {@code Malformed} if the bytes are not valid
  */
@@ -103,7 +103,9 @@ record Section(int id, String title, int format, Writer writer, Reader reader) {
               (state, out) -> AccessStateCodec.write(out, state.access()),
               (in, state) -> state.access = AccessStateCodec.read(in)));
 
-  /** The number of parts that the first release knows. It refuses a snapshot with more. */
+  /**
+   * The number of parts that the first release knows. That release refuses a snapshot with more.
+   */
   private static final int PARTS_AT_FIRST_LEVEL = 11;
 
   /** The parts of a state at {@code level}. */

@@ -49,8 +49,8 @@ final class StateBuilder {
         leases.attachKey(lease, record.key());
       }
     }
-    requireRunning(workers.leases());
-    requireRunning(latchesAndPeriods.leases());
+    requireLive(workers.leases());
+    requireLive(latchesAndPeriods.leases());
     return new State(
         appliedIndex,
         clusterTimeMillis,
@@ -59,7 +59,7 @@ final class StateBuilder {
         log,
         leases.build(),
         locks.table(),
-        locks.places(),
+        locks.tickets(),
         requests,
         ids,
         workers,
@@ -69,9 +69,9 @@ final class StateBuilder {
         0);
   }
 
-  private void requireRunning(MapCursor<LeaseId, ?> cursor) {
+  private void requireLive(MapCursor<LeaseId, ?> cursor) {
     for (LeaseId lease = cursor.nextKey(); lease != null; lease = cursor.nextKey()) {
-      leases.requireRunning(lease);
+      leases.requireLive(lease);
     }
   }
 }

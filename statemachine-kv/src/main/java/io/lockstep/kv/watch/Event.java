@@ -17,15 +17,15 @@ public sealed interface Event {
   /** The revision of the change. */
   long revision();
 
-  /** The position among the events of the revision, from 0. */
+  /** The zero-based position of this event within its revision. */
   int ordinal();
 
   /** A hash of all fields. */
   long digest();
 
   /**
-   * The size of the event, as the byte limit of a watch counts it. The quota counts it too, except
-   * for changes of keys.
+   * The size that counts against the byte limit of a watch. It also counts against the quota,
+   * unless the event is a change of a key.
    */
   long weightBytes();
 
@@ -42,8 +42,8 @@ public sealed interface Event {
   /**
    * A key changed.
    *
-   * @param current null unless the change is a put
-   * @param previous null if the key did not exist
+   * @param current the new record; null unless the change is a put
+   * @param previous the record before the change; null if the key did not exist
    */
   record OfKey(
       long revision,
@@ -87,13 +87,13 @@ public sealed interface Event {
   }
 
   /**
-   * A lock or its queue changed. The event describes the grant that began or ended, or for {@link
-   * LockChange#QUEUE} the latest current grant.
+   * A lock or its queue changed. The event describes the grant that began or ended. For {@link
+   * LockChange#QUEUE}, it describes the newest current grant, if there is one.
    *
-   * @param mode of that grant; exclusive if there is no grant
-   * @param token of that grant; 0 if there is no grant
-   * @param owner of that grant; empty if there is no grant
-   * @param lease of that grant; null if there is no grant
+   * @param mode the mode of the grant; exclusive if there is no grant
+   * @param token the token of the grant; 0 if there is no grant
+   * @param owner the owner of the grant; empty if there is no grant
+   * @param lease the lease of the grant; null if there is no grant
    * @param queueLength the number of waiters after the change
    * @param reason why an operator released the lock by force; else empty
    */
@@ -166,7 +166,7 @@ public sealed interface Event {
   /**
    * A claim of once-per-period work began or ended.
    *
-   * @param token of the claim
+   * @param token the token of the claim
    */
   record OfOnce(long revision, int ordinal, OnceChange change, Bytes name, Bytes period, long token)
       implements Event {
@@ -207,12 +207,13 @@ public sealed interface Event {
 
   /**
    * An election or its candidates changed. The event describes the leader that was elected, stopped
-   * leading or published a value, or for {@link ElectionChange#CANDIDATES} the current leader.
+   * leading or published a value. For {@link ElectionChange#CANDIDATES}, it describes the current
+   * leader, if there is one.
    *
-   * @param token of that leader; 0 if there is no leader
-   * @param owner of that leader; empty if there is no leader
-   * @param lease of that leader; null if there is no leader
-   * @param value of the leader after the change; empty unless {@link ElectionChange#hasValue}
+   * @param token the leader's token; 0 if there is no leader
+   * @param owner the leader's owner name; empty if there is no leader
+   * @param lease the leader's lease; null if there is no leader
+   * @param value the leader's value after the change; empty unless {@link ElectionChange#hasValue}
    * @param candidates the number of waiting candidates after the change
    */
   record OfElection(
@@ -248,13 +249,13 @@ public sealed interface Event {
   }
 
   /**
-   * A semaphore or its queue changed. The event describes the grant that began or ended, or for
-   * {@link LockChange#QUEUE} the latest current grant.
+   * A semaphore or its queue changed. The event describes the grant that began or ended. For {@link
+   * LockChange#QUEUE}, it describes the newest current grant, if there is one.
    *
-   * @param token of that grant; 0 if there is no grant
-   * @param owner of that grant; empty if there is no grant
-   * @param lease of that grant; null if there is no grant
-   * @param permits of that grant; 0 if there is no grant
+   * @param token the token of the grant; 0 if there is no grant
+   * @param owner the owner of the grant; empty if there is no grant
+   * @param lease the lease of the grant; null if there is no grant
+   * @param permits the number of permits of the grant; 0 if there is no grant
    * @param permitsHeld the permits of all grants together, after the change
    * @param queueLength the number of waiters after the change
    */
@@ -307,7 +308,7 @@ public sealed interface Event {
   /**
    * A member joined, left or changed.
    *
-   * @param role after the change; of a removed member, its last role
+   * @param role the role after the change, or the last role of a removed member
    * @param address the client URL; empty if unknown
    */
   record OfMember(
@@ -340,13 +341,13 @@ public sealed interface Event {
   enum LeaseEnd {
     /** Its time to live passed without a renewal. */
     EXPIRED,
-    /** A client revoked it, or an operator forced the grant to end for which it was created. */
+    /** A client revoked it, or it was created for a grant that an operator ended by force. */
     REVOKED,
     /** The lock that it was created for was released, or the claimed work was finished. */
     RELEASED
   }
 
-  /** A lease ended that had keys, grants, waiters or a claim. These ended in the same revision. */
+  /** A lease with keys, grants, waiters or a claim ended. They all ended in the same revision. */
   record OfLease(long revision, int ordinal, LeaseEnd end, LeaseId lease) implements Event {
     @Override
     public long digest() {

@@ -23,8 +23,9 @@ import java.util.List;
 
 /**
  * The encoding of one event. It does not contain the revision and the ordinal, because these follow
- * from the position of the event. It contains the previous record of a key only if the event is of
- * the oldest revision. For later events, a reader finds that record in the keys before the event.
+ * from the position of the event. The previous record of a key is written only for events in the
+ * oldest revision of the log. For later events, the reader looks it up in the key space that it has
+ * rebuilt so far.
  */
 final class EventCodec {
   private static final int KEY = 1;
@@ -68,7 +69,7 @@ final class EventCodec {
   /**
    * Writes an event.
    *
-   * @param oldest whether the event is of the oldest revision in the log
+   * @param oldest whether the event belongs to the oldest revision in the log
    */
   static void write(ByteWriter out, Event event, boolean oldest) {
     switch (event) {
@@ -103,7 +104,7 @@ final class EventCodec {
    * Reads an event.
    *
    * @param oldest as in {@link #write}
-   * @param keys the keys before the event; for an event of the oldest revision, the keys after that
+   * @param keys the keys before the event; for an event in the oldest revision, the keys after that
    *     revision
    */
   static Event read(ByteReader in, long revision, int ordinal, boolean oldest, KeySpace keys) {
@@ -168,7 +169,7 @@ final class EventCodec {
     Bytes key = current == null ? Fields.name(in) : current.key();
     KeyRecord known = keys.get(key);
     if (oldest) {
-      // If the key still has this record, use the object in the keys: the value is then in memory
+      // If the key space has an equal record, reuse that object, so that the value is in memory
       // only once.
       KeyRecord shared = current != null && current.equals(known) ? known : current;
       KeyRecord previous = in.bool() ? KeySpaceCodec.record(in) : null;

@@ -9,12 +9,12 @@ import io.lockstep.raft.Invariant;
 import java.util.List;
 
 /**
- * The revisions that are not compacted, with their events and the keys at each. Immutable: {@link
+ * The revisions that are not compacted, each with its events and its key space. Immutable: {@link
  * #append} and {@link #compact} return a new log, in O(log n).
  *
- * <p>Revisions are stored in chunks, each with the keys at its last revision; the keys of all
- * chunks share unchanged tree nodes. A read at an old revision starts with the keys of its chunk
- * and undoes the few later changes in the chunk. After that it takes as long as a read of the
+ * <p>Revisions are stored in chunks. Each chunk holds the key space at its last revision, and these
+ * key spaces share their unchanged tree nodes. A read at an old revision takes the key space of the
+ * chunk and undoes the chunk's few later changes. From there on it is as fast as a read of the
  * current keys.
  */
 public final class EventLog {
@@ -23,7 +23,7 @@ public final class EventLog {
 
   private static final int EVENT_OVERHEAD_BYTES = 100;
 
-  /** All chunks before the open one, by their last revisions. */
+  /** All chunks except {@link #open}, keyed by the number of their last revision. */
   private final OrderedMap<Long, RevisionChunk> closed;
 
   /** The last chunk, which ends with the latest revision. */
@@ -90,20 +90,20 @@ public final class EventLog {
 
   /** The revision with this number; the log must {@linkplain #contains contain} it. */
   public Revision at(long number) {
-    Invariant.check(contains(number), "a revision is known", number, compacted);
+    Invariant.check(contains(number), "the log contains the revision", number, compacted);
     RevisionChunk chunk = chunkOf(number);
     return chunk.get(chunk.position(number));
   }
 
   /** The keys at a revision; the log must {@linkplain #contains contain} it. */
   public KeySpace keysAt(long number) {
-    Invariant.check(contains(number), "a revision is known", number, compacted);
+    Invariant.check(contains(number), "the log contains the revision", number, compacted);
     return chunkOf(number).keysAt(number);
   }
 
   /** A cursor before a revision; the log must {@linkplain #contains contain} it. */
   public RevisionCursor from(long number) {
-    Invariant.check(contains(number), "a revision is known", number, compacted);
+    Invariant.check(contains(number), "the log contains the revision", number, compacted);
     if (isInOpenChunk(number)) {
       return new RevisionCursor(open, number, null, open);
     }
@@ -176,8 +176,8 @@ public final class EventLog {
   }
 
   /**
-   * The lowest revision up to which the log must be compacted to have at most {@code bytesMax}
-   * bytes. Never the latest revision, even if that one alone is larger.
+   * Returns the lowest revision to pass to {@link #compact} so that at most {@code bytesMax} bytes
+   * remain. Never returns the latest revision, even if that revision alone exceeds the limit.
    */
   public long floorByWeight(long bytesMax) {
     long low = compacted;
@@ -195,8 +195,8 @@ public final class EventLog {
   }
 
   /**
-   * The last revision before {@code clusterTimeMillis}, but never the latest revision of the log.
-   * The last compacted revision if there is no such revision.
+   * Returns the last revision that was created before {@code clusterTimeMillis}, not counting the
+   * latest revision of the log. If there is none, returns the last compacted revision.
    */
   public long floorByAge(long clusterTimeMillis) {
     long low = compacted;

@@ -9,8 +9,8 @@ public interface InitialStateCursor {
   InitialStateCursor NONE = items -> false;
 
   /**
-   * Makes one step, which passes at most one item to {@code items}. Returns false at the end; do
-   * not call it again then.
+   * Advances the cursor, and passes at most one item to {@code items}. Returns false at the end. Do
+   * not call this method again after that.
    */
   boolean step(Consumer<InitialStateItem> items);
 }

@@ -8,8 +8,9 @@ import java.util.List;
  *
  * @param clusterTimeMillis the cluster time at which it was created
  * @param events the changes of this revision; empty only in the first revision of a cluster
- * @param weightSum the size of this revision and all earlier ones, as the quota counts it. In a log
- *     that was read from a snapshot, the sum begins with the oldest revision of the snapshot
+ * @param weightSum the running total of the bytes that this revision and all earlier ones count
+ *     against the quota. In a log that was read from a snapshot, the sum begins with the oldest
+ *     revision of the snapshot
  */
 public record Revision(long number, long clusterTimeMillis, List<Event> events, long weightSum) {
   public Revision {

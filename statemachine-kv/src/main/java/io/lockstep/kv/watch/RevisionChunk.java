@@ -10,8 +10,8 @@ import java.util.List;
  */
 final class RevisionChunk {
   /**
-   * The most changes in a chunk, unless a single revision has more. This limits how many changes a
-   * read at an old revision must undo.
+   * The maximum number of changes in a chunk. Only a chunk with a single revision can exceed it.
+   * This limits how many changes a read at an old revision must undo.
    */
   static final int CHANGES_MAX = 64;
 
@@ -31,7 +31,7 @@ final class RevisionChunk {
   /**
    * A chunk of one revision.
    *
-   * @param keys at that revision
+   * @param keys the keys at that revision
    */
   static RevisionChunk of(Revision only, KeySpace keys) {
     return new RevisionChunk(new Revision[] {only}, keys, only.events().size());
@@ -109,8 +109,8 @@ final class RevisionChunk {
   }
 
   /**
-   * The sum of the revisions' digests. With a sum, the total for a log does not depend on the chunk
-   * boundaries.
+   * The sum of the revisions' digests. Summing makes the digest of a log independent of where its
+   * chunks begin and end.
    */
   long sumOfDigests() {
     long sum = digests;

@@ -3,7 +3,9 @@ package io.lockstep.kv.watch;
 import io.lockstep.kv.map.MapCursor;
 import org.jspecify.annotations.Nullable;
 
-/** Walks the revisions of one {@link EventLog} in order. Owned by one thread; O(1) a step. */
+/**
+ * Walks the revisions of one {@link EventLog} in order. Owned by one thread; each step takes O(1).
+ */
 public final class RevisionCursor {
   private final @Nullable MapCursor<Long, RevisionChunk> closed;
   private final RevisionChunk open;
@@ -14,7 +16,8 @@ public final class RevisionCursor {
    * A cursor before revision {@code number}.
    *
    * @param first the chunk with that revision
-   * @param closed the chunks between {@code first} and {@code open}; null if these are the same
+   * @param closed the chunks between {@code first} and {@code open}; null if {@code first} is the
+   *     open chunk
    */
   RevisionCursor(
       RevisionChunk first,

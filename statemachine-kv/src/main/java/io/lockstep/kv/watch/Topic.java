@@ -4,7 +4,7 @@ import io.lockstep.kv.watch.Event.ElectionChange;
 import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** The kinds of objects, beside keys, that can be watched by name. */
+/** The kinds of objects, other than keys, that can be watched by name. */
 public enum Topic {
   /** Locks and their queues. */
   LOCK,
@@ -16,7 +16,7 @@ public enum Topic {
   LEASE,
   /** The highest tokens of fences. */
   FENCE,
-  /** Reserved blocks of ids. */
+  /** Sequences: an event reports that a block of ids was reserved. */
   SEQUENCE,
   /** Claims of once-per-period work, and their ends. */
   ONCE,

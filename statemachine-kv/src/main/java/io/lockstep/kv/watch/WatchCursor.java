@@ -11,8 +11,8 @@ import java.util.List;
  * so a slow watch costs no memory. Owned by one thread.
  */
 public final class WatchCursor {
-  /** The most revisions that one step reads. */
-  private static final int REVISIONS_A_STEP = 4096;
+  /** The maximum number of revisions that one call of {@link #next} reads. */
+  private static final int STEP_REVISIONS_MAX = 4096;
 
   private final Selection selection;
   private long position;
@@ -36,7 +36,8 @@ public final class WatchCursor {
   }
 
   /**
-   * Skips the revisions up to {@code revision}, which have no selected events. Never moves back.
+   * Advances the cursor to {@code revision}. The caller must know that the skipped revisions have
+   * no selected events. Never moves the cursor back.
    */
   public void skipTo(long revision) {
     position = Math.max(position, revision);
@@ -60,7 +61,7 @@ public final class WatchCursor {
     List<Frame> frames = new ArrayList<>();
     RevisionCursor revisions = log.from(position + 1);
     long bytes = 0;
-    for (int i = 0; i < REVISIONS_A_STEP && position < head && bytes < bytesMax; i++) {
+    for (int i = 0; i < STEP_REVISIONS_MAX && position < head && bytes < bytesMax; i++) {
       Revision revision = revisions.next();
       if (revision == null) {
         break;

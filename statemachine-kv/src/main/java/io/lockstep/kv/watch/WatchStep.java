@@ -14,7 +14,7 @@ public sealed interface WatchStep {
   /**
    * All selected events up to and including revision {@code through}.
    *
-   * @param frames by revision
+   * @param frames one frame for each revision with selected events, in ascending order
    * @param more whether the log has revisions after {@code through}
    */
   record Changes(List<Frame> frames, long through, boolean more) implements WatchStep {
@@ -24,8 +24,8 @@ public sealed interface WatchStep {
   }
 
   /**
-   * Events after the cursor's position are compacted. {@code oldestRevision} is the oldest that can
-   * be read.
+   * Events after the cursor's position are compacted. {@code oldestRevision} is the oldest revision
+   * that can still be read.
    */
   record Gap(long oldestRevision) implements WatchStep {}
 }
