@@ -7,14 +7,14 @@ import io.lockstep.kv.watch.WatchStep;
 
 /**
  * A watch that passes its changes to a callback, which writes them in the format of another API.
- * Owned by its hub's loop.
+ * Use it only on the event loop of its hub.
  */
 public final class CallbackWatch implements Watcher {
   private static final int STEP_BYTES = 64 << 10;
   private static final long INCOMPLETE = -1;
 
   private enum Phase {
-    /** The callback has every change up to the hub's position. */
+    /** The callback has received every change up to the hub's position. */
     IDLE,
     /** There may be more changes for the callback. */
     READY,
@@ -45,15 +45,15 @@ public final class CallbackWatch implements Watcher {
   }
 
   /**
-   * The revision up to which the callback has every selected change. -1 while changes are missing,
-   * and before the start revision of the watch.
+   * Returns the revision up to which the callback has received every selected change. Returns -1 if
+   * the watch has not caught up, or if the hub has not reached the watch's start revision yet.
    */
   public long completeRevision() {
     boolean complete = phase == Phase.IDLE && cursor.position() <= hub.position();
     return complete ? hub.position() : INCOMPLETE;
   }
 
-  /** The callback can receive changes again. */
+  /** Resumes a paused watch. Call this when the callback can receive changes again. */
   public void resume() {
     if (phase == Phase.PAUSED) {
       phase = Phase.READY;

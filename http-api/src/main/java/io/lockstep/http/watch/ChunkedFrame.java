@@ -7,9 +7,9 @@ import io.lockstep.kv.watch.WatchStep;
 import java.util.Arrays;
 
 /**
- * A frame that is too long to write at once, such as the end of a lease with thousands of keys, or
- * one large value. It is sent in pieces, as fast as the client reads. Each event is encoded only
- * when it is its turn to be sent.
+ * A frame that is too long to write at once, for example because it reports one large value, or the
+ * expiry of a lease with thousands of keys. It is sent in pieces, as fast as the client reads. Each
+ * event is encoded just before it is sent.
  */
 final class ChunkedFrame {
   private static final int PIECE_BYTES = 64 << 10;
@@ -57,7 +57,7 @@ final class ChunkedFrame {
   /**
    * Sends the next piece, and returns its size in bytes.
    *
-   * @param cache keeps a large event for other watches that send it too
+   * @param cache shares the encoding of a large event with other watches that send the same event
    */
   int sendPiece(WatchOutput out, FrameCache cache, Selection selection) {
     if (isLarge(next)) {

@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The encoded frames that the watches of a loop are sending. Watches with the same selection send
- * the same bytes, so they share one encoding. The hub clears the cache when no watch is ready to
- * send more. Limited in size; owned by one loop.
+ * Caches the encoded frames that the watches of one event loop are sending. A frame is one message
+ * of a watch stream. Watches with the same selection send the same bytes, so they share one
+ * encoding. The hub clears the cache when no watch is ready to send more. The size of the cache is
+ * limited. Use it only on its event loop.
  */
 final class FrameCache {
   private static final int BYTES_MAX = 1 << 20;
 
-  /** Stands for the whole frame in {@link Key}, instead of the index of one event. */
+  /** The event index in a {@link Key} that refers to a whole frame. */
   private static final int ALL = -1;
 
   private record Key(long revision, WatchFormat format, Selection selection, int event) {}
@@ -64,7 +65,10 @@ final class FrameCache {
     return cached;
   }
 
-  /** The text of one large event. Only the latest few of these are kept. */
+  /**
+   * Returns the encoding of one large event. If the cache has no room for it, the cache is cleared
+   * first.
+   */
   byte[] event(
       WatchOutput out, WatchFormat format, Selection selection, WatchStep.Frame frame, int event) {
     Key key = new Key(frame.revision(), format, selection, event);
@@ -82,7 +86,7 @@ final class FrameCache {
     return cached;
   }
 
-  /** Removes everything, because the next events will be others. */
+  /** Empties the cache. */
   void clear() {
     if (!frames.isEmpty()) {
       frames.clear();

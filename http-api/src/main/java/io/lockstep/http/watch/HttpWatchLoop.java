@@ -28,8 +28,8 @@ public final class HttpWatchLoop implements WatchLoop {
   }
 
   /**
-   * If the hub calls this on the loop itself, there may be more to send than fits into one turn.
-   * The loop then serves other requests before the next turn of the hub.
+   * Schedules a turn of the hub. A call from the event loop itself can mean that the hub has more
+   * to send than fits into one turn. In that case the loop handles other requests first.
    */
   @Override
   public void wake() {

@@ -11,8 +11,9 @@ import io.lockstep.kv.watch.WatchStep;
 import io.vertx.core.Vertx;
 
 /**
- * A request that waits for the next selected change, and gets one response: after the change, or
- * after its time limit. Changes outside its selection cost nothing. Owned by its hub's loop.
+ * A request that waits for the next change that matches its selection. It gets one response, either
+ * after the change or when it times out. Changes outside its selection cost nothing. Use it only on
+ * the event loop of its hub.
  */
 public final class LongPoll implements Watcher {
   private static final int STEP_BYTES = 64 << 10;
@@ -20,15 +21,15 @@ public final class LongPoll implements Watcher {
 
   /** Writes the response. One of these methods is called, once. */
   public interface Ending {
-    /** Something selected has changed; {@code state} has the current values. */
+    /** A selected object has changed; {@code state} has the current values. */
     void changed(Exchange exchange, LocalState state);
 
-    /** Nothing selected has changed up to the revision of {@code state}. */
+    /** No selected object has changed up to the revision of {@code state}. */
     void unchanged(Exchange exchange, LocalState state);
 
     /**
-     * The changes since the start revision are compacted, so it is unknown whether something
-     * selected has changed.
+     * The changes since the start revision are compacted, so it is unknown whether a selected
+     * object has changed.
      */
     void compacted(Exchange exchange, LocalState state);
   }
@@ -94,7 +95,8 @@ public final class LongPoll implements Watcher {
     if (ended) {
       return 0;
     }
-    // The response also needs the age of the state. This state is at least as new as the view.
+    // Use hub.local() instead of view, because the response also needs the age of the state.
+    // That state is at least as new as view.
     LocalState state = hub.local();
     switch (cursor.next(state.view().events(), STEP_BYTES)) {
       case WatchStep.Gap gap -> finish(() -> ending.compacted(exchange, state));

@@ -1,15 +1,15 @@
 package io.lockstep.http.watch;
 
-/** A stream that regularly sends progress messages. Owned by its hub's loop. */
+/** A stream that regularly sends progress messages. Use it only on its hub's event loop. */
 sealed interface ProgressStream permits WatchStream, WatchGroup {
   /**
-   * Sends a progress message, if the last one is {@code progressNanos} old and one can be sent now.
-   * Returns false if the stream is over.
+   * Sends a progress message if at least {@code progressNanos} have passed since the last one and
+   * the stream can take one now. Returns false if the stream has ended.
    *
-   * @param hubPosition the revision up to which idle watches are complete
+   * @param hubPosition idle watches have sent all their changes up to this revision
    */
   boolean sendProgress(long nowNanos, long hubPosition, long progressNanos);
 
-  /** Ends the stream without a closing message, because serving it failed. */
+  /** Aborts the stream after an error. The client gets no closing message. */
   void cut();
 }

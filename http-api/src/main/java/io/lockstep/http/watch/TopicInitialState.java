@@ -4,15 +4,18 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.kv.watch.InitialStateCursor;
 import io.lockstep.kv.watch.InitialStateItem;
 
-/** The current state of locks, elections or other things except keys, written as events. */
+/**
+ * The initial state for a watch of locks, elections or other objects that are not keys. It is
+ * written as events.
+ */
 final class TopicInitialState implements WatchInitialState {
   /**
-   * The most objects that are visited for one part. The selection may contain only a few of very
-   * many objects, and the search for them must not block the loop.
+   * The maximum number of objects to visit for one part. The selection may contain only a few of
+   * very many objects, and the search for them must not block the event loop.
    */
   private static final int PART_VISITS = 4_096;
 
-  /** The cost of visiting one object: as much as writing this many bytes. */
+  /** Visiting one object counts as writing this many bytes against the hub's budget for a turn. */
   private static final int VISIT_COST_BYTES = 8;
 
   private final long revision;

@@ -2,7 +2,10 @@ package io.lockstep.http.watch;
 
 import io.lockstep.kv.watch.WatchStep;
 
-/** Receives the changes of a {@link CallbackWatch}. Called on its hub's loop. */
+/**
+ * Receives the changes of a {@link CallbackWatch}. All methods are called on the event loop of the
+ * watch's hub.
+ */
 public interface WatchCallback {
   /**
    * Whether the callback cannot receive changes now. The watch then pauses until {@link
@@ -13,7 +16,7 @@ public interface WatchCallback {
   /** Receives the next selected changes, at least one. Returns the number of bytes written. */
   int changes(WatchStep.Changes changes);
 
-  /** The callback has every selected change up to the current revision. */
+  /** Called when the callback has received every selected change up to the current revision. */
   default void caughtUp() {}
 
   /** The changes before {@code oldestRevision} are compacted. The watch is over. */
@@ -26,7 +29,8 @@ public interface WatchCallback {
   void diverged();
 
   /**
-   * Serving the watch failed: the response must end without a closing message. The watch is over.
+   * Aborts the response after an error in the watch. The callback must not send a closing message.
+   * The watch is over.
    */
   void cut();
 }

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  *     stream has a single watch
  */
 public record WatchFormat(Kind kind, @Nullable String watch) {
-  /** Server-sent events of a single watch. */
+  /** Server-sent events, on a stream with a single watch. */
   public static final WatchFormat EVENTS = new WatchFormat(Kind.EVENTS, null);
 
-  /** One JSON object per line, of a single watch. */
+  /** One JSON object per line, on a stream with a single watch. */
   public static final WatchFormat LINES = new WatchFormat(Kind.LINES, null);
 
   /** The media type of a stream. */
@@ -24,7 +24,7 @@ public record WatchFormat(Kind kind, @Nullable String watch) {
     LINES
   }
 
-  /** The same format for one of several watches. */
+  /** Returns this format for the watch with the id {@code name} on a shared stream. */
   public WatchFormat of(String name) {
     return new WatchFormat(kind, name);
   }

@@ -42,7 +42,7 @@ final class WatchFrameWriter {
     end(out, format);
   }
 
-  /** The initial state is complete. The changes after {@code revision} follow. */
+  /** Reports that the initial state is complete. The changes after {@code revision} follow. */
   static void synced(JsonWriter out, WatchFormat format, long revision) {
     begin(out, format, "synced", revision);
     out.field("revision", revision);
@@ -57,8 +57,8 @@ final class WatchFrameWriter {
   }
 
   /**
-   * Reports that no change up to {@code revision} is missing in any of several watches. The message
-   * has no id, because a client cannot resume several watches with one id.
+   * Reports that no change up to {@code revision} is missing from any watch on a shared stream. The
+   * message has no id, because a client cannot resume several watches with one id.
    */
   static void progressOfAll(JsonWriter out, WatchFormat format, long revision) {
     begin(out, format, "progress", 0);
@@ -66,7 +66,7 @@ final class WatchFrameWriter {
     end(out, format);
   }
 
-  /** Reports that the next changes are compacted. The stream ends. */
+  /** Reports that the next changes are compacted. The watch ends. */
   static void gap(JsonWriter out, WatchFormat format, long oldestRevision) {
     begin(out, format, "gap", 0);
     out.field("code", "compacted").field("oldest_revision", oldestRevision);

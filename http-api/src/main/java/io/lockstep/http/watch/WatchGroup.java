@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Several watches that share the response to one request. The frames of different watches never
  * overlap: while one watch sends a long frame in pieces, the outputs of the other watches report
- * that they are full. The stream ends with the last watch. Owned by its hub's loop.
+ * that they are full. The stream ends with the last watch. Use it only on the event loop of its
+ * hub.
  */
 final class WatchGroup implements ProgressStream {
   private final WatchOutput out;
@@ -22,8 +23,8 @@ final class WatchGroup implements ProgressStream {
   private boolean over;
 
   /**
-   * The time of the last progress message. Changes of one watch do not count, as they say nothing
-   * about the others.
+   * The time of the last progress message. Sending a change does not reset it, because a change in
+   * one watch says nothing about the progress of the others.
    */
   private long lastProgressNanos;
 
@@ -42,8 +43,8 @@ final class WatchGroup implements ProgressStream {
   }
 
   /**
-   * Sends the headers. Also sends a progress message, if {@code from} is known, so that the client
-   * gets the headers at once.
+   * Sends the headers. If {@code from} is known, also sends a progress message, which flushes the
+   * headers to the client.
    *
    * @param all the watches, one for each part
    * @param revision the revision of the state at which the watches begin, for the headers
@@ -59,7 +60,9 @@ final class WatchGroup implements ProgressStream {
     }
   }
 
-  /** The message has the revision up to which all watches are complete. */
+  /**
+   * Reports the highest revision up to which every watch on the stream has sent all its changes.
+   */
   @Override
   public boolean sendProgress(long nowNanos, long hubPosition, long progressNanos) {
     boolean due = nowNanos - lastProgressNanos >= progressNanos;
@@ -144,8 +147,8 @@ final class WatchGroup implements ProgressStream {
 
     @Override
     public void write(JsonWriter text) {
-      // Nothing can be written within the frame of another watch, not even a closing message. If
-      // all watches end now, the other watch cuts the stream, because its frame is incomplete.
+      // Nothing may be written inside the frame of another watch, not even a closing message. If
+      // all watches are ending, that other watch aborts the stream, as its frame is incomplete.
       if (!over && !isInOtherFrame()) {
         out.write(text);
       }

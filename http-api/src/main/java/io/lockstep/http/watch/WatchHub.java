@@ -20,10 +20,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of one loop. When this node publishes a new state, the loop wakes once, finds the
- * watches that select one of the changes, and serves them one after the other. Each turn of the
- * loop sends a limited number of bytes. The hub does nothing for the other watches: they are
- * complete up to its {@link #position}.
+ * Manages the watches of one event loop. When this node publishes a new state, the hub wakes once,
+ * finds the watches that match one of the changes, and lets each of them send in turn. The other
+ * watches cost nothing: they have no unsent changes up to the hub's {@link #position}.
+ *
+ * <p>The hub works in <em>turns</em>. A turn is one task on the event loop, and sends a limited
+ * number of bytes.
  */
 public final class WatchHub {
   private static final int TURN_BYTES = 128 << 10;
@@ -52,8 +54,8 @@ public final class WatchHub {
   /**
    * Creates the hub of {@code loop}.
    *
-   * @param progressMillis the time between two progress messages, and the greatest age of this
-   *     node's state for sending them
+   * @param progressMillis the interval between progress messages. None are sent while this node's
+   *     state may be staler than this
    * @param count counts the watches of all loops
    */
   public WatchHub(
@@ -164,7 +166,7 @@ public final class WatchHub {
     return frames;
   }
 
-  /** The revision up to which idle watches are complete. */
+  /** The revision up to which idle watches have sent all their changes. */
   long position() {
     return position;
   }
@@ -174,7 +176,7 @@ public final class WatchHub {
     return coordinator.local();
   }
 
-  /** Serves {@code watcher} in one of the next turns. */
+  /** Queues {@code watcher}, so that one of the next turns calls its {@link Watcher#serve}. */
   void ready(Watcher watcher) {
     ready.add(watcher);
     wake();
@@ -203,7 +205,7 @@ public final class WatchHub {
   private void turn() {
     wakePending.set(false);
     if (stopping) {
-      // These watches were requested before the shutdown began, and are served only now.
+      // End the watches that were requested before the shutdown began but opened after it.
       forEachWatcher(watcher -> watcher.stopping(position));
       return;
     }
@@ -214,7 +216,7 @@ public final class WatchHub {
     KvView view = coordinator.view();
     wakeSelected(view);
     int budget = TURN_BYTES;
-    // Serves only the watches that were ready before this turn. One that is ready again waits for
+    // Serve only the watches that are in the queue now. A watch that queues itself again waits for
     // the next turn.
     for (int i = ready.size(); i > 0 && budget > 0; i--) {
       budget -= serve(ready.remove(), view);
@@ -236,7 +238,7 @@ public final class WatchHub {
     }
   }
 
-  /** Wakes the watches that select a change since the last turn. */
+  /** Wakes the watches whose selection matches a change made since the last turn. */
   private void wakeSelected(KvView view) {
     long head = view.revision();
     if (position < view.compactedRevision()) {

@@ -14,9 +14,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the watches that select an event. Looks up the name of the changed object, and each prefix
- * of the name that is as long as some watched prefix. So the cost of an event depends on the number
- * of watches that select it, and not on the number of all watches. Owned by one loop.
+ * Finds the watches whose selection matches an event. It looks up the name of the changed object.
+ * Then, for each length that a watched prefix has, it looks up the name's prefix of that length. So
+ * the cost of an event depends on the number of matching watches, and not on the total number of
+ * watches. Use it only on one event loop.
  */
 final class WatchIndex {
   /** The watches of keys, or of the objects of one topic, by name or prefix. */

@@ -10,14 +10,15 @@ import java.util.function.BiConsumer;
 
 /** The state that a watch begins with. It is written in parts, all from the same view. */
 public sealed interface WatchInitialState permits KeyInitialState, TopicInitialState {
-  /** The size at which a part ends. The item that exceeds it still belongs to the part. */
+  /** A soft limit on the size of a part, in bytes. */
   int PART_BYTES = 64 << 10;
 
   /** The maximum number of items in a part. */
   int PART_ITEMS = 256;
 
   /**
-   * The part of {@code view} that {@code selection} selects.
+   * Returns the initial state that consists of the objects in {@code view} that match {@code
+   * selection}.
    *
    * @param writer writes one key
    * @param founders the members at the first start of the cluster
@@ -42,11 +43,12 @@ public sealed interface WatchInitialState permits KeyInitialState, TopicInitialS
   }
 
   /** Writes the next part, which may be empty. Returns whether it was the last. */
-  boolean writeSome(JsonWriter out, WatchFormat form);
+  boolean writeSome(JsonWriter out, WatchFormat format);
 
   /**
-   * The cost of searching for the items of the last part, converted to a number of written bytes.
-   * It can exceed the size of the part if few of many items are selected.
+   * The cost of finding the items of the part that was written last, expressed as an equivalent
+   * number of written bytes. It can exceed the size of the part if only a few of many objects match
+   * the selection.
    */
   int costBytes();
 }

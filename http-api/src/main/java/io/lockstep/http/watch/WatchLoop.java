@@ -14,8 +14,8 @@ public interface WatchLoop {
   void attach(Runnable turn, LongConsumer sweep, Runnable closing);
 
   /**
-   * Schedules a turn. Callable from any thread; the hub calls it again only when that turn has
-   * begun.
+   * Schedules one run of the {@code turn} callback. Any thread may call this method. The hub does
+   * not call it again until that run has begun.
    */
   void wake();
 

@@ -13,15 +13,15 @@ public interface WatchOutput {
   void attach(Runnable drained, Runnable gone);
 
   /** Sends the headers, with the revision of the state at which the watch begins. */
-  void begin(WatchFormat form, long revision);
+  void begin(WatchFormat format, long revision);
 
   /**
-   * Whether the client must read before more can be written. Then {@code drained} runs later,
-   * unless the client disconnects.
+   * Whether the output is full, so that the client must read before more can be written. If so, the
+   * {@code drained} callback runs later, unless the client disconnects.
    */
   boolean full();
 
-  /** An empty writer. Its text must be sent before the next call of this method. */
+  /** Returns an empty writer. Its text must be sent before the next call of this method. */
   JsonWriter json();
 
   /** Sends a copy of {@code text}. */

@@ -90,7 +90,7 @@ public final class WatchResource implements Resource {
 
   /**
    * The revision after which the watch begins, or {@link #NOW}. The header {@code Last-Event-ID},
-   * which a browser sends when it reconnects, has priority over the parameter {@code from}.
+   * which a browser sends when it reconnects, takes precedence over the parameter {@code from}.
    */
   private static long after(Exchange exchange, long from) {
     String last = exchange.single(HeaderNames.LAST_EVENT_ID);

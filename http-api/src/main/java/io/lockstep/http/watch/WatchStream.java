@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One watch that sends its changes to a client. It stores no events, only a position in the
- * history. If the client reads too slowly, the watch pauses and falls behind. Owned by its hub's
- * loop.
+ * history. If the client reads too slowly, the watch pauses and falls behind. Use it only on the
+ * event loop of its hub.
  */
 public final class WatchStream implements Watcher, ProgressStream {
   private static final int STEP_BYTES = 64 << 10;
@@ -34,12 +34,12 @@ public final class WatchStream implements Watcher, ProgressStream {
   private final WatchCursor cursor;
   private final WatchOutput out;
 
-  /** The watches with which this one shares its stream; null for none. */
+  /** The group of watches on the same stream; null if this watch has the stream to itself. */
   private final @Nullable WatchGroup group;
 
   private @Nullable WatchInitialState state;
 
-  /** A long frame that was sent in part; null for none. */
+  /** A long frame that is not completely sent yet; null for none. */
   private @Nullable ChunkedFrame openFrame;
 
   private Phase phase;
@@ -73,9 +73,9 @@ public final class WatchStream implements Watcher, ProgressStream {
   }
 
   /**
-   * Returns whether the initial state is no longer needed. Drops the state if changes after it are
-   * compacted, because the watch could not continue after the state. The watch then sends a gap
-   * event.
+   * Returns whether the initial state is no longer needed. If the changes that follow the initial
+   * state have been compacted, the watch cannot continue from it. This method then drops the state,
+   * and the watch sends a gap event.
    */
   boolean releaseStateIfUnneeded(long compactedRevision) {
     if (phase == Phase.STATE && cursor.position() < compactedRevision) {
@@ -150,7 +150,7 @@ public final class WatchStream implements Watcher, ProgressStream {
 
   private int serveChanges(WatchStep.Changes changes) {
     List<WatchStep.Frame> frames = changes.frames();
-    // A step ends with the frame that exceeds its limit, so a long frame is always the last.
+    // The cursor stops after the frame that reaches STEP_BYTES, so a long frame is always last.
     if (!frames.isEmpty() && ChunkedFrame.isLong(frames.getLast())) {
       openFrame = ChunkedFrame.of(frames.getLast(), format);
       frames = frames.subList(0, frames.size() - 1);
@@ -192,8 +192,8 @@ public final class WatchStream implements Watcher, ProgressStream {
   }
 
   /**
-   * Sends progress messages even if there are many changes. Not used for a watch that shares its
-   * stream.
+   * Sends a progress message when one is due, even if the watch is also sending changes. Not called
+   * for a watch that shares its stream.
    */
   @Override
   public boolean sendProgress(long nowNanos, long hubPosition, long progressNanos) {
@@ -235,8 +235,8 @@ public final class WatchStream implements Watcher, ProgressStream {
   }
 
   /**
-   * Cuts the stream if a frame is incomplete: the client would take a closing message for a part of
-   * that frame. Returns whether the watch is over.
+   * Aborts the stream if a frame is incomplete, because the client would mistake a closing message
+   * for a part of that frame. Returns whether the watch is over.
    */
   private boolean cutOpenFrame() {
     if (openFrame != null) {

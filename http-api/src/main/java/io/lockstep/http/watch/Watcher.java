@@ -3,35 +3,39 @@ package io.lockstep.http.watch;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.watch.Selection;
 
-/** A watch or long poll that waits for changes in a {@link WatchHub}. Owned by its loop. */
+/**
+ * A watch or long poll that waits for changes in a {@link WatchHub}. Use it only on the event loop
+ * of the hub.
+ */
 sealed interface Watcher permits WatchStream, LongPoll, CallbackWatch {
-  /** The events for which it waits. */
+  /** The events that this watcher waits for. */
   Selection selection();
 
   /**
-   * The watcher selects a new event, whose revision is greater than {@code hubPosition}. It has
-   * selected no event up to {@code hubPosition} since it became idle.
+   * Tells the watcher that an event after revision {@code hubPosition} matches its selection. An
+   * idle watcher can skip to {@code hubPosition}, because no event up to that revision has matched
+   * since it became idle.
    */
   void wake(long hubPosition);
 
   /**
-   * Events were compacted before the hub read them, so the watcher must search from its own
-   * position.
+   * Tells the watcher to search the history from its own position. The hub calls this if events
+   * were compacted before it could read them.
    */
   void recheck();
 
   /**
-   * Sends some of the new changes, and returns the number of bytes. Afterwards the watcher is ready
-   * again, idle, paused or over.
+   * Sends some of the new changes, and returns the number of bytes sent. Afterwards the watcher has
+   * queued itself again, is idle, is paused, or has ended.
    */
   int serve(KvView view);
 
-  /** This node's state differs from that of the other replicas: the watcher must end. */
+  /** Ends the watcher because this node's state differs from that of the other replicas. */
   void diverged();
 
-  /** This node is stopping: the watcher must end. */
+  /** Ends the watcher because this node is stopping. */
   void stopping(long hubPosition);
 
-  /** Ends the watcher without a closing message, because serving it failed. */
+  /** Aborts the watcher after an error. The client gets no closing message. */
   void cut();
 }
