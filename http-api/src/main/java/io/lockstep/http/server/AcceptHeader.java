@@ -7,7 +7,7 @@ import io.vertx.core.http.HttpHeaders;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the media type of a response by the header Accept. */
+/** Chooses the media type of a response from the {@code Accept} header. */
 public final class AcceptHeader {
   private static final String ANYTHING = "*/*";
 
@@ -27,8 +27,8 @@ public final class AcceptHeader {
   }
 
   /**
-   * Whether the client prefers the media type {@code prefersSecond} to {@code first}. Throws if it
-   * accepts neither.
+   * Whether the client prefers the media type {@code second} to {@code first}. Throws if it accepts
+   * neither.
    */
   public static boolean prefersSecond(@Nullable String accept, String first, String second) {
     if (accept == null || accept.equals(ANYTHING)) {

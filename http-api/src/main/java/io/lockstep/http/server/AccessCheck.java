@@ -11,7 +11,7 @@ sealed interface AccessCheck {
   /** The first permission that the client does not have; null if it has all. */
   @Nullable Need missing(Authorization client);
 
-  /** Whether the permissions are needed in every mode. */
+  /** Whether these permissions are enforced regardless of the {@code AuthMode}. */
   boolean isAlwaysEnforced();
 
   /** A single permission. */

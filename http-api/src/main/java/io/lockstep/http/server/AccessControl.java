@@ -24,12 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies the clients of requests, and refuses requests without permission. All loops share it.
  *
- * <p>A command is also checked when it is applied, and a read is checked by the state that answers
- * it. So a check here only keeps refused commands out of the log. Before it refuses one, this node
- * confirms that its state is current, because a new permission may not have arrived yet.
+ * <p>The state machine checks each command again when it applies it, and each read is checked
+ * against the state that it reads. So the check of a command here only keeps refused commands out
+ * of the log. Before this node refuses a command, it confirms that its state is current, because a
+ * new permission may not have arrived yet.
  */
 public final class AccessControl {
-  /** How long a permission may have an effect after it was removed. */
+  /** How long {@link #whenAllowedNow} may still accept a permission that was revoked. */
   private static final long REVOKED_MILLIS_MAX = 2_000;
 
   private final Coordinator coordinator;
@@ -42,7 +43,7 @@ public final class AccessControl {
   /**
    * Creates the access control of a node.
    *
-   * @param otherTokens verifies the tokens of another issuer; null if there is none
+   * @param otherTokens verifies tokens from an external issuer; null if there is none
    */
   public AccessControl(Coordinator coordinator, @Nullable TokenVerifier otherTokens) {
     this.coordinator = coordinator;
@@ -63,7 +64,7 @@ public final class AccessControl {
     return passwords;
   }
 
-  /** Identifies the client of a request by the present state of this node. */
+  /** Identifies the client of a request, using the current state of this node. */
   Caller identify(Exchange exchange) {
     KvView view = coordinator.view();
     if (view.level() == Level.FIRST) {
@@ -106,7 +107,7 @@ public final class AccessControl {
     KvView present = coordinator.view();
     Need missing = missing(exchange, present, check);
     boolean isAllowed = missing == null || !isEnforced(present, check);
-    // The log entry of a command names the client, so this node must know the client's token.
+    // The log entry of a command names the client, so this node must identify the client first.
     boolean isNamed = check instanceof AccessCheck.ForNeed || isIdentified(exchange);
     if (isAllowed && isNamed) {
       admit(exchange, check, missing);
@@ -117,8 +118,8 @@ public final class AccessControl {
   }
 
   /**
-   * Whether this node certainly knows the client. Otherwise it must catch up first. A node that has
-   * just started may not know any users yet.
+   * Whether this node can be sure of the client's identity. If not, it must catch up first. A node
+   * that has just started may not know any users yet.
    */
   private boolean isIdentified(Exchange exchange) {
     Caller caller = exchange.access().caller();
@@ -129,8 +130,8 @@ public final class AccessControl {
   }
 
   /**
-   * As {@link #whenAllowed}, for a change that nobody checks again later. The state by which this
-   * node decides was current a short time ago.
+   * As {@link #whenAllowed}, for a change that the state machine does not check again. If this
+   * node's state may be older than {@link #REVOKED_MILLIS_MAX}, first confirms that it is current.
    */
   void whenAllowedNow(Exchange exchange, AccessCheck check, Runnable then) {
     if (coordinator.local().within(REVOKED_MILLIS_MAX)) {
@@ -158,8 +159,8 @@ public final class AccessControl {
   }
 
   /**
-   * Throws if {@code view} does not give the client the permissions of {@code check} and they are
-   * enforced.
+   * Throws if the permissions of {@code check} are enforced and the client lacks one of them in
+   * {@code view}.
    */
   void require(Exchange exchange, KvView view, AccessCheck check) {
     Need missing = missing(exchange, view, check);
@@ -170,7 +171,7 @@ public final class AccessControl {
     admit(exchange, check, missing);
   }
 
-  /** The problem with the outcome of the first attempt, if the request is a retry. */
+  /** Returns {@code problem}. For a retry, adds the outcome of the first attempt to it. */
   private static Problem outcomeOfRetry(Exchange exchange, KvView view, Problem problem) {
     String header = exchange.header(HeaderNames.IDEMPOTENCY_KEY);
     KnownRequest first =
@@ -185,8 +186,8 @@ public final class AccessControl {
   /**
    * Lets a request continue.
    *
-   * @param missing the permission that the client does not have, in the mode {@code observe}; null
-   *     if it has all
+   * @param missing a permission that the client lacks, which the mode {@code observe} tolerates;
+   *     null if it lacks none
    */
   private void admit(Exchange exchange, AccessCheck check, @Nullable Need missing) {
     if (missing != null) {
@@ -204,7 +205,7 @@ public final class AccessControl {
     return view.access().mode() == AuthMode.ENFORCE || check.isAlwaysEnforced();
   }
 
-  /** The first permission that the client does not have; null if all requests are allowed. */
+  /** The first permission that the client lacks; null if it lacks none or checks are off. */
   private static @Nullable Need missing(Exchange exchange, KvView view, AccessCheck check) {
     return view.access().mode() == AuthMode.OFF && !check.isAlwaysEnforced()
         ? null
@@ -234,8 +235,8 @@ public final class AccessControl {
   }
 
   /**
-   * Decides which parts of a response the client may see; null if it may see all, because
-   * permissions are not enforced.
+   * Returns the client's permissions, for filtering a response. Returns null if permissions are not
+   * enforced, so that the client may see everything.
    */
   @Nullable Authorization reader(Exchange exchange, KvView view) {
     return view.access().mode() == AuthMode.ENFORCE ? authorization(exchange, view) : null;
@@ -245,14 +246,14 @@ public final class AccessControl {
     return view.authorization(exchange.access().caller().principal().text());
   }
 
-  /** Whether permissions are enforced, by the present state of this node. */
+  /** Whether permissions are enforced in the current state of this node. */
   boolean isEnforced() {
     return coordinator.view().access().mode() == AuthMode.ENFORCE;
   }
 
   /** The error if the client has lost a permission of {@code check}; null if it has not. */
   @Nullable Problem refusal(Exchange exchange, AccessCheck check) {
-    // The time of this view continues also if the log does not, so that tokens expire.
+    // The cluster time of this view advances even without new log entries, so tokens expire.
     KvView view = coordinator.local().view();
     if (!isEnforced(view, check)) {
       return null;

@@ -5,18 +5,18 @@ import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.vertx.core.http.HttpHeaders;
 
-/** Refuses methods that a route does not have. */
+/** Refuses HTTP methods that a route does not support. */
 public final class AllowedMethods {
   private AllowedMethods() {}
 
-  /** Responds that the route has only the methods in {@code allow}. */
+  /** Responds with status 405, and lists {@code allow} as the supported methods. */
   public static void notAllowed(Exchange exchange, String allow) {
     exchange.problem(refusal(exchange, allow));
   }
 
   private static Problem refusal(Exchange exchange, String allow) {
     exchange.with(HttpHeaders.ALLOW, allow);
-    return Problem.of(ProblemCode.METHOD_NOT_ALLOWED, "this route has only " + allow)
+    return Problem.of(ProblemCode.METHOD_NOT_ALLOWED, "this route supports only " + allow)
         .with("allow", allow);
   }
 
@@ -27,7 +27,7 @@ public final class AllowedMethods {
     }
   }
 
-  /** Throws unless the method is GET or HEAD; such a request has no body. */
+  /** Throws unless the request is a GET or HEAD without a body. */
   public static void readOnly(Exchange exchange) {
     String method = exchange.method();
     if (!method.equals("GET") && !method.equals("HEAD")) {

@@ -34,13 +34,13 @@ public abstract class AnswerTask extends LoopTask implements SubmissionCallback 
     }
   }
 
-  /** Called on the loop, also if the exchange has ended. */
+  /** Called on the loop, even if the exchange has ended. */
   protected void arrived(SubmissionResult given) {
     if (!exchange.isOver()) {
       exchange.run(() -> answered(given));
     }
   }
 
-  /** Called on the loop if the client still waits. */
+  /** Called on the loop if the client is still waiting. */
   protected abstract void answered(SubmissionResult given);
 }

@@ -24,11 +24,11 @@ final class AuditRecord {
   private AuditRecord() {}
 
   /**
-   * Writes the line for a request, unless it only read and was allowed. Backups and attempts to log
-   * in are always written.
+   * Writes the audit line for a request, unless it was an allowed read. Backups and login attempts
+   * are always logged.
    *
-   * @param status of the response; 0 if the client disconnected before it
-   * @param outcome of the request, if the response reported an error; else null
+   * @param status the HTTP status; 0 if the client disconnected before the response
+   * @param outcome the outcome that an error response reported; null if there was no error
    */
   static void write(Exchange exchange, int status, @Nullable RequestOutcome outcome) {
     AuditLog log = exchange.serverContext().audit();

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Reads the body of one request into memory. Limits its size and the time that it takes. */
+/** Reads the body of one request into memory. Enforces a size limit and a timeout. */
 final class BodyReader {
   private static final byte[] EMPTY = new byte[0];
 
@@ -118,9 +118,7 @@ final class BodyReader {
     array = EMPTY;
   }
 
-  /**
-   * Reserves memory for the body. Returns false if all bodies of the loop would exceed their limit.
-   */
+  /** Reserves memory for the body. Returns false if the loop's budget for bodies is used up. */
   private boolean reserve(int bytes) {
     return exchange.loop().reserveBodyBytes(bytes);
   }

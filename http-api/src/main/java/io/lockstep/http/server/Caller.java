@@ -5,11 +5,11 @@ import io.lockstep.kv.command.Principal;
 /**
  * The client of a request, identified by its credentials.
  *
- * @param credential how the client was identified, for people: {@code token t4f1}, {@code
- *     certificate}, {@code admin.sock}, or {@code none}
+ * @param credential how the client was identified, in human-readable form: {@code token t4f1},
+ *     {@code certificate}, {@code admin.sock}, or {@code none}
  * @param hasUnknownToken whether the request has a token that this node does not know
- * @param untilMillis when the credentials expire, in milliseconds since 1970. The state has the
- *     expiry of the cluster's own tokens
+ * @param untilMillis when the credentials expire, in milliseconds since 1970. Not used for the
+ *     cluster's own tokens, whose expiry is in the replicated state
  */
 record Caller(Principal principal, String credential, boolean hasUnknownToken, long untilMillis) {
   /** A client without credentials. */

@@ -9,13 +9,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses clients without a certificate or a token of the cluster, unless permissions are enforced.
- * Used only with TLS.
+ * Refuses clients that have neither a valid certificate nor a valid token. If permissions are
+ * enforced, a client that sent no certificate passes, because the permission check decides. Used
+ * only with TLS.
  */
 public final class CertificateCheck {
   /**
-   * The authentication scheme that a response with status 401 must name. No registered scheme
-   * stands for client certificates.
+   * The authentication scheme that a response with status 401 must name. There is no registered
+   * scheme for client certificates.
    */
   private static final String CHALLENGE = "ClientCertificate";
 
@@ -26,7 +27,7 @@ public final class CertificateCheck {
    * Creates the check for one port.
    *
    * @param withoutCertificate the paths that need no certificate
-   * @param errorFormats returns the error format of a path; null for the format of this API
+   * @param errorFormats returns the error format of a path; null for Lockstep's own format
    */
   public CertificateCheck(
       Set<String> withoutCertificate, Function<String, @Nullable ErrorFormat> errorFormats) {

@@ -20,7 +20,8 @@ final class CertificateRecorder extends X509ExtendedTrustManager {
   private final ClientCertificateVerifier verifier;
 
   /**
-   * Clients choose their certificate by the {@code authorities}, which they get in the handshake.
+   * Creates a recorder. The handshake sends {@code authorities} to clients, which use them to
+   * choose a certificate.
    */
   CertificateRecorder(X509Certificate[] authorities, ClientCertificateVerifier verifier) {
     this.authorities = authorities;

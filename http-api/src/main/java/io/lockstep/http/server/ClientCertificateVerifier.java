@@ -63,7 +63,7 @@ final class ClientCertificateVerifier {
       return new ClientIdentity.Known(name.name(), name.kind() == CertificateName.Kind.NODE);
     }
     if (clientAuthorities != null && isTrusted(clientAuthorities, chain)) {
-      // Only the cluster's CA can name members, so the certificate is always one of a user.
+      // Only the cluster's CA can name members, so this certificate always identifies a user.
       return new ClientIdentity.Known(commonName(certificate), false);
     }
     if (!ofCluster) {

@@ -10,7 +10,7 @@ public sealed interface ClientIdentity {
   /**
    * The certificate is valid for this cluster.
    *
-   * @param name of the user or the member that owns the certificate
+   * @param name the name of the user or the member that owns the certificate
    * @param isMember whether the cluster's CA issued the certificate for a member
    */
   record Known(String name, boolean isMember) implements ClientIdentity {
@@ -19,7 +19,7 @@ public sealed interface ClientIdentity {
       return (isMember ? "member " : "user ") + name;
     }
 
-    /** The owner in log entries. A member may do everything. */
+    /** The principal that log entries record for this client. A member has all permissions. */
     Principal toPrincipal() {
       return isMember ? new Principal(Principal.NODES, name) : new Principal(name, "");
     }

@@ -48,8 +48,8 @@ public final class ClientPortTls {
    * The sources of the certificates.
    *
    * @param cluster the node's certificate and the CA of the cluster
-   * @param clients a certificate only for the client port, and a CA only for clients; null if the
-   *     port uses those of the cluster
+   * @param clients a separate certificate for the client port and a separate CA for clients; null
+   *     if the port uses the cluster's certificate and CA
    */
   public record Certificates(TlsSource cluster, @Nullable TlsSource clients) {}
 

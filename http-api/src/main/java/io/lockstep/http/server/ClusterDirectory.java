@@ -13,7 +13,7 @@ public interface ClusterDirectory {
   /** The cluster's id; null while it is unknown. */
   @Nullable String clusterId();
 
-  /** The members at the first start, in the order of their ids. */
+  /** The members that formed the cluster, sorted by id. */
   List<NodeId> founders();
 
   /**

@@ -22,7 +22,7 @@ public final class Connection {
   private final int limitReached;
   private long idleSinceNanos;
 
-  /** When the client last read data, or had read all of it. */
+  /** The last time at which the client read data or had nothing left to read. */
   private long lastReadNanos;
 
   private boolean sawRequest;
@@ -39,7 +39,7 @@ public final class Connection {
   /**
    * Creates the state of a new connection.
    *
-   * @param limitReached the limit on connections that this one exceeds; 0 for none
+   * @param limitReached the connection limit that this connection exceeds; 0 if it exceeds none
    */
   Connection(HttpConnection connection, HttpLoop loop, int limitReached, long nowNanos) {
     this.connection = connection;
@@ -51,7 +51,7 @@ public final class Connection {
     loop.addConnection(this);
   }
 
-  /** The limit on connections that this one exceeds; 0 for none. */
+  /** The connection limit that this connection exceeds; 0 if it exceeds none. */
   int limitReached() {
     return limitReached;
   }
@@ -88,24 +88,24 @@ public final class Connection {
   }
 
   /**
-   * Called when the response to the open request announces that the connection closes. Later
-   * requests on this connection are ignored.
+   * Records that the response to the open request has {@code Connection: close}. Later requests on
+   * this connection are ignored.
    */
   void announceClose() {
     closeAnnounced = true;
   }
 
-  /** Whether a response has announced that the connection closes: new requests must be ignored. */
+  /** Whether a response had {@code Connection: close}. If so, new requests must be ignored. */
   boolean hasAnnouncedClose() {
     return closeAnnounced;
   }
 
-  /** Closes the connection when the open request has its response. */
+  /** Closes the connection after the response to the open request. */
   void closeAfterAnswer() {
     closeWhenIdle = true;
   }
 
-  /** Closes the connection when it has no open request, perhaps at once. */
+  /** Closes the connection now if it is idle, otherwise after the open request. */
   void closeWhenIdle() {
     closeWhenIdle = true;
     if (exchange == null) {
@@ -164,7 +164,7 @@ public final class Connection {
     abort();
   }
 
-  /** Ends the open request if it waits or streams, and its client has lost a permission for it. */
+  /** Ends a waiting or streaming request if its client has lost a required permission. */
   void recheckPermissions() {
     Exchange open = exchange;
     if (open != null) {
@@ -193,7 +193,7 @@ public final class Connection {
     return unsent;
   }
 
-  /** How long ago the client last read data, or had read all of it. */
+  /** How long data has been waiting without the client reading any of it. */
   long stalledNanos(long nowNanos) {
     return nowNanos - lastReadNanos;
   }

@@ -18,8 +18,8 @@ public final class ConnectionLimit {
   /**
    * Counts a new connection, unless a limit is reached.
    *
-   * @return 0 if the connection was counted; then call {@link #closed} when the connection closes.
-   *     Otherwise the limit that is reached
+   * @return the limit that was reached, or 0 if the connection was counted. After 0, call {@link
+   *     #closed} when the connection closes
    */
   public int opened(String address) {
     if (open.incrementAndGet() > max) {

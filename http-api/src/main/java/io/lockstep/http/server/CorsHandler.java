@@ -6,9 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets pages of the configured origins use this API (CORS): a browser gives them the responses with
- * their headers, and sends requests that it would otherwise block. Without configured origins,
- * responses have no CORS headers.
+ * Adds CORS headers, so that browsers let pages of the configured origins call this API and read
+ * its responses and their headers. Without configured origins, responses have no CORS headers.
  */
 final class CorsHandler {
   private static final int NO_CONTENT = 204;

@@ -35,8 +35,8 @@ public final class Exchange {
   private static final int FIRST_BODY_BYTES_MAX = 16 << 10;
 
   /**
-   * Only response bodies above this size count as unsent bytes. Each connection has at most one
-   * smaller unsent body.
+   * Only response bodies above this size count as unsent bytes. Smaller ones need no limit, because
+   * a connection has at most one of them unsent.
    */
   private static final int LARGE_BODY_BYTES = 16 << 10;
 
@@ -50,10 +50,10 @@ public final class Exchange {
   private final @Nullable String traceId;
   private final String id;
 
-  /** When the whole request had arrived. */
+  /** When the last byte of the request arrived. */
   private long arrivedNanos;
 
-  /** The time for which the response may wait without being logged as slow. */
+  /** The wait that the client requested. It does not count when slow writes are logged. */
   private long waitNanos;
 
   private @Nullable Target target;
@@ -176,8 +176,8 @@ public final class Exchange {
   }
 
   /**
-   * Ends a request that waits or streams, because the client has lost a permission. Has no effect
-   * on a request whose result is on its way.
+   * Ends a waiting or streaming request, because the client has lost a permission. Has no effect on
+   * other requests, which get their result soon.
    */
   void revoke(Problem problem) {
     Runnable action = onDisconnect;
@@ -205,7 +205,7 @@ public final class Exchange {
     return id;
   }
 
-  /** Sets the name of the route in metrics and in the log; one of a small fixed set. */
+  /** Sets the route name for metrics and the log. It must come from a small fixed set. */
   public void route(String name) {
     route = name;
   }
@@ -221,7 +221,7 @@ public final class Exchange {
     return startedNanos + TimeUnit.MILLISECONDS.toNanos(millis) + waitNanos;
   }
 
-  /** From now on the response may wait for other clients: it is not logged as slow. */
+  /** Marks this request as waiting for other clients, so that it is never logged as slow. */
   public void waitForClients() {
     waitNanos = Long.MAX_VALUE / 2;
   }
@@ -236,7 +236,7 @@ public final class Exchange {
     onDisconnect = action;
   }
 
-  /** Runs a step of this request. An exception becomes the response. */
+  /** Runs a step of this request. If it throws, responds with an error. */
   public void run(Runnable step) {
     try {
       step.run();
@@ -265,10 +265,7 @@ public final class Exchange {
         });
   }
 
-  /**
-   * Runs a step of a long response in a later turn of the loop, unless the exchange is over by
-   * then.
-   */
+  /** Runs a step of a long response in a later loop turn, unless the exchange is over by then. */
   public void later(Runnable step) {
     loop.later(
         () -> {
@@ -304,7 +301,7 @@ public final class Exchange {
     }
   }
 
-  /** The whole body has arrived: from now on, this node is responsible for any delay. */
+  /** Records that the whole body has arrived. The time of a slow write counts from here. */
   void bodyRead() {
     arrivedNanos = serverContext.nodeInfo().nanoTime();
   }
@@ -320,7 +317,7 @@ public final class Exchange {
     return Problem.of(code, "at most " + bytesMax + " bytes are accepted").with("limit", bytesMax);
   }
 
-  /** An empty writer. Its text must be sent before the next call of this method. */
+  /** Clears and returns the loop's shared writer. Send its text before calling this again. */
   public JsonWriter json() {
     return loop.scratch();
   }
@@ -331,7 +328,7 @@ public final class Exchange {
     return this;
   }
 
-  /** Adds a header of the request to Vary: the response depends on it. */
+  /** Adds {@code name} to {@code Vary}, because the response depends on that request header. */
   public void varies(CharSequence name) {
     String others = response.headers().get(HttpHeaders.VARY);
     response.putHeader(HttpHeaders.VARY, others == null ? name : others + ", " + name);
@@ -414,7 +411,7 @@ public final class Exchange {
     }
   }
 
-  /** Whether a stream ends with its connection, as HTTP/1.0 has no chunked encoding. */
+  /** Whether only closing the connection can end a stream. HTTP/1.0 has no chunked encoding. */
   private boolean endsWithConnection() {
     return request.version() == HttpVersion.HTTP_1_0;
   }
@@ -426,8 +423,8 @@ public final class Exchange {
   }
 
   /**
-   * Announces in the response that the connection closes. The client may then send its next
-   * requests again on another connection, so this node must ignore them.
+   * Adds {@code Connection: close} to the response. The client may then resend its pipelined
+   * requests on another connection, so this node must ignore them on this one.
    */
   private void announceClose() {
     connection.announceClose();
@@ -437,7 +434,7 @@ public final class Exchange {
         nothing -> response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE));
   }
 
-  /** Sets the load of the leader, from 0 to 1,000: how slowly it committed the request. */
+  /** Sets the leader's load, from 0 to 1,000, as derived from this request's commit time. */
   public void leaderLoad(int thousandths) {
     leaderLoad = thousandths;
   }
@@ -446,12 +443,12 @@ public final class Exchange {
     return leaderLoad;
   }
 
-  /** Errors from now on contain {@code revision}, not the current one. */
+  /** Makes later error responses report {@code revision} instead of the current revision. */
   public void errorRevision(long revision) {
     errorRevision = revision;
   }
 
-  /** Errors from now on have the format of another API. */
+  /** Makes later error responses use the format of another API, such as etcd's. */
   public void errorsAs(ErrorFormat format) {
     errorFormat = format;
   }
@@ -580,9 +577,7 @@ public final class Exchange {
     return new RequestLog.Label(route, id, traceId);
   }
 
-  /**
-   * Logs a write that took too long. Reads may be large, and streams long, so they are not logged.
-   */
+  /** Logs a write that took too long. Skips reads, because large reads and streams take long. */
   private void logIfSlow(int status, long nowNanos) {
     long nanos = nowNanos - arrivedNanos - waitNanos;
     long limit = TimeUnit.MILLISECONDS.toNanos(loop.options().times().slowWriteMillis());

@@ -4,9 +4,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The connections of a loop that exceed a limit. Each gets one response. The loop keeps at most
- * {@link #MAX} of them. Before it adds another one, it closes the oldest, which has had time to
- * send its request.
+ * The connections that a loop accepted above a connection limit. Each gets one response. The loop
+ * keeps at most {@link #MAX} of them. When it has that many, it closes the oldest, whose client has
+ * had the most time to send a request.
  */
 final class ExtraConnections {
   static final int MAX = 256;

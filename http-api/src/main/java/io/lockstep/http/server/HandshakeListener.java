@@ -45,13 +45,13 @@ final class HandshakeListener extends ChannelInboundHandlerAdapter {
         loop.log().client(address, reason(failure), loop.sweptNanos());
       }
     } else if (event instanceof SslCloseCompletionEvent) {
-      // The client has stopped sending. A connection without TLS is closed then too.
+      // The client has stopped sending. Close the connection, as happens without TLS.
       var _ = context.close();
     }
     context.fireUserEventTriggered(event);
   }
 
-  /** Ignores the errors of a failed handshake: it was logged, and its connection is closed. */
+  /** Ignores errors after a failed handshake, which is already logged and disconnected. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (succeeded) {

@@ -48,7 +48,7 @@ public final class HttpLoop {
   /** Whether the rest of {@link #tasks} is scheduled for the next turn. */
   private boolean tasksScheduled;
 
-  /** The time of the last sweep: exact enough to limit the number of log lines. */
+  /** The time of the last sweep. It is precise enough for rate-limiting the log. */
   private long sweptNanos;
 
   /**
@@ -134,7 +134,7 @@ public final class HttpLoop {
     return count;
   }
 
-  /** Ends everything that takes too long; called a few times per second. */
+  /** Enforces the timeouts of requests and connections. Called a few times per second. */
   public void sweep(long nowNanos) {
     sweptNanos = nowNanos;
     removeFinished(bodies, body -> body.expireAt(nowNanos));
@@ -199,7 +199,7 @@ public final class HttpLoop {
     }
   }
 
-  /** Logs an exception that {@code work} must not throw. */
+  /** Logs an unexpected exception from the step that {@code work} names. */
   public void failed(String work, RuntimeException cause) {
     log.bug(work, cause, sweptNanos);
   }
@@ -221,7 +221,7 @@ public final class HttpLoop {
     return log;
   }
 
-  /** The time of the last sweep, which is exact enough for the log. */
+  /** The time of the last sweep, which is precise enough for rate-limiting the log. */
   long sweptNanos() {
     return sweptNanos;
   }

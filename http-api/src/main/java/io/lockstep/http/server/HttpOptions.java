@@ -32,17 +32,17 @@ public record HttpOptions(
   /**
    * Limits on sizes and counts.
    *
-   * @param headerBytesMax the headers of a request; above this limit, the response is 431
-   * @param targetBytesMax the first line of a request; above this limit, the response is 414
-   * @param bodyBytesMax the body of a request; above this limit, the response is 413
-   * @param bodiesBytesMax all request bodies that are being read, shared equally by the loops;
-   *     above this limit, the response is 503
+   * @param headerBytesMax the maximum size of a request's headers; larger ones get status 431
+   * @param targetBytesMax the maximum size of a request line; a longer one gets status 414
+   * @param bodyBytesMax the maximum size of a request body; a larger one gets status 413
+   * @param bodiesBytesMax the maximum total size of the bodies being read, divided equally among
+   *     the loops; a request that would exceed it gets status 503
    * @param pageBytesMax the approximate size of one page of a range
-   * @param streamBytesMax the unread bytes of one client at which its stream pauses
-   * @param unsentBytesMax the unread bytes of all clients; above half of this limit, clients that
-   *     do not read are disconnected
-   * @param connectionsMax all connections
-   * @param connectionsPerAddressMax connections from one address
+   * @param streamBytesMax a stream pauses when its client has this many unread bytes
+   * @param unsentBytesMax the limit on the unread bytes of all clients together; above half of this
+   *     limit, clients that do not read are disconnected
+   * @param connectionsMax the maximum number of connections
+   * @param connectionsPerAddressMax the maximum number of connections from one address
    */
   public record Sizes(
       int headerBytesMax,
@@ -77,11 +77,11 @@ public record HttpOptions(
   }
 
   /**
-   * Limits on times.
+   * Timeouts and intervals.
    *
-   * @param bodyMillisMax the time in which a body must arrive; after it, the response is 408
-   * @param firstRequestMillisMax the time in which the first request of a connection must arrive
-   * @param idleMillisMax the time for which a connection may have no request
+   * @param bodyMillisMax how long a body may take to arrive; a slower one gets status 408
+   * @param firstRequestMillisMax how long a new connection may take to send its first request
+   * @param idleMillisMax how long a connection may stay idle between requests
    * @param streamStalledMillisMax the time after which a client that reads nothing is disconnected
    * @param progressMillis the time between the progress messages of a watch, accurate to about a
    *     quarter of a second
@@ -108,7 +108,7 @@ public record HttpOptions(
 
   public HttpOptions {
     Invariant.check(port >= 0 && port <= 65_535, "a port is a 16-bit number");
-    Invariant.check(loops > 0, "at least one loop serves");
+    Invariant.check(loops > 0, "there is at least one event loop");
     originsAllowed = List.copyOf(originsAllowed);
   }
 
@@ -123,7 +123,7 @@ public record HttpOptions(
     return new HttpOptions(host, port, 1, Sizes.DEFAULT, Times.DEFAULT, List.of());
   }
 
-  /** The address to listen on. The servers of all loops share it, also if it is any free port. */
+  /** The address to listen on. The servers of all loops share it, even if {@code port} is 0. */
   public SocketAddress address() {
     return port == 0
         ? SocketAddress.sharedRandomPort(1, host)
@@ -131,8 +131,8 @@ public record HttpOptions(
   }
 
   /**
-   * Creates the TLS of the port; null for plain HTTP. It computes as many handshakes at a time as
-   * there are loops.
+   * Creates the TLS support for the port; null for plain HTTP. It has one handshake thread per
+   * event loop.
    */
   public @Nullable ClientPortTls clientTls(Vertx vertx) {
     return tls == null ? null : new ClientPortTls(vertx, tls, loops);
@@ -174,7 +174,7 @@ public record HttpOptions(
     return new HttpOptions(host, port, loops, sizes, times, origins, tls);
   }
 
-  /** The same options with one event loop and plain HTTP, for a socket of this machine. */
+  /** The same options with one event loop and plain HTTP, for a Unix socket. */
   public HttpOptions forLocalSocket() {
     return new HttpOptions(host, port, 1, sizes, times, originsAllowed, null);
   }
@@ -187,7 +187,8 @@ public record HttpOptions(
   /**
    * The same options with TLS and a separate certificate for the client port.
    *
-   * @param cluster the node's certificate and the cluster's CA, whose certificates are accepted too
+   * @param cluster the node's certificate and the cluster's CA. Client certificates from this CA
+   *     are accepted too
    * @param clients the certificate of the port, and a separate CA for clients, whose certificates
    *     may contain any name
    */

@@ -36,7 +36,7 @@ public final class Keys {
     return encoded;
   }
 
-  /** The problem of a request for a compacted revision. */
+  /** The error for a request that reads a compacted revision. */
   public static Problem compacted(KvView view) {
     long oldest = view.compactedRevision() + 1;
     return Problem.of(
@@ -86,9 +86,9 @@ public final class Keys {
   }
 
   /**
-   * Writes the position of the next page, which begins after the key {@code last}, into an open
-   * object. At the first level, a member of the first release may serve the next page. Such a
-   * member accepts only a key, not a {@link PageCursor}.
+   * Writes the field {@code next} into an open object. The next page begins after the key {@code
+   * last}. While the cluster is at the first level, the client may request that page from a member
+   * that runs the first release. Such a member accepts only a key, not a {@link PageCursor}.
    */
   public static void writeNext(JsonWriter json, KvView view, Bytes last) {
     if (view.level() == Level.FIRST) {

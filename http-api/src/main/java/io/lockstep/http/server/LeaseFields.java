@@ -7,12 +7,12 @@ import java.util.concurrent.TimeUnit;
 
 /** The fields in every response about a lease: how long it lasts, and when to renew it. */
 public final class LeaseFields {
-  /** The least share of the remaining time after which to renew, in thousandths. */
+  /** The earliest renewal time, in thousandths of the lease's remaining time. */
   private static final int SHARE_MIN = 300;
 
   private static final int SHARE_SPREAD = 50;
 
-  /** The most that the load of the leader adds to that share, in thousandths. */
+  /** How much later a fully loaded leader makes the renewal, in the same unit. */
   private static final int SHARE_LOAD_MAX = 250;
 
   private static final int WHOLE = 1_000;

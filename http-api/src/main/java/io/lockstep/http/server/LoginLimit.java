@@ -16,7 +16,7 @@ public final class LoginLimit {
   private static final long REMOVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** No user has this name. It stands for all users. */
+  /** The user name under which attempts for all users are counted. No real user has it. */
   private static final String ALL_USERS = "";
 
   private record Origin(String user, String address) {}

@@ -7,12 +7,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Runs long tasks of an event loop in short steps. In each turn of the loop, all steps together get
- * a fixed time. Between two turns, the loop reads and serves the requests that have arrived. Owned
- * by the loop.
+ * Runs long tasks of an event loop in short steps. In each turn of the loop, the steps share a
+ * fixed time budget. Between two turns, the loop reads and serves the requests that have arrived.
+ * Owned by the loop.
  */
 final class LongWork {
-  /** The time for all steps in one turn of the loop. */
+  /** The time budget for all steps in one turn of the loop. */
   static final long SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final Queue<Runnable> steps = new ArrayDeque<>();
@@ -45,7 +45,7 @@ final class LongWork {
 
   private void runTurn() {
     long started = nanoTime.getAsLong();
-    // Steps added during this turn wait for the next, so that no task takes the time of the others.
+    // Steps added during this turn wait for the next turn, so that no task starves the others.
     for (int remaining = steps.size(); remaining > 0; remaining--) {
       steps.remove().run();
       if (nanoTime.getAsLong() - started >= SHARE_NANOS) {

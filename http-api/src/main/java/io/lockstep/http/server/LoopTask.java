@@ -3,8 +3,8 @@ package io.lockstep.http.server;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task for an {@link HttpLoop}, and its own node in the linked list that is the loop's inbox.
- * Post it again only after it has begun to run.
+ * A task for an {@link HttpLoop}. The loop's inbox is a linked list of the tasks themselves, so do
+ * not post a task again before it has begun to run.
  */
 public abstract class LoopTask {
   @Nullable LoopTask next;

@@ -112,8 +112,9 @@ public final class Mutations {
   }
 
   /**
-   * The problem of a failure. The problem of a retry contains the outcome of the first attempt.
-   * That attempt may have been applied, even if the retry fails because the grant has ended since.
+   * Converts a failure to a problem. For a retry, the problem reports the outcome of the first
+   * attempt. That attempt may have been applied, even if the retry fails because the grant has
+   * ended since.
    */
   public static Problem problem(
       AppliedResult applied, Failure failure, @Nullable KeyCondition condition) {
@@ -138,13 +139,13 @@ public final class Mutations {
             .end());
   }
 
-  /** Casts a success to the type that the command has. Any other type is a bug. */
+  /** Casts {@code success} to the command's result type. Any other type is a bug. */
   public static <T extends Result.Success> T expect(Class<T> kind, Result.Success success) {
     Invariant.check(kind.isInstance(success), "the type of a result matches its command");
     return kind.cast(success);
   }
 
-  /** The exception for a success of a type that the command does not have, which is a bug. */
+  /** The exception to throw if the type of {@code success} does not match its command: a bug. */
   public static IllegalStateException unexpected(Result.Success success) {
     return new IllegalStateException("unexpected " + success.getClass().getSimpleName());
   }

@@ -1,6 +1,9 @@
 package io.lockstep.http.server;
 
-/** The data about this node in every response, and its clocks. Callable from any thread. */
+/**
+ * Provides this node's clocks and the node data that every response contains. Callable from any
+ * thread.
+ */
 public interface NodeInfo {
   /** The id of this node. */
   String node();

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It is not enough that the origin of a request equals its {@code Host}. The owner of a domain
  * can point it to this node after a browser has loaded a page from there (DNS rebinding). So the
  * host must be one that no other party can own: an address, {@code localhost}, or the announced
- * name of this node. With TLS, the browser has checked the host by the node's certificate.
+ * name of this node. With TLS, the browser has already verified the host against the node's
+ * certificate.
  */
 public final class OriginCheck {
   private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-f:.]+]");

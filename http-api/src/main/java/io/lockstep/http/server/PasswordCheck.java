@@ -12,9 +12,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Checks passwords, and remembers which were right. A hash takes long to compute, so on a busy
- * machine a client may stop waiting for its login. The login that it sends next is answered at
- * once. Only digests with a key that never leaves this object are remembered. Thread-safe.
+ * Checks passwords, and caches the correct ones. Hashing is slow, so on a busy machine a client's
+ * login may time out. The cache lets its next attempt succeed at once. The cache holds only HMACs,
+ * and their key never leaves this object. Thread-safe.
  */
 public final class PasswordCheck {
   private static final int REMEMBERED_MAX = 1_000;
@@ -23,8 +23,8 @@ public final class PasswordCheck {
   private final BiPredicate<Bytes, String> hashing;
   private final SecretKeySpec key;
 
-  /** The digests of right passwords with their hashes. */
-  private final Set<Bytes> right = ConcurrentHashMap.newKeySet();
+  /** One HMAC for each verified pair of stored hash and password. */
+  private final Set<Bytes> verified = ConcurrentHashMap.newKeySet();
 
   PasswordCheck() {
     this(PasswordHash::matches);
@@ -43,15 +43,15 @@ public final class PasswordCheck {
    */
   public boolean matches(Bytes hash, String password) {
     Bytes digest = digest(hash, password);
-    if (right.contains(digest)) {
+    if (verified.contains(digest)) {
       return true;
     }
     boolean matches = hashing.test(hash, password);
     if (matches) {
-      if (right.size() >= REMEMBERED_MAX) {
-        right.clear();
+      if (verified.size() >= REMEMBERED_MAX) {
+        verified.clear();
       }
-      right.add(digest);
+      verified.add(digest);
     }
     return matches;
   }

@@ -23,7 +23,10 @@ public final class PasswordHash {
 
   private PasswordHash() {}
 
-  /** Hashes a password with a new salt. With an empty one, the user cannot log in. */
+  /**
+   * Hashes a password with a new salt. An empty password gives an empty hash, which matches no
+   * password.
+   */
   public static Bytes of(String password) {
     if (password.isEmpty()) {
       return Bytes.EMPTY;
@@ -40,8 +43,8 @@ public final class PasswordHash {
   }
 
   /**
-   * Whether {@code hash} was made from this password. False for an empty hash, after the same time,
-   * so that clients cannot find out which users exist.
+   * Whether {@code hash} was made from this password. Returns false for an empty hash, but takes
+   * just as long, so that clients cannot find out which users exist.
    */
   static boolean matches(Bytes hash, String password) {
     if (hash.isEmpty()) {

@@ -40,6 +40,6 @@ public abstract class ReadTask extends LoopTask implements ReadCallback {
     }
   }
 
-  /** Called on the loop if the client still waits. {@code refused} is null on success. */
+  /** Called on the loop if the client is still waiting. {@code refused} is null on success. */
   protected abstract void answered(@Nullable RequestRefusal refused);
 }

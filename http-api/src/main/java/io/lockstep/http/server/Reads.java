@@ -52,7 +52,7 @@ public final class Reads {
         });
   }
 
-  /** Like {@link Reading}, for responses that differ if the state may be old. */
+  /** Like {@link Reading}, for responses that differ between stale reads and other reads. */
   public interface StaleReading {
     /**
      * Called on the event loop of the exchange.
@@ -62,7 +62,7 @@ public final class Reads {
     void read(Exchange exchange, KvView view, boolean stale);
   }
 
-  /** As {@link #read}, for responses that depend on whether the state may be old. */
+  /** As {@link #read}, for responses that differ between stale reads and other reads. */
   public void readStale(Exchange exchange, Consistency wanted, Need need, StaleReading reading) {
     boolean stale = wanted instanceof Consistency.Stale;
     read(exchange, wanted, need, (x, view) -> reading.read(x, view, stale));
@@ -72,7 +72,7 @@ public final class Reads {
    * Reads a state that is as new as {@code wanted}, or responds with the reason why that is
    * impossible.
    *
-   * @param need the permission that the client needs, by the state that is read
+   * @param need the permission that the client needs; checked against the state that is read
    */
   public void read(Exchange exchange, Consistency wanted, Need need, Reading reading) {
     read(exchange, wanted, 0, need, reading);
@@ -80,8 +80,8 @@ public final class Reads {
 
   /**
    * As {@link #read(Exchange, Consistency, Need, Reading)}, for the state at a past revision. Other
-   * nodes may have reached that revision earlier, so a weak read waits until this node has reached
-   * it.
+   * nodes may have reached that revision earlier, so a stale or bounded read waits until this node
+   * has reached it.
    *
    * @param atRevision 0 for the current state
    */
@@ -138,8 +138,9 @@ public final class Reads {
   }
 
   /**
-   * Checks the permission before the state is read. A weak read may find an old state without a new
-   * permission, so it is then repeated with the current state.
+   * Wraps {@code reading} in a permission check. A stale or bounded read may see a state from
+   * before the permission was granted. So if the check fails, such a read is repeated as a
+   * linearizable read.
    */
   private Reading checked(Consistency wanted, Need need, Reading reading) {
     return (exchange, view) -> {
@@ -176,8 +177,8 @@ public final class Reads {
   }
 
   /**
-   * Reads {@code state}, this node's own state. The response to a weak read contains the age of the
-   * state. Throws if the state is too old.
+   * Reads {@code state}, this node's own state. The response to a stale or bounded read contains
+   * the age of the state. Throws if the state is too old.
    */
   public static void local(
       Exchange exchange, Consistency wanted, LocalState state, Reading reading) {

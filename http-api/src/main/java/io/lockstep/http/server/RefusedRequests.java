@@ -8,19 +8,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the requests to this node for which the client had no permission. So an administrator can
- * find missing permissions before they are enforced. Thread-safe.
+ * Counts the requests to this node for which the client had no permission. This lets an
+ * administrator find missing permissions before they are enforced. Thread-safe.
  */
 public final class RefusedRequests {
   private static final int KINDS_MAX = 1_000;
 
-  /** So that one client with many names does not hide the others. */
+  /** Keeps one client that requests many different objects from filling the whole table. */
   private static final int KINDS_PER_CLIENT_MAX = 100;
 
   /**
    * Requests that are counted together.
    *
-   * @param address of the client
+   * @param address the address of the client
    * @param missing the first permission that the client did not have
    */
   public record Kind(String user, String address, String route, Need missing) {}
@@ -30,7 +30,7 @@ public final class RefusedRequests {
 
   private final Map<Kind, LongAdder> counts = new ConcurrentHashMap<>();
 
-  /** Counts a request. Kinds above the limit are not stored. */
+  /** Counts a request. Ignores a new kind if a limit on kinds is reached. */
   void add(Kind kind) {
     LongAdder count = counts.get(kind);
     if (count == null) {

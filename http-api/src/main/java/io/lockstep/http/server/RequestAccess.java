@@ -27,9 +27,9 @@ public final class RequestAccess {
   private boolean allowed;
 
   /**
-   * Creates the access of a request.
+   * Creates the access state of one request.
    *
-   * @param control null while the node starts, when it serves no data
+   * @param control null while the node is starting and serves no data yet
    */
   RequestAccess(Exchange exchange, @Nullable AccessControl control) {
     this.exchange = exchange;
@@ -37,7 +37,7 @@ public final class RequestAccess {
   }
 
   private AccessControl control() {
-    return Invariant.present(control, "a node that serves data has users and roles");
+    return Invariant.present(control, "a node that serves data has access control");
   }
 
   /** The client, identified by its token or its certificate. */
@@ -60,26 +60,26 @@ public final class RequestAccess {
     caller = null;
   }
 
-  /** Creates the log entry's request for a command of this client. */
+  /** Wraps a command of this client in the {@link Request} that goes into the log. */
   public Request request(@Nullable RequestKey key, Command command) {
-    // This node may have identified the client again since it read the key.
+    // Use the current user: the client may have been identified again since the key was read.
     RequestKey own = key == null ? null : new RequestKey(user(), key.text(), key.fingerprint());
     return new Request(caller().principal().text(), own, command);
   }
 
-  /** Runs {@code then} if the client may submit {@code command}, now or after a moment. */
+  /** Runs {@code then} if the client may submit {@code command}. May run it asynchronously. */
   public void whenAllowed(Command command, Runnable then) {
     control().whenAllowed(exchange, new AccessCheck.ForCommand(command), then);
   }
 
-  /** Runs {@code then} if the client has the permission for {@code need}, now or after a moment. */
+  /** Runs {@code then} if the client has the permission {@code need}. May run it asynchronously. */
   public void whenAllowed(Need need, Runnable then) {
     control().whenAllowed(exchange, new AccessCheck.ForNeed(need), then);
   }
 
   /**
    * As {@link #whenAllowed(Need, Runnable)}, for a change that is not checked again when it is
-   * applied, because it is no command of the state machine.
+   * applied, because it is not a state machine command.
    */
   public void whenAllowedNow(Need need, Runnable then) {
     control().whenAllowedNow(exchange, new AccessCheck.ForNeed(need), then);
@@ -90,7 +90,7 @@ public final class RequestAccess {
     control().require(exchange, view, new AccessCheck.ForNeed(need));
   }
 
-  /** Whether {@code view} refuses the client the permission for {@code need}. */
+  /** Whether {@link #require} would throw. */
   boolean isRefused(KvView view, Need need) {
     return control().isRefused(exchange, view, new AccessCheck.ForNeed(need));
   }
@@ -104,24 +104,24 @@ public final class RequestAccess {
     return control().logins();
   }
 
-  /** Checks passwords; all loops share it. */
+  /** Returns the password checker, which all loops share. */
   public PasswordCheck passwords() {
     return control().passwords();
   }
 
-  /** The user for whom the client tries to log in; null for all other requests. */
+  /** The user name of a login attempt; null for all other requests. */
   @Nullable String loginUser() {
     return login;
   }
 
-  /** How the client was identified, for people. */
+  /** How the client was identified, in human-readable form. */
   public String credential() {
     return caller().credential();
   }
 
   /**
-   * Lets the request continue without a certificate if the client has proved that it acts for a
-   * user who exists. The request ends when that is no longer so.
+   * Returns whether the client has a valid token of an existing user, and so needs no certificate.
+   * If so, {@link #recheck} ends the request when the token or the user is no longer valid.
    */
   boolean replacesCertificate() {
     needsToken = control != null && caller().isAuthenticated() && control.isKnown(exchange);
@@ -133,20 +133,23 @@ public final class RequestAccess {
     return control != null && control.isEnforced();
   }
 
-  /** Whether the client has a permission, in every mode. */
+  /** Whether the client has the permission {@code need}, whether or not it is enforced. */
   public boolean allows(KvView view, Need need) {
     return view.authorization(caller().principal().text()).allows(need);
   }
 
-  /** Refuses clients that are not known. For requests that show a client only its own data. */
+  /**
+   * Throws if permissions are enforced and the client is unknown. For requests that show a client
+   * only its own data.
+   */
   public void requireKnown(KvView view) {
     control().requireKnown(exchange, view);
     allowed = true;
   }
 
   /**
-   * Decides which parts of a response the client may see; null if it may see all, because
-   * permissions are not enforced.
+   * Returns the client's permissions, for filtering a response. Returns null if permissions are not
+   * enforced, so that the client may see everything.
    */
   public @Nullable Authorization reader(KvView view) {
     return control().reader(exchange, view);
@@ -176,8 +179,8 @@ public final class RequestAccess {
   }
 
   /**
-   * Throws if a response would show data although no permission was checked. That is a bug, and
-   * must not show the data.
+   * Throws if permissions are enforced and a successful response is about to be sent without a
+   * permission check. This keeps such a bug from leaking data.
    */
   void requireChecked(int status) {
     boolean success = status / 100 == 2;
@@ -185,7 +188,7 @@ public final class RequestAccess {
         !success || allowed || !isEnforced(), "permissions are checked before a response");
   }
 
-  /** Ends the request if it waits or streams, and the client has lost a permission for it. */
+  /** Ends a waiting or streaming request if the client has lost a required permission. */
   void recheck() {
     if (needsToken && !control().isKnown(exchange)) {
       exchange.revoke(AccessControl.unauthenticated(exchange));

@@ -158,7 +158,7 @@ public final class RequestDispatcher {
   private static Problem tooMany(int limit) {
     return Problem.of(
             ProblemCode.TOO_MANY_CONNECTIONS,
-            "too many connections are open, in all or from your address: close some, or raise"
+            "too many connections are open, in total or from your address: close some, or raise"
                 + " --connections or --connections-per-address")
         .with("limit", limit)
         .retryAfter(retryMillis());

@@ -5,7 +5,7 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads and drops the rest of a request that already has its response. Many clients read the
+ * Reads and drops the rest of a request that has already been answered. Many clients read the
  * response only after they have sent everything. If the connection closed earlier, it would be
  * reset, and the response lost. The drainer stops at the end of the request, or earlier if the
  * client sends too much, takes too long, or sends nothing.

@@ -3,8 +3,8 @@ package io.lockstep.http.server;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the id of a request: the header {@code Request-Id} if it is valid; otherwise the trace
- * id; without a trace, a generated id.
+ * Chooses the id of a request. Uses the {@code Request-Id} header if it is valid, otherwise the
+ * trace id. Without either, generates an id.
  */
 final class RequestIds {
   private static final int LENGTH_MAX = 64;

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@code Idempotency-Key} of a request, and computes the digest by which a retry can be
- * distinguished from another request with the same key.
+ * Reads the {@code Idempotency-Key} of a request, and computes a digest of the request. The digest
+ * tells a retry from a different request with the same key.
  */
 public final class RequestKeys {
   private RequestKeys() {}
@@ -38,8 +38,8 @@ public final class RequestKeys {
       return null;
     }
     Bytes text = IdempotencyKey.parse(header);
-    // The digest of the first release, to recognize the retry of a request that was sent before an
-    // upgrade.
+    // Compute this digest as the first release does, so that a retry is recognized even if the
+    // first attempt was sent before an upgrade.
     Bytes digest =
         IdempotencyKey.digest(
             Arrays.asList(
@@ -56,7 +56,7 @@ public final class RequestKeys {
     return new RequestKey(exchange.access().user(), text, digests);
   }
 
-  /** The digest of the normal form of a request, which is the same for all its spellings. */
+  /** The digest of the normalized request. Equivalent requests have the same digest. */
   private static Bytes meaningDigest(Exchange exchange, @Nullable String type, Bytes body) {
     return IdempotencyKey.digest(
         Arrays.asList(

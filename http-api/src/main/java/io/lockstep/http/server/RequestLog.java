@@ -10,9 +10,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes log lines about single requests: errors of the server, slow writes, and the audit log. A
  * line contains ids, the route and the error code of a request, but no key, value, header or error
- * detail; only an audit line names what was changed. Each kind of line except the audit log is
- * limited to a few lines per second, or per minute for mistakes of clients, so that an overload
- * does not fill the log too. Owned by a loop.
+ * detail; only an audit line names what was changed. All lines except audit lines are rate-limited,
+ * so that an overload does not flood the log. Each kind gets a few lines per second; client
+ * mistakes get a few per minute. Owned by a loop.
  */
 final class RequestLog {
   private static final Logger LOGGER = LoggerFactory.getLogger(Exchange.class);
@@ -53,7 +53,8 @@ final class RequestLog {
 
     /**
      * Decides whether a line may be written now. Returns null if the line must be omitted.
-     * Otherwise returns the end of the line: the number of lines omitted before it, if any.
+     * Otherwise returns a suffix that says how many lines were omitted before it; empty if none
+     * were.
      */
     @Nullable String admit(long nowNanos) {
       if (written == 0 || nowNanos - windowStartNanos >= windowNanos) {
@@ -137,8 +138,8 @@ final class RequestLog {
   }
 
   /**
-   * Logs that a client uses this port in a wrong way. The client will retry, so there are only a
-   * few such lines per minute.
+   * Logs that a client uses this port incorrectly. Writes only a few such lines per minute, because
+   * the client will retry.
    *
    * @param mistake the mistake of the client, and how to correct it
    */

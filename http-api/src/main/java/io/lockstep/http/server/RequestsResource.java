@@ -85,9 +85,7 @@ public final class RequestsResource implements Resource {
     };
   }
 
-  /**
-   * Writes the ids and tokens of the first response, so that a client that lost it can continue.
-   */
+  /** Writes the ids and tokens of the first response, for a client that lost that response. */
   private static void writeResult(JsonWriter json, Result result) {
     if (result instanceof Result.LeaseGranted granted) {
       json.field("lease", granted.lease().toString());

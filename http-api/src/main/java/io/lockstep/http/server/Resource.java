@@ -7,7 +7,7 @@ public interface Resource {
    */
   void serve(Exchange exchange);
 
-  /** Whether every client may read this resource, also without credentials. */
+  /** Whether every client may read this resource, even without credentials. */
   default boolean isPublic() {
     return false;
   }

@@ -17,8 +17,8 @@ public final class ResponseStream {
   private boolean resumeScheduled;
 
   /**
-   * The revision of the state from which the response is read. The initial value stands for a
-   * response that needs no past state.
+   * The revision of the state from which the response is read. {@link Long#MAX_VALUE} if the
+   * response needs no past state.
    */
   private long stateRevision = Long.MAX_VALUE;
 
@@ -78,11 +78,11 @@ public final class ResponseStream {
   }
 
   /**
-   * Declares that the response is read from the state at {@code revision}, and so keeps it in
-   * memory. After that state is compacted, only a few slow clients may still read from it. The
-   * responses to the others are ended early.
+   * Declares that the response is read from the state at {@code revision}, which keeps that state
+   * in memory. Once the revision is compacted, only a few slow clients may keep reading (see {@link
+   * RetainedStateLimit}). The streams of other slow clients end early.
    *
-   * @param beforeEnd called before such an end; may write the reason to the stream
+   * @param beforeEnd called before an early end; may write the reason to the stream
    */
   public void readsFrom(long revision, Runnable beforeEnd) {
     stateRevision = revision;
@@ -130,7 +130,7 @@ public final class ResponseStream {
     exchange.cut();
   }
 
-  /** Called during a write to the socket, so the stream continues in a turn of its own. */
+  /** Resumes the stream in a separate task, because this is called inside a socket write. */
   private void sent() {
     if (paused && !resumeScheduled) {
       resumeScheduled = true;

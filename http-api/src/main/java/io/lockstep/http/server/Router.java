@@ -20,13 +20,13 @@ public final class Router {
 
   private final List<Route> routes = new ArrayList<>();
 
-  /** Serves all paths that start with {@code prefix} by {@code resource}. */
+  /** Routes all paths that start with {@code prefix} to {@code resource}. */
   public Router prefix(String prefix, Resource resource) {
     routes.add(new Route(prefix, true, resource));
     return this;
   }
 
-  /** Serves exactly {@code path} by {@code resource}. */
+  /** Routes exactly {@code path} to {@code resource}. */
   public Router exact(String path, Resource resource) {
     routes.add(new Route(path, false, resource));
     return this;

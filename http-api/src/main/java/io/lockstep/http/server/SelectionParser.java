@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the selection of a watch. */
+/** Parses which keys or other objects a watch selects. */
 public final class SelectionParser {
   private static final String KEY = "key";
   private static final String KINDS =
@@ -23,7 +23,7 @@ public final class SelectionParser {
   /**
    * Returns the selection of one name, or of all names that start with {@code name}.
    *
-   * @param kind what the name belongs to, such as {@code key} or {@code lock}; null for a key
+   * @param kind the kind of object, such as {@code key} or {@code lock}; null for a key
    * @param field the parameter or field that contained the kind
    */
   public static Selection of(@Nullable String kind, Bytes name, boolean prefix, String field) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param unsent limits the data that clients leave unread
  * @param retainedStates limits the compacted states that slow clients retain
  * @param tls null if the port uses plain HTTP
- * @param access null while the node starts, when it serves no data
+ * @param access null while the node is starting and serves no data yet
  * @param audit null if there is no audit log
  * @param forAdministrator whether all clients of the port are administrators
  */
@@ -29,7 +29,7 @@ public record ServerContext(
     @Nullable AuditLog audit,
     boolean forAdministrator) {
 
-  /** The same objects for a port with plain HTTP that only an administrator can open. */
+  /** A copy for the admin socket, which has no TLS and treats every client as an administrator. */
   public ServerContext atAdminSocket() {
     return new ServerContext(
         nodeInfo, listener, idPrefix, ids, unsent, retainedStates, null, access, audit, true);

@@ -4,7 +4,7 @@ import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.kv.command.FieldCodec;
 
-/** The parameter and field {@code ttl}: the time to live of a new lease. */
+/** Parses the query parameter or JSON field {@code ttl}, the time to live of a new lease. */
 public final class TimeToLive {
   public static final long TTL_MILLIS_DEFAULT = 15_000;
 
@@ -23,8 +23,8 @@ public final class TimeToLive {
   }
 
   /**
-   * Reduces a duration to the greatest one that a command can contain. The replicas check the
-   * limits of a lease, and refuse even that duration.
+   * Caps a duration at the largest value that a command can encode. The capped value still exceeds
+   * the limit for leases, so the state machine refuses it.
    */
   private static long capped(long millis) {
     return Math.min(millis, FieldCodec.MILLIS_MAX);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the users of the cluster's own tokens. Clients send the same header with each request, so
- * this remembers the valid ones until the users or roles change. All loops share it.
+ * this class caches valid headers until the users or roles change. All loops share it.
  */
 final class TokenUsers {
   private static final int REMEMBERED_MAX = 10_000;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The data written to one connection that this process has not sent yet, because the client does
- * not read. Vert.x has no limit in bytes: it calls a connection full only when sixteen more
- * messages wait behind a full socket. Owned by the connection's loop.
+ * not read. Vert.x has no limit in bytes. It reports a full write queue only when sixteen more
+ * messages are waiting for a full socket. Owned by the connection's loop.
  */
 final class UnsentBytes {
   private final @Nullable Channel channel;

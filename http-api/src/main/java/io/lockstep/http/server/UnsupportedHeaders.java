@@ -33,7 +33,7 @@ public record UnsupportedHeaders(
           "only writes of keys are conditional (PUT and DELETE /v1/kv, /v1/txn, /v1/counters)",
           null);
 
-  /** Refuses all conditions for the same reason. */
+  /** Refuses all conditional headers, and gives {@code reason} for each of them. */
   public static UnsupportedHeaders onAnyCondition(String reason, @Nullable String idempotencyKey) {
     return new UnsupportedHeaders(reason, reason, idempotencyKey);
   }
