@@ -20,8 +20,7 @@ final class Admission {
 
   /**
    * Admits a request if the limits allow it. Call {@link #leave} once for each admitted request.
-   * The limit of bytes applies only to requests that may grow the state, because the others are
-   * small.
+   * The byte limit applies only to requests that may grow the state, because the others are small.
    */
   boolean enter(RequestPriority priority, int bytes) {
     if (stalled && priority.growsState()) {
@@ -44,7 +43,10 @@ final class Admission {
     return outstanding.get();
   }
 
-  /** While this node leads and commits nothing, it refuses requests that may grow the state. */
+  /**
+   * Sets whether this node is a leader that cannot commit. While it is, {@link #enter} refuses
+   * requests that may grow the state.
+   */
   void setStalled(boolean commitsNothing) {
     stalled = commitsNothing;
   }

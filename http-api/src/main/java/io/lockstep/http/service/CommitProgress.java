@@ -8,7 +8,7 @@ final class CommitProgress {
   private long commitIndex;
   private boolean pending;
 
-  /** When the present entries were first seen uncommitted, or the last one was committed. */
+  /** When the commit index last advanced or uncommitted entries appeared, whichever is later. */
   private long sinceNanos;
 
   CommitProgress(long stallMillisMax) {
@@ -17,7 +17,7 @@ final class CommitProgress {
 
   /**
    * Whether uncommitted entries have waited for longer than the limit. The time between two calls
-   * counts only if entries were uncommitted at both: the calls may come late.
+   * counts only if entries were uncommitted at both calls, because a call may be delayed.
    */
   boolean isStalled(long lastIndex, long newCommitIndex, long nowNanos) {
     boolean pendingBefore = pending;

@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the history is compacted, and up to which revision. If the quota is lowered, the
- * history may use all space that the new quota leaves free, for as long as the maximum age of the
- * history. Every node records when the quota is lowered, because it may become leader. Runs on the
- * service loop.
+ * Decides when the history is compacted, and up to which revision. After the quota is lowered, the
+ * history may temporarily exceed its usual share and use all space that the new quota leaves free.
+ * This grace period is as long as the maximum age of the history. Every node records when the quota
+ * is lowered, because it may become leader. Runs on the service loop.
  */
 final class CompactionSchedule {
   /**

@@ -33,9 +33,9 @@ final class ConfirmationReplies {
       TimeUnit.MILLISECONDS.toNanos(WaiterStatus.CONFIRM_MILLIS);
 
   /**
-   * The deadline of a report that a leader requested before the lock is free. Each wait has only
-   * one report in flight. So this deadline is shorter than an election timeout: a new leader can
-   * then get a report of its own.
+   * The timeout of a report that the leader requests before the lock is free. It is shorter than an
+   * election timeout, because each wait has only one report in flight, and an old report must not
+   * block the report to a new leader.
    */
   private static final long EARLY_REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -50,14 +50,14 @@ final class ConfirmationReplies {
   private final GrantWaits<LockWait> waiting;
   private final BiConsumer<LockWait, AppliedResult> onConfirmed;
 
-  /** The waits of disconnected clients whose disconnect the log may not contain yet. */
+  /** The waits whose clients have disconnected. The log may not record that yet. */
   private final Map<LockWait, TicketId> disconnected = new LinkedHashMap<>();
 
   private final int inFlightMax;
   private int inFlight;
 
   /**
-   * Creates an instance without reports.
+   * Creates an instance with no reports in flight.
    *
    * @param waiting the current waits of this node
    * @param onConfirmed receives the result of a report, unless the client has disconnected
@@ -88,7 +88,10 @@ final class ConfirmationReplies {
     }
   }
 
-  /** Reports that the client of {@code ticket} is connected, because its lock will soon be free. */
+  /**
+   * Reports in advance that the client of {@code ticket} is connected. Called when its lock is
+   * about to be released.
+   */
   void confirmEarly(LeaseId lease, TicketId ticket) {
     for (LockWait wait : waiting.serves() ? waiting.all(lease) : List.<LockWait>of()) {
       if (ticket.equals(wait.ticket) && !wait.isAnswered() && !wait.reportInFlight) {

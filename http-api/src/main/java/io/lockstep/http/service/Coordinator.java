@@ -126,8 +126,8 @@ public final class Coordinator {
    * Polls a ticket that was requested with {@code keep}, and waits at most {@code waitMillis} until
    * the ticket is granted or ends.
    *
-   * @param known the result of the last command about the ticket, if it is new enough to replace
-   *     the first poll; null to poll at once
+   * @param known a recent result for the ticket, used in place of the first poll; null to poll at
+   *     once
    * @param deadlineNanos the latest time of the answer; it must leave time for the whole wait
    * @param callback receives {@link Result.LockGranted}, {@link Result.LockQueued} or a failure
    * @return the wait, to be cancelled if the client disconnects; the ticket stays in the queue
@@ -167,9 +167,9 @@ public final class Coordinator {
     latchWaits.await(latch, deadlineNanos, callback);
   }
 
-  /** This node's own state and its maximum age, without a message to another node. */
+  /** Returns this node's own state and an upper bound on its age. Contacts no other node. */
   public LocalState local() {
-    // In this order, the state is at least as new as the status says.
+    // Read the status first, so that the view is at least as new as the status.
     RaftStatus status = parts.raft().status();
     KvView view = parts.views().get();
     return LocalState.of(status, view, parts.clock().nanoTime());
@@ -244,7 +244,7 @@ public final class Coordinator {
     return memberReports;
   }
 
-  /** Whether the log disk of this node has room for writes: more than its reserve is free. */
+  /** Whether the log disk of this node has more free space than its reserve, as writes require. */
   public boolean hasRoom() {
     return Admission.hasRoom(parts.raft(), RequestPriority.WRITE);
   }
@@ -254,7 +254,7 @@ public final class Coordinator {
     return status().state().serves();
   }
 
-  /** Whether this node leads but commits nothing. */
+  /** Whether this node is the leader but cannot commit its pending entries. */
   public boolean stalled() {
     return admission.isStalled();
   }

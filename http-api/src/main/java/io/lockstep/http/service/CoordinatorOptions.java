@@ -6,19 +6,19 @@ import io.lockstep.raft.Invariant;
 /**
  * Limits and periods of a {@link Coordinator}.
  *
- * @param outstandingMax the most submitted requests without a result
- * @param outstandingBytesMax the most bytes that the encodings of these requests have together
- * @param readsMax the most linearizable reads without a result, and the most waits for a revision
- * @param waitsMax the most clients that wait for locks; also the most that wait for tickets, and
- *     the most that wait for latches
+ * @param outstandingMax the maximum number of submitted requests without a result
+ * @param outstandingBytesMax the maximum total encoded size of these requests
+ * @param readsMax the maximum number of pending linearizable reads. The same limit applies
+ *     separately to waits for a revision
+ * @param waitsMax the maximum number of clients that wait for locks. The same limit applies
+ *     separately to tickets and to latches
  * @param sweepMillis how often deadlines and retries of unfinished requests are checked
  * @param readOverlapMillis after this time the next read round begins, even if the current one is
  *     not complete
- * @param renewalWindowMillis how long a renewal may wait for other renewals, with which it shares a
- *     log entry
- * @param renewalsMax the most renewals in one entry
+ * @param renewalWindowMillis how long a renewal may wait to share a log entry with other renewals
+ * @param renewalsMax the maximum number of renewals in one entry
  * @param stallMillisMax a leader refuses writes if it has uncommitted entries and commits none for
- *     this time
+ *     this long
  * @param aliveMillis how often a node with waiters reports that it is alive
  * @param housekeepingMillis how often the periodic work runs
  */

@@ -20,13 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param startNumber identifies this run of the node
  * @param views returns the latest published state; callable from any thread
  * @param transport used only to send; received messages are passed to the coordinator
- * @param service the service loop: runs timers, waits and other work that not every request needs
+ * @param service the service loop: runs timers, waits and other work outside the common request
+ *     path
  * @param nonces random numbers that cannot be predicted; callable from any thread
  * @param wallMillis a wall clock, for time stamps; it may jump forwards and backwards
  * @param quotaBytes the quota of a new cluster
- * @param contacts the data directories and addresses of the members, as far as this node knows
- *     them. The next membership change adds the entries that the membership lacks. The entry of
- *     this node contains its URL for clients
+ * @param contacts the storage ids and addresses of the members, as far as this node knows them. The
+ *     next membership change fills in those that the membership lacks. This node's own entry
+ *     includes its client URL
  * @param publicKey the public key for the signatures of this node; null if it signs nothing
  * @param host data about this node's program and machine, for the other members
  * @param idRules a plain {@link IdRules}, except in tests

@@ -5,8 +5,9 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.Transport;
 
 /**
- * An answer to a node that has a connection to this one, while there is none in the other
- * direction. It is sent as soon as there is one, because the client of the other node waits for it.
+ * An answer to a forwarded request that this node could not send, because it has no outgoing
+ * connection to the requesting node. This task sends the answer as soon as that connection is up,
+ * because a client of that node is waiting for it.
  */
 final class DelayedAnswer implements Sweeper.Task {
   private final Transport transport;

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request that another node forwarded to this leader. The outcome is sent back once, as soon as
- * there is a connection. If that message is lost, the other node answers its client that the
- * outcome is unknown.
+ * there is a connection. If that message is lost, the other node tells its client that the outcome
+ * is unknown.
  */
 final class ForwardedProposal extends Proposal {
-  /** For longer, clients rarely wait. */
+  /** How long an unsent answer is kept. Clients rarely wait longer. */
   private static final long ANSWER_KEPT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final NodeId from;

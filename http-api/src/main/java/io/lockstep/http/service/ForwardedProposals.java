@@ -37,8 +37,9 @@ final class ForwardedProposals {
   }
 
   /**
-   * Returns the request if the router inspects its command; otherwise null. Such commands have the
-   * priority {@code RENEW} or {@code IDS}, so requests of other priorities are not decoded.
+   * Returns the request if the router inspects its command; otherwise null. The commands that it
+   * inspects have the priority {@code RENEW} or {@code IDS}, so requests of other priorities are
+   * not decoded.
    */
   private static @Nullable Request decodeIfNeeded(ServiceMessage.Forward message) {
     if (message.priority() != RequestPriority.RENEW && message.priority() != RequestPriority.IDS) {

@@ -27,8 +27,8 @@ final class GrantWaits<W> {
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
   /**
-   * Whether there are waits. Other threads read this, because a publish needs no work without
-   * waits.
+   * Whether there are waits. {@link #published} reads this on another thread, and does nothing if
+   * there are none.
    */
   private volatile boolean hasWaits;
 
@@ -54,7 +54,7 @@ final class GrantWaits<W> {
     return parts.raft().status().state().serves();
   }
 
-  /** Counts a client and returns null, or returns why it cannot wait on this node. */
+  /** Admits and counts a client. Returns null on success, otherwise the reason for the refusal. */
   @Nullable RequestRefusal admit() {
     if (!serves()) {
       return RequestRefusal.DIVERGED;

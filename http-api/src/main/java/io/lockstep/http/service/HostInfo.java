@@ -15,6 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record HostInfo(
     String version, LongSupplier diskFreeBytes, Supplier<@Nullable TlsIdentity> tls) {
-  /** No data. */
+  /** An instance with no version, unknown disk space and no TLS. */
   public static final HostInfo NONE = new HostInfo("", () -> -1, () -> null);
 }

@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every node sends its {@link MemberReport} and announces its addresses and public key. A leader
  * also sets the level and quota of a new cluster, compacts the history, removes the waiters of
- * ended processes, and detects that it commits nothing.
+ * ended processes, and detects when its commits stall.
  */
 final class Housekeeping {
   /**
-   * The period of this work until a new cluster has its quota. It is short because the cluster
-   * already serves clients, without a quota.
+   * The interval between runs until a new cluster has its quota. It is short because the cluster
+   * already serves clients while it has no quota.
    */
   private static final long SETUP_MILLIS = 20;
 
   /**
-   * How long the leader of a new cluster waits for all members to report that they know the newest
-   * level. If some have not reported by then, the cluster stays at the first level.
+   * How long the leader of a new cluster waits for all members to report that they support the
+   * newest level. If some have not reported by then, the cluster stays at the first level.
    */
   private static final long REPORTS_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -42,7 +42,7 @@ final class Housekeeping {
   private boolean commandInFlight;
   private final CommitProgress progress;
 
-  /** The last time at which this node did not lead. */
+  /** The last time at which this node was not the leader. */
   private long leaderSinceNanos;
 
   Housekeeping(
@@ -108,8 +108,8 @@ final class Housekeeping {
   }
 
   /**
-   * Whether the cluster has no quota yet. A new cluster gets its quota last. Later the quota can be
-   * changed, but not removed.
+   * Whether the cluster has no quota yet. Setting the quota is the last setup step of a new
+   * cluster. Later the quota can be changed, but not removed.
    */
   private boolean isNew(KvView view) {
     return view.limits().quotaBytes() == 0 && parts.quotaBytes() > 0;

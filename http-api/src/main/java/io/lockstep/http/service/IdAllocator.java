@@ -39,8 +39,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * returned a greater id.
  *
  * <p>A request with an idempotency key needs no read round. A log entry stores its ids, and the
- * state machine checks the block when it applies the entry. For such a request, this is the moment
- * at which no node had returned a greater id.
+ * state machine checks the block when it applies the entry. For such a request, the argument above
+ * holds for the moment at which the entry is applied.
  *
  * <h2>Which ids are lost</h2>
  *
@@ -69,14 +69,14 @@ final class IdAllocator {
   private List<Allocation> unconfirmed = new ArrayList<>();
 
   /**
-   * A random number that identifies this run of the node in its reservations; 0 before the first
-   * one.
+   * A random number that identifies this run of the node in its reservations; 0 until the first
+   * reservation.
    */
   private long owner;
 
   /**
-   * Ids for a request. They are returned if the block with this {@link Sequence#since} is still
-   * valid.
+   * Ids that are allocated to a request but not yet confirmed. The client gets them only if their
+   * block, identified by {@link Sequence#since}, is still valid after the read round.
    */
   private record Allocation(IdRequest request, IdsTaken ids, long since) {}
 
@@ -130,7 +130,10 @@ final class IdAllocator {
     }
   }
 
-  /** Lets a read round confirm the ids, or stores them in the log if the request has a key. */
+  /**
+   * Queues the ids for confirmation by a read round. If the request has an idempotency key, stores
+   * them in the log instead.
+   */
   private void allocated(IdRequest request, IdsTaken ids, long since) {
     if (request.request().key() == null) {
       unconfirmed.add(new Allocation(request, ids, since));
@@ -232,8 +235,8 @@ final class IdAllocator {
   }
 
   /**
-   * Returns the ids whose block is still valid in the confirmed state. The other requests get new
-   * ids. Called on any thread.
+   * Answers each request whose block is still valid in the confirmed state. Allocates new ids for
+   * the others. Called on any thread.
    */
   private void confirmed(List<Allocation> allocations, long beganNanos) {
     KvView view = parts.views().get();
@@ -259,7 +262,10 @@ final class IdAllocator {
     }
   }
 
-  /** The ids, if the client has the permission. No log entry of its own was checked for it. */
+  /**
+   * Returns the ids, or {@code Forbidden} if the client lacks the permission. The request has no
+   * log entry, so the state machine has not checked it.
+   */
   private static Result resultOf(KvView view, Allocation allocation) {
     Request request = allocation.request().request();
     Need missing =

@@ -35,7 +35,10 @@ final class IdBlock {
     return waiting;
   }
 
-  /** Whether the block has enough ids, and stamps from {@code stampMin} on, for {@code take}. */
+  /**
+   * Whether the block has enough ids and stamps for {@code take}. Stamps below {@code stampMin} do
+   * not count.
+   */
   boolean suffices(TakeIds take, long stampMin) {
     return end - next >= take.count()
         && (!take.stamped() || stampEnd - Math.max(stampNext, stampMin) >= take.count());
@@ -53,7 +56,7 @@ final class IdBlock {
     return new IdsTaken(first, next - 1, stamp);
   }
 
-  /** How many ids the block lacks for all waiting requests. */
+  /** How many more ids the block needs to serve all waiting requests. */
   long missingIds() {
     long wanted = 0;
     for (IdRequest request : waiting) {
@@ -63,7 +66,7 @@ final class IdBlock {
   }
 
   /**
-   * The first stamp after those that the waiting requests need; 0 if they need none.
+   * The exclusive end of the stamp range that the waiting requests need; 0 if they need none.
    *
    * @param stampMin the smallest stamp that may be allocated
    */
@@ -90,7 +93,7 @@ final class IdBlock {
     stampEnd = reserved.stampEnd();
   }
 
-  /** Drops the remaining ids and stamps if this is still the block {@code invalidSince}. */
+  /** Drops the remaining ids and stamps if {@link #since()} still equals {@code invalidSince}. */
   void invalidate(long invalidSince) {
     if (since == invalidSince) {
       next = end;

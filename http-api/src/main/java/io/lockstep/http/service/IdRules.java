@@ -21,7 +21,7 @@ public class IdRules {
   }
 
   /**
-   * Whether ids of the block {@code since} may be returned.
+   * Whether clients may still get ids from the block that {@code since} identifies.
    *
    * @param sequence the sequence in the confirmed state
    */

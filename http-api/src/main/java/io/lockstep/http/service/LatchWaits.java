@@ -6,8 +6,8 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Supplier;
 
 /**
- * Clients that wait until a latch is open in this node's published state. A publish checks each
- * latch once, however many clients wait for it. Thread-safe.
+ * Clients that wait until a latch is open in this node's published state. Each new state causes one
+ * check per latch, however many clients wait for it. Thread-safe.
  */
 final class LatchWaits {
   private final Supplier<KvView> views;

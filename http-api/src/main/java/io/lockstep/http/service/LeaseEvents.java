@@ -9,7 +9,7 @@ import io.lockstep.kv.watch.RevisionCursor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the leases that published events name. Owned by the service loop. */
+/** Finds the leases that newly published events refer to. Owned by the service loop. */
 final class LeaseEvents {
   private long seenRevision;
 

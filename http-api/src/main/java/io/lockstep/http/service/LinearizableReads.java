@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Linearizable reads. Reads that wait share one read round, and a read never joins a round that
  * began before it (Raft thesis 6.4).
  *
- * <p>If a round fails, its reads join a new one, until their deadlines. If a round is slow, another
- * one begins before the slow one ends, for the reads that have arrived since. Thread-safe.
+ * <p>If a round fails, its reads join a new one, until their deadlines. If a round is slow, the
+ * reads that have arrived since it began get a second round without waiting for it to end.
+ * Thread-safe.
  */
 final class LinearizableReads {
   private final RaftHandle<?> raft;
@@ -34,7 +35,7 @@ final class LinearizableReads {
   /** Whether the sweeper calls {@link #sweep}. */
   private final AtomicBoolean swept = new AtomicBoolean();
 
-  /** Slow rounds that were replaced as the current one. They may still complete their reads. */
+  /** Slow rounds that are no longer the current round. They may still complete their reads. */
   private final ConcurrentLinkedQueue<Round> slow = new ConcurrentLinkedQueue<>();
 
   LinearizableReads(
@@ -178,7 +179,8 @@ final class LinearizableReads {
       return false;
     }
     swept.set(false);
-    // A read that arrived in the meantime may have relied on this sweep, which then continues.
+    // A read that arrived just now may have seen swept == true and added no task. If so, keep this
+    // task.
     return outstanding.get() == 0 || !swept.compareAndSet(false, true);
   }
 

@@ -8,11 +8,12 @@ import java.util.concurrent.TimeUnit;
  * A node's own state and its maximum age. It includes everything that any node acknowledged {@code
  * ageNanos} ago or earlier.
  *
- * @param view the state at the latest possible cluster time. So the remaining time of a lease is
- *     never too long; it is 0 while the age is unknown. Leases that a holder or an operator has
- *     ended may still be present. See docs/adr/0008-safe-for.md
- * @param ageNanos by the node's monotonic clock; {@link #UNKNOWN} until a leader has confirmed the
- *     state for the first time since the node started
+ * @param view the state, with its cluster time advanced to the latest value that the cluster can
+ *     have reached. So it never overstates the remaining time of a lease; that time is 0 while the
+ *     age is unknown. Leases that a holder or an operator has ended may still be present. See
+ *     docs/adr/0008-safe-for.md
+ * @param ageNanos the maximum age, measured on the node's monotonic clock; {@link #UNKNOWN} until a
+ *     leader has confirmed the state for the first time since the node started
  */
 public record LocalState(KvView view, long ageNanos) {
   public static final long UNKNOWN = Long.MAX_VALUE;
@@ -44,7 +45,7 @@ public record LocalState(KvView view, long ageNanos) {
     return isConfirmed() && ageNanos <= TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
-  /** The age, rounded up so that it is never too short. Only if {@link #isConfirmed}. */
+  /** The age, rounded up so that it is never too low. Valid only if {@link #isConfirmed}. */
   public long ageMillis() {
     return millisRoundedUp(ageNanos);
   }

@@ -46,8 +46,8 @@ public final class LockWait {
   @Nullable Timing timing;
 
   /**
-   * The index of the last entry that left the request in the queue, as far as this node knows. A
-   * published state before this entry does not show the result of the wait.
+   * The index of the last known entry after which the request was still queued. A published state
+   * older than this entry cannot show the result of the wait.
    */
   long queuedIndex;
 
@@ -66,17 +66,17 @@ public final class LockWait {
   boolean cancelInFlight;
 
   /**
-   * What to do with a grant that precedes the cancellation. If true, the client gets the grant; if
-   * false, the grant is released.
+   * Whether to keep a grant that was made before the cancellation is applied. If true, the client
+   * gets the grant. If false, the grant is released.
    */
   boolean keepGrant;
 
-  /** The index of the entry that cancelled the request; 0 before. */
+  /** The index of the entry that cancelled the request; 0 until then. */
   long cancelledIndex;
 
   /**
-   * The ticket with which other requests of the same lease still wait after the cancellation; null
-   * if there are none.
+   * The ticket, if other requests of the same lease still wait on it after the cancellation;
+   * otherwise null.
    */
   @Nullable TicketId remainingTicket;
 
@@ -103,8 +103,8 @@ public final class LockWait {
   }
 
   /**
-   * The client has disconnected. The request is removed from the queue, or its grant is released,
-   * unless it has an idempotency key. Callable from any thread.
+   * Handles a disconnect of the client. Removes the request from the queue or releases its grant,
+   * unless the request has an idempotency key. Callable from any thread.
    */
   public void cancel() {
     if (answered.compareAndSet(false, true)) {
@@ -113,8 +113,8 @@ public final class LockWait {
   }
 
   /**
-   * The client disconnected before it received {@code answer}. A grant is released as by {@link
-   * #cancel}. Callable from any thread.
+   * Handles a client that disconnected before it received {@code answer}. Releases a grant in the
+   * same way as {@link #cancel}. Callable from any thread.
    */
   public void undelivered(SubmissionResult answer) {
     waits.undelivered(this, answer);
@@ -135,7 +135,7 @@ public final class LockWait {
     checkAtNanos = nowNanos + delayNanos;
   }
 
-  /** Returns true once when the scheduled check is due. */
+  /** Returns whether the scheduled check is due, and clears it if so. */
   boolean takeDueCheck(long nowNanos) {
     boolean due = checkPending && nowNanos - checkAtNanos >= 0;
     checkPending &= !due;
@@ -149,7 +149,7 @@ public final class LockWait {
 
   /**
    * The nonce that identifies this request in the queue. If the grant creates the lease, the ticket
-   * has only one request, and its nonce is that of the first attempt, even if this request is a
+   * has only one request. That request keeps the nonce of the first attempt, even if this one is a
    * retry.
    */
   long queuedNonce(TicketId queued) {
@@ -158,8 +158,8 @@ public final class LockWait {
 
   /**
    * Whether the log must record that the client has disconnected. A request with an idempotency key
-   * keeps its position in the queue for a retry. The log then needs the record only if the client
-   * must be confirmed as connected before a grant.
+   * keeps its position in the queue for a retry. Its disconnect matters only if the lock is granted
+   * after a confirmation that the client is connected.
    */
   boolean mustReportDisconnect() {
     return !hasKey || acquire.confirmable();

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>After a timeout or a disconnect, a command in the log cancels the request. The command is
  *       repeated until its result is known. This is safe, because a second cancellation has no
  *       effect.
- *   <li>{@link OrphanedAcquires} finds requests that were applied although their clients got the
- *       answer that the outcome is unknown.
+ *   <li>{@link OrphanedAcquires} finds requests that were applied even though their clients
+ *       received "outcome unknown".
  * </ul>
  *
  * <p>Owned by the service loop; {@link #acquire} and {@link #published} are callable from any
@@ -76,7 +76,7 @@ final class LockWaits implements Sweeper.Task {
     this.checkedAllNanos = reportedAliveNanos;
   }
 
-  /** The number of clients whose requests are submitted, wait, or are being cancelled. */
+  /** The number of clients whose requests are submitted, queued or being cancelled. */
   int count() {
     return waiting.count();
   }
@@ -369,8 +369,8 @@ final class LockWaits implements Sweeper.Task {
   }
 
   /**
-   * Remembers a request whose outcome is unknown. If the request is applied later, it must be given
-   * up, because no client waits for the lock.
+   * Remembers a request whose outcome is unknown. If the request is applied later, this node must
+   * give it up, because no client waits for the lock.
    */
   private void addOrphan(LockWait wait) {
     orphans.add(wait, parts.clock().nanoTime() + CANCEL_NANOS_MAX);

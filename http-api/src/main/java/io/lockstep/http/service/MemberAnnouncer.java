@@ -72,8 +72,9 @@ final class MemberAnnouncer {
   }
 
   /**
-   * Whether the membership has another peer address for this node's data directory. The first
-   * membership has no addresses, because the members take them from their options.
+   * Whether the membership lists this node, with its current storage id, at a different peer
+   * address. The first membership has no addresses, because the members take them from their
+   * options.
    */
   private static boolean hasMoved(Membership membership, MemberInfo own) {
     MemberInfo known = membership.contact(own.id());

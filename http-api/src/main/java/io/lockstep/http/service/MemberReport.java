@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member's report about itself, which it sends to the other members.
  *
- * @param levelMax the newest {@link Level} that its program knows
+ * @param levelMax the newest {@link Level} that its program supports
  * @param firstIndex the first entry of its log that is not compacted
  * @param version the version of its program; may be empty
  * @param diskFreeBytes the free space on the disk of its data directory; negative if unknown
- * @param diskShort whether its log disk has only its reserve left, or not even that
+ * @param diskShort whether the free space on its log disk is at or below the reserve
  * @param stalenessMillis the maximum age of its state; negative if no leader has confirmed it
  * @param certificateExpiresSeconds when its certificate expires, in seconds since 1970; negative
  *     without TLS
@@ -39,7 +39,7 @@ public record MemberReport(
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
-  /** Creates the report of the node with these parts. */
+  /** Creates this node's own report. */
   static MemberReport of(CoordinatorParts parts, RaftStatus status, long nowNanos) {
     HostInfo host = parts.host();
     @Nullable TlsIdentity tls = host.tls().get();

@@ -12,15 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends this node's {@link MemberReport} to each other member every second, and keeps the latest
- * report of each member. The first release sends no reports and ignores those of others.
- * Thread-safe.
+ * report of each member. Members that run the first release of Lockstep neither send nor read
+ * reports. Thread-safe.
  */
 public final class MemberReports {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * How long a report is current. After this time the member may run another version of the
-   * program.
+   * How long a report stays valid. After that, the member may have restarted with another version.
    */
   private static final long CURRENT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -49,7 +48,7 @@ public final class MemberReports {
    */
   public record Known(MemberReport report, long ageMillis, long lag) {}
 
-  /** A member that may not know a level, and the reason. */
+  /** A member that is not known to support a level, and the reason. */
   public record Blocking(NodeId member, String reason) {}
 
   MemberReports(CoordinatorParts parts) {
@@ -112,7 +111,7 @@ public final class MemberReports {
         Math.max(0, commitIndex - last.report().appliedIndex()));
   }
 
-  /** The newest level that all members know, as their reports show. */
+  /** The newest level that all members support, according to their reports. */
   public int levelOfAll() {
     int level = Level.NEWEST;
     while (level > Level.FIRST && !blocking(level).isEmpty()) {
@@ -121,7 +120,7 @@ public final class MemberReports {
     return level;
   }
 
-  /** The members that have not reported that they know {@code level}. */
+  /** The members that have not reported that they support {@code level}. */
   public List<Blocking> blocking(int level) {
     long now = parts.clock().nanoTime();
     List<Blocking> blocking = new ArrayList<>();

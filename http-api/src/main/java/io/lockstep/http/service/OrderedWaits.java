@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Clients that wait until this node's published state satisfies a condition for a key. For example,
  * the key is a revision, and the condition is that the state has reached it. The waits are sorted
- * by key, and those with the same key by their arrival. Thread-safe.
+ * by key, then by arrival. Thread-safe.
  *
  * @param <K> the type of the keys
  */
@@ -82,7 +82,8 @@ final class OrderedWaits<K extends Comparable<? super K>> {
     }
     Wait wait = new Wait(new Position<>(key, numbers.incrementAndGet()), deadlineNanos, callback);
     waits.put(wait.position, wait);
-    // Test this only after the wait was added, because an earlier publish did not find the wait.
+    // Test the condition only after adding the wait. Otherwise a publish in between would be
+    // missed.
     if (condition.test(key)) {
       wait.finish(null);
     } else if (stopping) {

@@ -16,9 +16,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acquire requests with an unknown outcome. The client was answered and no longer waits. If such a
- * request was applied after all, it is found in the lock's queue or among its holders by its random
- * nonce, and must be given up. Owned by the service loop.
+ * Acquire requests with an unknown outcome. The client was answered and no longer waits. Such a
+ * request may have been applied after all, and must then be given up. This class looks for its
+ * random nonce in the lock's queue and among the lock's holders. Owned by the service loop.
  */
 final class OrphanedAcquires {
   private static final int QUEUE_SEARCHED_MAX = 10_000;
@@ -95,8 +95,8 @@ final class OrphanedAcquires {
     }
 
     /**
-     * The ticket of a request; null if it was not found. A holder is found by the id of its lease,
-     * which has the nonce of the request only if the grant created the lease.
+     * The ticket of a request; null if it was not found. A holder is found by the nonce in its
+     * lease id. That nonce equals the request's nonce only if the grant created the lease.
      */
     @Nullable TicketId of(LockAcquire acquire) {
       TicketId queued = waiters.get(acquire.nonce());

@@ -48,8 +48,8 @@ public final class PeerMessageRouter implements Transport.Receiver {
   }
 
   /**
-   * Tests the age of the applied state. This is sufficient, because this node uses a membership as
-   * soon as it is in the log, and applies it later.
+   * Checks the age of the applied state. A membership takes effect when it is appended, before it
+   * is applied, so this node's membership is at least as new as that state.
    */
   @Override
   public boolean confirmedWithin(long millis) {

@@ -78,9 +78,7 @@ final class PendingForwards {
     }
   }
 
-  /**
-   * Removes and returns the submission to which an answer belongs; null if no answer is expected.
-   */
+  /** Removes and returns the submission that an answer is for; null if none expects it. */
   private @Nullable Submission take(NodeId from, long start, long id) {
     if (start != startNumber) {
       return null;

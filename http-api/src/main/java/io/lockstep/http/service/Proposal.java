@@ -24,8 +24,8 @@ abstract class Proposal implements ProposalCompletion<AppliedResult> {
   }
 
   /**
-   * The request now waits on this node before it is proposed, for example for other requests that
-   * will share its entry.
+   * Called when this node holds the request back before proposing it, for example to batch it with
+   * other requests.
    */
   void queued() {}
 

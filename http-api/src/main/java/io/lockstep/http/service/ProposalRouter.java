@@ -84,9 +84,9 @@ final class ProposalRouter {
   }
 
   /**
-   * Whether the leader inspects this command before the proposal. Renewals may share an entry, ids
-   * are allocated from memory, a release is combined with the confirmation of the next waiter, and
-   * commands that concern worker ids get the time of the leader's wall clock.
+   * Whether the leader inspects this command before proposing it. The leader batches renewals,
+   * allocates ids from memory, and combines a release with the confirmation of the next waiter. It
+   * also adds its wall clock time to commands that concern worker ids.
    */
   static boolean inspects(Command command) {
     return command instanceof Renew
@@ -106,7 +106,7 @@ final class ProposalRouter {
     return request.key() == null && renew.guards().isEmpty();
   }
 
-  /** Sends a submission if a leader is known. Otherwise its sweep tries again. */
+  /** Sends a submission if a leader is known. Otherwise the next sweep tries again. */
   void trySend(Submission submission) {
     RaftStatus status = raft.status();
     if (status.isLeader()) {
@@ -129,7 +129,7 @@ final class ProposalRouter {
     } else if (request != null
         && request.command() instanceof Renew renew
         && mayShareEntry(request, renew)
-        && mayBeUnchecked(request)) {
+        && isCertainlyAllowed(request)) {
       renewals.add(proposal, renew);
     } else if (request != null && request.command() instanceof TakeIds take) {
       ids.allocate(proposal, request, take);
@@ -143,10 +143,11 @@ final class ProposalRouter {
   }
 
   /**
-   * Whether the client certainly has the permissions for a renewal. An entry with the renewals of
-   * several clients is not checked when it is applied. Otherwise the request gets its own entry.
+   * Whether this node is certain that the client may make this renewal. Only then may the renewal
+   * share an entry, because the state machine does not check the clients' permissions for a shared
+   * entry.
    */
-  private boolean mayBeUnchecked(Request request) {
+  private boolean isCertainlyAllowed(Request request) {
     KvView view = views.get();
     long firstOfTerm = raft.status().firstIndexOfTerm();
     boolean isCurrent = firstOfTerm > 0 && view.appliedIndex() >= firstOfTerm;
@@ -155,7 +156,7 @@ final class ProposalRouter {
             || view.authorization(request.principal()).missing(request.command()) == null);
   }
 
-  /** A submission has its result. */
+  /** Stops tracking a submission that has completed. */
   void completed(Submission submission) {
     admission.leave(submission.payload.length());
     long id = submission.forwardId();

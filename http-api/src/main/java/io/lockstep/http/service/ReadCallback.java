@@ -3,8 +3,8 @@ package io.lockstep.http.service;
 /** Receives the outcome of one read: exactly one call, on any thread. Must not block. */
 public interface ReadCallback {
   /**
-   * The published state has all that the cluster acknowledged before the read began, or satisfies
-   * the condition that was awaited.
+   * The published state includes everything that the cluster acknowledged before the read began, or
+   * satisfies the condition that was awaited.
    */
   void current();
 

@@ -19,12 +19,12 @@ import java.util.function.Consumer;
  *
  * <p>The leader holds a release back for at most 2 ms, and meanwhile asks the next waiter's node to
  * confirm that its client is connected. The confirmation is proposed directly after the release. If
- * the holder's lease continues, the release is not held back: the lease could request the lock
- * again, and that request must not overtake the release.
+ * the holder's lease outlives the grant, the release is not held back. The holder could request the
+ * lock again, and that request must not overtake the release.
  *
- * <p>Thread-safe. A confirmation is proposed at once, on the calling thread. Otherwise later
- * messages of the same node could overtake it, such as the retry of a client that the confirmation
- * reports as disconnected.
+ * <p>Thread-safe. A confirmation is proposed at once, on the calling thread. Otherwise a later
+ * message from the same node could overtake it. For example, a client's retry could overtake the
+ * report that this client has disconnected.
  */
 final class ReleaseCoalescer {
   /** How long a release is held back at most: many times the usual round trip between nodes. */

@@ -18,14 +18,14 @@ import java.util.concurrent.TimeUnit;
 /**
  * Proposes renewals, and lets them share log entries under load. Runs on the service loop.
  *
- * <p>A renewal is proposed at once if no other one is on its way to the log. Otherwise it waits
- * until that one is applied, but at most {@code renewalWindowMillis}, and shares an entry with all
- * that wait. A renewal never waits if its lease might expire meanwhile.
+ * <p>A renewal is proposed at once if no entry with renewals is in flight. Otherwise it waits until
+ * those entries have an outcome, for at most {@code renewalWindowMillis}. All waiting renewals then
+ * share one entry. A renewal never waits if its lease might expire meanwhile.
  */
 final class RenewalBatcher {
   /** Detects the renewals that cannot wait. */
   interface ExpiryCheck {
-    /** Whether the renewed lease or ticket ends within {@code millis}, by this node's state. */
+    /** Whether the renewed lease or ticket ends within {@code millis} in this node's state. */
     boolean endsWithin(Renewal renewal, long millis);
   }
 
@@ -44,7 +44,7 @@ final class RenewalBatcher {
   private int count;
 
   /** The number of proposed entries that have no outcome yet. */
-  private int onTheirWay;
+  private int entriesInFlight;
 
   /** Increases with each flush, so that the timer of an earlier batch has no effect. */
   private long batchNumber;
@@ -80,7 +80,7 @@ final class RenewalBatcher {
     }
     batch.add(pending);
     count += more;
-    if (onTheirWay == 0 || count >= options.renewalsMax() || isUrgent(pending.renew())) {
+    if (entriesInFlight == 0 || count >= options.renewalsMax() || isUrgent(pending.renew())) {
       flush();
     } else if (batch.size() == 1) {
       long number = batchNumber;
@@ -117,25 +117,25 @@ final class RenewalBatcher {
     batch = new ArrayList<>();
     count = 0;
     if (!begun.isEmpty()) {
-      onTheirWay++;
+      entriesInFlight++;
       Request request = new Request(principal, null, new Renew(renewals));
       raft.propose(
           stamper.encode(request),
           new BatchCompletion(
-              begun, clock.nanoTime(), () -> service.execute(this::onOutcomeOfEntry)));
+              begun, clock.nanoTime(), () -> service.execute(this::entryCompleted)));
     }
   }
 
-  private void onOutcomeOfEntry() {
-    onTheirWay--;
-    if (onTheirWay == 0 && !batch.isEmpty()) {
+  private void entryCompleted() {
+    entriesInFlight--;
+    if (entriesInFlight == 0 && !batch.isEmpty()) {
       flush();
     }
   }
 
   /**
-   * Passes to each proposal its part of the result. Adds the time that the proposal waited in the
-   * batch to its queue time. Calls {@code done} last.
+   * Gives each proposal its part of the result. Adds the time that the proposal waited in the batch
+   * to its queue time. Calls {@code done} last.
    */
   private record BatchCompletion(List<PendingRenewal> batch, long proposedNanos, Runnable done)
       implements ProposalCompletion<AppliedResult> {

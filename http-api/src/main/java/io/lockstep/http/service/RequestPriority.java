@@ -17,7 +17,10 @@ enum RequestPriority {
   REMOVE(2, 14, false),
   /** Writes keys. */
   WRITE(3, 14, true),
-  /** Internal commands, and those that help a full cluster, such as a new quota. */
+  /**
+   * Internal commands, and those that an operator needs when the cluster is full, such as a new
+   * quota.
+   */
   SERVICE(4, 16, false),
   /** Takes ids of a sequence, or a worker id. */
   IDS(5, 14, true);
@@ -88,7 +91,10 @@ enum RequestPriority {
     return code;
   }
 
-  /** The most outstanding requests of all priorities, including a new one of this priority. */
+  /**
+   * The limit for admitting a request of this priority. It counts the outstanding requests of all
+   * priorities, including the new one.
+   */
   int limit(int outstandingMax) {
     return (int) ((long) outstandingMax * share / WHOLE);
   }

@@ -10,7 +10,7 @@ import io.lockstep.raft.node.Timing;
 
 /**
  * The binary encoding of {@link ServiceMessage}s. The first byte is the version, the second the
- * kind. Any bytes decode to a message or throw {@link Malformed}.
+ * kind. For any input, decoding either returns a message or throws {@link Malformed}.
  */
 final class ServiceCodec {
   /**
@@ -81,7 +81,7 @@ final class ServiceCodec {
   static ServiceMessage decode(Bytes bytes) {
     if (bytes.length() > BYTES_MAX) {
       throw new Malformed(
-          "the service message has " + bytes.length() + " bytes, but at most " + BYTES_MAX);
+          "the service message has " + bytes.length() + " bytes, but the limit is " + BYTES_MAX);
     }
     ByteReader in = new ByteReader(bytes);
     int version = in.u8();
@@ -165,7 +165,7 @@ final class ServiceCodec {
       case 4 -> RequestRefusal.NOT_CONFIRMED;
       case 5 -> RequestRefusal.NOT_REACHED;
       case 6 -> RequestRefusal.DIVERGED;
-      default -> throw new Malformed("unknown reason of a refusal " + code);
+      default -> throw new Malformed("unknown refusal code " + code);
     };
   }
 }

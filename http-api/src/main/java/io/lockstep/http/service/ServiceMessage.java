@@ -25,7 +25,7 @@ sealed interface ServiceMessage {
   long id();
 
   /**
-   * Requests that the leader proposes a request to the log.
+   * Asks the leader to propose a request.
    *
    * @param payload the encoded request
    */
@@ -66,7 +66,7 @@ sealed interface ServiceMessage {
   /**
    * Requests a leadership transfer from the leader. Has no answer.
    *
-   * @param to the new leader; null if the present one may choose
+   * @param to the new leader; null to let the current leader choose
    */
   record RequestTransfer(long startNumber, long id, @Nullable NodeId to)
       implements ServiceMessage {}

@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that was submitted on this node, from its admission to its only result.
+ * A request that was submitted on this node, from its admission until it completes. It completes
+ * exactly once, and is in one of these states:
  *
  * <ul>
  *   <li>{@code NOT_SENT}: before it is proposed or forwarded, and again after a definite refusal.
@@ -62,8 +63,9 @@ final class Submission extends Proposal implements Sweeper.Task {
   }
 
   /**
-   * Ensures that the request is not sent again. If the request is not in flight, it ends now.
-   * Otherwise it ends with its outcome, even after a refusal that would allow a retry.
+   * Ensures that the request is not sent again. A request that is not in flight completes now. A
+   * request in flight completes when its outcome arrives, even if that is a refusal that would
+   * allow a retry.
    */
   void withdraw() {
     withdrawn = true;
@@ -82,7 +84,7 @@ final class Submission extends Proposal implements Sweeper.Task {
     return forwardId;
   }
 
-  /** The request was certainly not sent, or definitely refused, and may be sent again. */
+  /** Allows another attempt. Call only if the request was certainly not sent, or was refused. */
   void allowRetry(RequestRefusal reason) {
     lastRefusal = reason;
     if (state.compareAndSet(SENT, NOT_SENT) && withdrawn) {

@@ -12,8 +12,8 @@ public sealed interface SubmissionResult {
   /**
    * The request was applied. The state machine's result may be a failure.
    *
-   * @param timing of the request's own entry, measured by the leader. It does not include a later
-   *     wait, for example for a lock
+   * @param timing the timing of the request's own entry, measured by the leader. It does not
+   *     include a later wait, for example for a lock
    */
   record Done(AppliedResult applied, Timing timing) implements SubmissionResult {}
 
@@ -21,14 +21,14 @@ public sealed interface SubmissionResult {
   record NotApplied(RequestRefusal refusal) implements SubmissionResult {}
 
   /**
-   * A lock was not granted within the wait.
+   * The wait timed out before the lock was granted.
    *
-   * @param remainingTicket the ticket with which other requests of the same lease still wait; null
-   *     if there are none
+   * @param remainingTicket the ticket, if other requests of the same lease still wait on it;
+   *     otherwise null
    * @param blockingLock the lock that was not free, if several were requested; otherwise null
    * @param held why the lock was not free at the end of the wait; null if it was free
    * @param replayed whether an earlier attempt of the same request was queued
-   * @param timing of the entry that queued the request
+   * @param timing the timing of the entry that queued the request
    */
   record WaitTimedOut(
       @Nullable TicketId remainingTicket,

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls unfinished tasks periodically on the service loop, for their deadlines and retries. Uses no
- * timer while there are no tasks. {@link #add} is callable from any thread.
+ * Calls unfinished tasks periodically on the service loop, so that they can time out or retry. Uses
+ * no timer while there are no tasks. {@link #add} is callable from any thread.
  */
 final class Sweeper {
   interface Task {

@@ -130,7 +130,7 @@ final class TicketWaits implements Sweeper.Task {
     }
   }
 
-  /** Converts the result of a renew command into that of its only ticket. */
+  /** Extracts the ticket's result from the result of a renew command that polled one ticket. */
   private static SubmissionResult ticketResult(SubmissionResult result) {
     if (result instanceof SubmissionResult.Done(AppliedResult applied, Timing timing)
         && applied.result() instanceof Renewed renewed) {

@@ -2,9 +2,9 @@ package io.lockstep.http.service;
 
 import java.util.function.LongSupplier;
 
-/** Limits a wall clock to the times that the formats can store. */
+/** Clamps wall clock readings to the range that the binary formats can store. */
 final class WallClock {
-  /** In the year 2248. */
+  /** The latest supported time, which is in the year 2248. */
   private static final long MILLIS_MAX = 1L << 43;
 
   private WallClock() {}

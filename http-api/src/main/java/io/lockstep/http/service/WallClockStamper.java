@@ -25,7 +25,7 @@ final class WallClockStamper {
     wallMillis = parts.wallMillis();
   }
 
-  /** Encodes a request about leases, with the time if it is needed. */
+  /** Encodes a request about leases. Adds the wall clock time if it may affect a worker id. */
   Bytes encode(Request request) {
     boolean needed = request.command() instanceof LeaseWorkerId || mayHaveWorkerIds();
     return RequestCodec.encode(
@@ -33,8 +33,8 @@ final class WallClockStamper {
   }
 
   /**
-   * Whether some worker ids are leased now. Also true while this is unknown: until this leader has
-   * applied the entries of earlier terms.
+   * Whether some worker ids are leased now. Also true until this leader has applied the entries of
+   * earlier terms, because it cannot know before then.
    */
   private boolean mayHaveWorkerIds() {
     long firstOfTerm = raft.status().firstIndexOfTerm();

@@ -2,7 +2,7 @@
  * The service without HTTP: submits commands, confirms reads, forwards requests to the leader, and
  * waits on behalf of clients. It is used through {@link io.lockstep.http.service.Coordinator}.
  *
- * <p>These classes wait:
+ * <p>Each of these classes handles one kind of wait:
  *
  * <pre>
  * Class               waits for
@@ -16,7 +16,7 @@
  * MembershipRequests  a membership change or leadership transfer
  * </pre>
  *
- * <p>These classes help lock requests:
+ * <p>These classes support lock requests:
  *
  * <pre>
  * Class                does
@@ -27,7 +27,7 @@
  * DisconnectReports    removes the waiters of a node whose process has ended
  * </pre>
  *
- * <p>{@code Sweeper} calls all unfinished waits periodically, for their deadlines and retries.
+ * <p>{@code Sweeper} calls all unfinished waits periodically, so that they can time out or retry.
  */
 @NullMarked
 package io.lockstep.http.service;
