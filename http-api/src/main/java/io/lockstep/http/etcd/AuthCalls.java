@@ -22,21 +22,23 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of etcd's auth service, which manage the users and roles of Lockstep. Until the cluster
- * has a user, clients that may not manage users get the responses of an etcd server without users.
+ * Implements etcd's auth service with the users and roles of Lockstep. Until the first user or role
+ * is created, a client without permission to manage users gets the same responses as from an etcd
+ * server that has no users.
  */
 final class AuthCalls {
-  private static final EtcdError NO_ROOT = state("root user does not exist");
-  private static final EtcdError ROOT_WITHOUT_ROLE = state("root user does not have root role");
-  private static final EtcdError NO_USER = state("user name not found");
-  private static final EtcdError USER_EXISTS = state("user name already exists");
-  private static final EtcdError NOT_GRANTED = state("role is not granted to the user");
+  private static final EtcdError NO_ROOT = precondition("root user does not exist");
+  private static final EtcdError ROOT_WITHOUT_ROLE =
+      precondition("root user does not have root role");
+  private static final EtcdError NO_USER = precondition("user name not found");
+  private static final EtcdError USER_EXISTS = precondition("user name already exists");
+  private static final EtcdError NOT_GRANTED = precondition("role is not granted to the user");
   private static final EtcdError NAME_INVALID =
       EtcdError.argument("etcdserver: a name has 1 to 200 bytes, without spaces and slashes");
 
   private AuthCalls() {}
 
-  static EtcdError state(String message) {
+  static EtcdError precondition(String message) {
     return new EtcdError(EtcdError.FAILED_PRECONDITION, "etcdserver: " + message);
   }
 
@@ -79,7 +81,7 @@ final class AuthCalls {
   /** Calls {@code reader} with the users and roles if the client may read them. */
   static void read(EtcdCall call, Consumer<KvView> reader) {
     if (call.coordinator().view().access().version() == 0) {
-      // There are no users yet, which is no secret.
+      // No users exist yet, and every client may learn that.
       call.exchange().access().allowAlways();
       reader.accept(call.coordinator().view());
     } else {
@@ -87,7 +89,7 @@ final class AuthCalls {
     }
   }
 
-  /** Submits the change that {@code decide} derives from the present users and roles. */
+  /** Submits the change that {@code decide} computes from the current users and roles. */
   static void change(EtcdCall call, Function<AccessTable, AccessChange> decide) {
     KvView view = call.coordinator().view();
     Need need = Need.on(ObjectKind.USER, Verb.ADMIN);
@@ -221,7 +223,10 @@ final class AuthCalls {
                 }));
   }
 
-  /** Hashes a password on a worker thread. Clients that may not manage users cannot cause this. */
+  /**
+   * Hashes a password on a worker thread. Checks first that the client may manage users, so that
+   * other clients cannot keep the workers busy.
+   */
   private static void withHash(EtcdCall call, @Nullable String password, Consumer<Bytes> then) {
     call.whenAllowed(
         Need.on(ObjectKind.USER, Verb.ADMIN),

@@ -26,12 +26,15 @@ import java.util.concurrent.TimeUnit;
  * cluster's state, so all nodes accept it.
  */
 final class AuthLogin {
-  private static final EtcdError NOT_ENABLED = AuthCalls.state("authentication is not enabled");
+  private static final EtcdError NOT_ENABLED =
+      AuthCalls.precondition("authentication is not enabled");
   private static final EtcdError FAILED =
       EtcdError.argument("etcdserver: authentication failed, invalid user ID or password");
 
-  /** With so many, a new token replaces the oldest of them. */
-  private static final int TOKENS_MAX = AccessToken.TOKENS_MAX - 100;
+  /**
+   * The most login tokens that one user can have. At this limit, a new token replaces the oldest.
+   */
+  private static final int LOGIN_TOKENS_MAX = AccessToken.TOKENS_MAX - 100;
 
   private static final long TTL_MILLIS = TimeUnit.HOURS.toMillis(24);
 
@@ -53,7 +56,7 @@ final class AuthLogin {
     if (!limit.begin(name, address, call.coordinator().clock().nanoTime())) {
       throw new EtcdException(EtcdError.TOO_MANY_REQUESTS);
     }
-    call.readAny(
+    call.readPublic(
         view -> {
           User user = view.access().user(name);
           Bytes hash = user == null ? Bytes.EMPTY : user.password();
@@ -85,15 +88,15 @@ final class AuthLogin {
             .toList();
     BearerToken fresh = BearerToken.create();
     BearerToken token =
-        earlier.size() < TOKENS_MAX
+        earlier.size() < LOGIN_TOKENS_MAX
             ? fresh
             : new BearerToken(earlier.getFirst().id(), fresh.secret());
     AccessChange add =
         new AccessChange.AddToken(
             user.name(), token.id(), AccessToken.LOGIN_LABEL, token.hash(), List.of(), TTL_MILLIS);
-    // The password may have changed since it was checked.
+    // The command fails if users or roles have changed since the password was checked.
     Command command = new Command.ChangeAccess(view.access().version(), add);
-    // The user itself may not manage users.
+    // Submit as the node, because the user may lack the permission to manage users.
     Request request = new Request(Principal.NODES, null, command);
     call.coordinator()
         .submit(
@@ -112,13 +115,16 @@ final class AuthLogin {
       JsonWriter json = call.begin(applied.revision());
       call.end(json.field("token", token.text()), applied.revision());
     } else if (outcome instanceof Failure.AccessHasChanged) {
-      call.readAny(view -> issueAgain(call, view, user));
+      call.readPublic(view -> issueAgain(call, view, user));
     } else {
       call.refuse(outcome instanceof Failure failure ? EtcdError.of(failure) : EtcdError.TIMED_OUT);
     }
   }
 
-  /** Continues after another change of users, if the checked password is still that of the user. */
+  /**
+   * Tries again after a concurrent change to users or roles. Refuses the login if the user was
+   * deleted or has a new password.
+   */
   private static void issueAgain(EtcdCall call, KvView view, User checked) {
     User user = view.access().user(checked.name());
     if (user != null && user.password().equals(checked.password())) {

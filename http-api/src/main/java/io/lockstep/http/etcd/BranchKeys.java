@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The keys that the operations of one branch put and delete. etcd refuses a branch that puts a key
- * twice, or that puts a key which the branch or a nested branch deletes. The checks run in the same
- * order as in etcd, because the order decides which overlaps are found.
+ * Collects the keys that one branch of a transaction puts and deletes. etcd refuses a branch that
+ * puts a key twice, or that puts a key which the branch or a nested branch deletes. The checks run
+ * in the same order as in etcd, because the order decides which overlaps are found.
  */
 final class BranchKeys {
   private final TreeSet<Bytes> puts = new TreeSet<>();

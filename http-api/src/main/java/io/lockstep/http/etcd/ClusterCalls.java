@@ -82,8 +82,8 @@ final class ClusterCalls {
   }
 
   /**
-   * Refuses every request. A member is added with the id of its data directory, and this id exists
-   * only after the first start of the node. A new node therefore adds itself.
+   * Always refuses the request. Adding a member requires its storage id, which does not exist until
+   * the new node first starts. A new node therefore adds itself with {@code --join}.
    */
   static void add(EtcdCall call, ProtoJson message) {
     List<String> urls = message.texts("peerURLs");

@@ -27,9 +27,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A request for a lock or an election, by etcd's recipe: it creates a key below the name, with the
- * client's lease, and waits until no older key is left. If the client disconnects while it waits,
- * the key is deleted. Owned by its exchange's loop.
+ * A request that waits for a lock or an election. It follows etcd's recipe: it creates a key under
+ * the prefix {@code name/}, attaches the key to the client's lease, and waits until no older key
+ * has that prefix. If the client disconnects while it waits, the key is deleted. Runs only on the
+ * request's event loop.
  */
 final class Contender {
   private static final long DELETE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -40,17 +41,17 @@ final class Contender {
   private final long lease;
   private final WinHandler onWin;
   private long created;
-  private long entered;
+  private long enqueuedAt;
 
   /** Called when the contender's key is the oldest. */
   interface WinHandler {
     /**
      * Responds to the client.
      *
-     * @param entered the revision at which the key was created or found
+     * @param enqueuedAt the revision at which the key was created or found
      * @param current a revision at which the key was the oldest
      */
-    void won(Contender winner, long entered, long current);
+    void won(Contender winner, long enqueuedAt, long current);
   }
 
   Contender(EtcdCall call, Bytes name, long lease, WinHandler onWin) {
@@ -87,7 +88,10 @@ final class Contender {
     return lease;
   }
 
-  /** Creates the key, or finds the one that the lease has already, and waits to be the oldest. */
+  /**
+   * Creates the contender's key, or reuses it if it already exists for this lease. Then waits until
+   * the key is the oldest.
+   */
   void enqueue(Bytes value) {
     String type = EtcdOp.contentType(value);
     LeaseBinding binding = new LeaseBinding.Attach(new LeaseId(0, lease));
@@ -98,23 +102,28 @@ final class Contender {
     Transaction enqueue =
         new Transaction(
             List.of(createdAt(key, 0)),
-            List.of(new Operation.Put(key, value, type, binding), new Operation.Find(anyTwo())),
+            List.of(
+                new Operation.Put(key, value, type, binding), new Operation.Find(atMostTwoKeys())),
             List.of(
                 new Operation.Find(KeyQuery.all(KeyRange.of(key))),
-                new Operation.Find(anyTwo()),
+                new Operation.Find(atMostTwoKeys()),
                 new Operation.Nested(updateValue)));
-    call.submitEvenIfGone(enqueue, this::enqueued);
+    call.submitEvenIfDisconnected(enqueue, this::enqueued);
   }
 
-  /** Shows whether there are other contenders, at a cost that does not grow with their number. */
-  private KeyQuery anyTwo() {
+  /**
+   * Returns a query for at most two contender keys. That is enough to tell whether another
+   * contender exists, and its cost does not depend on the length of the queue.
+   */
+  private KeyQuery atMostTwoKeys() {
     return new KeyQuery(
         contenders.range(), 0, 2, Order.NONE, Target.KEY, Bounds.NONE, /* keysOnly= */ true, false);
   }
 
   private void enqueued(long revision, TxnDone done) {
-    // etcd writes a changed value in a second transaction, and reports the first one's revision.
-    entered = valueChanged(done) ? revision - 1 : revision;
+    // If the key existed with a different value, etcd updates it in a second transaction and
+    // reports the revision of the first. Report the same revision here.
+    enqueuedAt = valueChanged(done) ? revision - 1 : revision;
     Success own = done.results().getFirst();
     created =
         done.then()
@@ -146,14 +155,15 @@ final class Contender {
     return !done.then() && Mutations.expect(TxnDone.class, done.results().getLast()).then();
   }
 
-  /** The key was the oldest at {@code revision}. */
+  /** Reports that the contender has won: its key was the oldest at {@code revision}. */
   void won(long revision) {
-    onWin.won(this, entered, revision);
+    onWin.won(this, enqueuedAt, revision);
   }
 
   /**
-   * This node cannot tell when the key is the oldest. If it is stopping, the key stays until its
-   * lease ends, because the client may send the same request to another node.
+   * Responds with an error because this node cannot continue the wait. If the node is stopping or
+   * has diverged, it leaves the key in place, because the client may retry on another node. The key
+   * is then deleted when its lease ends.
    */
   void refused(RequestRefusal refusal) {
     if (refusal == RequestRefusal.OVERLOADED || refusal == RequestRefusal.NOT_REACHED) {
@@ -162,7 +172,10 @@ final class Contender {
     call.refuse(EtcdError.of(refusal));
   }
 
-  /** Deletes the key on behalf of the client, also if the client has lost its permission since. */
+  /**
+   * Deletes the client's key. Submits the command as the node, so that it succeeds even if the
+   * client's permission has been revoked.
+   */
   private void deleteKey() {
     Transaction delete =
         new Transaction(

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * lease. The contender with the oldest key holds the lock or is the leader. Clients read these keys
  * themselves, so the format of the keys is part of the API.
  *
- * @param prefix the name of the lock or election, and a slash
+ * @param prefix the name of the lock or election, followed by a slash
  */
 record ContenderKeys(Bytes prefix) {
 

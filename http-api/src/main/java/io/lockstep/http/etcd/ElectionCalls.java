@@ -28,17 +28,17 @@ final class ElectionCalls {
         call,
         message,
         message.bytes("value"),
-        (winner, entered, current) -> elected(call, name, winner, entered));
+        (winner, enqueuedAt, current) -> elected(call, name, winner, enqueuedAt));
   }
 
-  private static void elected(EtcdCall call, Bytes name, Contender winner, long entered) {
-    JsonWriter json = call.begin(entered).name("leader").begin();
+  private static void elected(EtcdCall call, Bytes name, Contender winner, long enqueuedAt) {
+    JsonWriter json = call.begin(enqueuedAt).name("leader").begin();
     ProtoJsonWriter.bytes(json, "name", name);
     ProtoJsonWriter.bytes(json, "key", winner.key());
 
     ProtoJsonWriter.number(json, "rev", winner.created());
     ProtoJsonWriter.number(json, "lease", winner.lease());
-    call.end(json.end(), entered);
+    call.end(json.end(), enqueuedAt);
   }
 
   /**

@@ -12,9 +12,9 @@ import io.lockstep.kv.watch.WatchStep;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams the leaders of an election and the values that they proclaim, each once and in order. As
- * in etcd's concurrency package, it watches the leader's key, and the keys of all candidates only
- * while there is no leader.
+ * Streams each leader of an election and each value that it proclaims, once and in order. Like
+ * etcd's concurrency package, it watches only the leader's key. While there is no leader, it
+ * watches the keys of all candidates.
  */
 final class ElectionObserver implements WatchCallback {
   private final EtcdCall call;
@@ -85,7 +85,10 @@ final class ElectionObserver implements WatchCallback {
     return sent;
   }
 
-  /** A new value of the same leader; null if there is no leader or another one. */
+  /**
+   * Returns the leader's updated key if {@code frame} proclaims a new value. Returns null if there
+   * is no leader or the leader has changed.
+   */
   private @Nullable KeyRecord proclaimed(WatchStep.Frame frame) {
     if (leader != null
         && frame.events().getLast() instanceof Event.OfKey of
@@ -96,7 +99,10 @@ final class ElectionObserver implements WatchCallback {
     return null;
   }
 
-  /** Follows the leader at a revision, or the current one if that revision is compacted. */
+  /**
+   * Follows the candidate that was the leader at {@code revision}. If that revision is compacted,
+   * follows the current leader.
+   */
   private void followAt(long revision) {
     KvView view = call.coordinator().view();
     if (view.readable(revision)) {

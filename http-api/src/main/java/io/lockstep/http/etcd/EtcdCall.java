@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
-/** One request of an etcd client. Owned by its exchange's loop. */
+/** One request of an etcd client. Runs only on the request's event loop. */
 record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
   /**
    * Receives the result of a command.
@@ -76,7 +76,7 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
   }
 
   /**
-   * Calls {@code reader} with the current state, after the leader has confirmed it.
+   * Performs a linearizable read and passes the state to {@code reader}.
    *
    * @param need the permission that the client needs
    */
@@ -95,27 +95,33 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
   }
 
   /** As {@link #read(Need, Consumer)}, for a request that every client may make. */
-  void readAny(Consumer<KvView> reader) {
+  void readPublic(Consumer<KvView> reader) {
     reads.readPublic(
         exchange, new Consistency.Linearizable(), (x, view) -> run(() -> reader.accept(view)));
   }
 
-  /** Runs a step of this request if the client has the permission for {@code need}. */
+  /** Runs a step of this request if the client has the permission {@code need}. */
   void whenAllowed(Need need, Runnable step) {
     exchange.access().whenAllowed(need, () -> run(step));
   }
 
-  /** Submits a transaction without conditions on locks. If it fails, responds with the error. */
+  /** Submits a transaction that has no lock guards. If it fails, responds with the error. */
   void submit(Transaction transaction, ResultHandler<TxnDone> handler) {
     submit(new Command.Txn(transaction, List.of()), TxnDone.class, handler);
   }
 
-  /** Submits a command whose result is a {@code kind}. If it fails, responds with the error. */
+  /**
+   * Submits a command and expects a result of type {@code kind}. If it fails, responds with the
+   * error.
+   */
   <T extends Result.Success> void submit(Command command, Class<T> kind, ResultHandler<T> handler) {
     submit(command, kind, handler, this::refuse);
   }
 
-  /** Submits a command whose result is a {@code kind}. */
+  /**
+   * Submits a command and expects a result of type {@code kind}. If it fails, calls {@code
+   * onError}.
+   */
   <T extends Result.Success> void submit(
       Command command, Class<T> kind, ResultHandler<T> handler, Consumer<EtcdError> onError) {
     submit(command, new Reply<>(this, kind, handler, onError, false));
@@ -125,7 +131,7 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
    * Submits a transaction that creates a key. The handler runs even if the client has disconnected,
    * so that it can delete the key.
    */
-  void submitEvenIfGone(Transaction transaction, ResultHandler<TxnDone> handler) {
+  void submitEvenIfDisconnected(Transaction transaction, ResultHandler<TxnDone> handler) {
     submit(
         new Command.Txn(transaction, List.of()),
         new Reply<>(this, TxnDone.class, handler, this::refuse, true));
@@ -145,8 +151,9 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
   }
 
   /**
-   * Runs long work on a worker thread and continues on the loop with its result. If no worker is
-   * free before the request's deadline, the work is skipped and the request times out.
+   * Runs slow {@code work} on a worker thread, then passes its result to {@code then} on the event
+   * loop. If no worker is free before the request's deadline, the work is skipped and the request
+   * times out.
    */
   <T> void offLoop(Callable<T> work, Consumer<T> then) {
     NodeClock clock = coordinator().clock();
@@ -171,36 +178,36 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
     done.result().ifPresentOrElse(then, () -> refuse(EtcdError.TIMED_OUT));
   }
 
-  /** Runs a step on the loop unless the client has disconnected. Callable from any thread. */
+  /** Runs a step on the event loop unless the client has disconnected. Callable from any thread. */
   void onLoop(Runnable step) {
     exchange.runOnLoop(() -> run(step));
   }
 
-  /** Passes the result of a command to the loop and its handler. */
+  /** Passes the result of a command to its handler, on the request's event loop. */
   private static final class Reply<T extends Result.Success> extends AnswerTask {
     private final EtcdCall call;
     private final Class<T> kind;
     private final ResultHandler<T> handler;
     private final Consumer<EtcdError> onError;
-    private final boolean evenIfGone;
+    private final boolean evenIfDisconnected;
 
     Reply(
         EtcdCall call,
         Class<T> kind,
         ResultHandler<T> handler,
         Consumer<EtcdError> onError,
-        boolean evenIfGone) {
+        boolean evenIfDisconnected) {
       super(call.exchange());
       this.call = call;
       this.kind = kind;
       this.handler = handler;
       this.onError = onError;
-      this.evenIfGone = evenIfGone;
+      this.evenIfDisconnected = evenIfDisconnected;
     }
 
     @Override
     protected void arrived(SubmissionResult result) {
-      if (evenIfGone) {
+      if (evenIfDisconnected) {
         exchange().run(() -> answered(result));
       } else {
         super.arrived(result);
@@ -228,7 +235,7 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
             handler.handle(applied.revision(), Mutations.expect(kind, success));
         case Failure failure -> onError.accept(EtcdError.of(failure));
         case Result.OutcomeOnly _ ->
-            throw new IllegalStateException("a request without idempotency key has a full result");
+            throw new IllegalStateException("only a request with an idempotency key is replayed");
       }
     }
   }

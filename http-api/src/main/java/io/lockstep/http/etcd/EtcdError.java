@@ -7,7 +7,7 @@ import io.lockstep.kv.command.Failure;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
- * An error of etcd. Clients compare its text or its code.
+ * An error in etcd's format. Clients recognize an error by its message or its code.
  *
  * @param code the gRPC status code
  */
@@ -99,7 +99,7 @@ record EtcdError(int code, String message) {
     };
   }
 
-  /** The error for a request that was not tried. */
+  /** The error for a request that the node refused without executing it. */
   static EtcdError of(RequestRefusal refusal) {
     return switch (refusal) {
       case NO_LEADER -> new EtcdError(UNAVAILABLE, "etcdserver: no leader");
@@ -133,12 +133,15 @@ record EtcdError(int code, String message) {
     };
   }
 
-  /** Writes the document. Clients of some versions read {@code error}, others {@code message}. */
+  /**
+   * Writes the response body. The message appears twice, because some client versions read the
+   * field {@code error} and others read {@code message}.
+   */
   void write(JsonWriter json) {
     json.begin().field("error", message).field("message", message).field("code", code).end();
   }
 
-  /** Writes it as the last message of a stream. */
+  /** Writes this error as the last message of a stream. */
   void writeToStream(JsonWriter json) {
     json.begin()
         .name("error")

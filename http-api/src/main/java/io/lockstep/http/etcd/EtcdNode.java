@@ -39,7 +39,7 @@ final class EtcdNode {
     return largeResponses;
   }
 
-  /** The id of the cluster, which never changes; 0 until its first start is complete. */
+  /** The id of the cluster, which never changes; 0 until the cluster has finished bootstrapping. */
   long clusterId() {
     long known = clusterId;
     if (known == 0) {
@@ -92,7 +92,7 @@ final class EtcdNode {
     try {
       byte[] hash =
           MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      // Positive, because some clients read a signed number. Not 0, because 0 means no id.
+      // The id must be positive: some clients parse it as a signed number, and 0 means "no id".
       return ByteBuffer.wrap(hash).getLong() & Long.MAX_VALUE | 1;
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JDK has SHA-256", e);

@@ -43,7 +43,7 @@ sealed interface EtcdOp {
   /**
    * Writes a key.
    *
-   * @param lease 0 for none
+   * @param lease the lease id, or 0 for no lease
    * @param returnPrevious whether the response has the old value
    * @param keepValue whether to change only the lease: {@code ignore_value} in etcd
    * @param keepLease whether to change only the value: {@code ignore_lease} in etcd

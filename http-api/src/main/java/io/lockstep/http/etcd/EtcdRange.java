@@ -19,7 +19,7 @@ final class EtcdRange {
 
   private EtcdRange() {}
 
-  /** The fields {@code key}, which is required, and {@code range_end}. */
+  /** Reads a range from the fields {@code key} (required) and {@code range_end} (optional). */
   static KeyRange range(ProtoJson message) {
     Bytes key = message.bytes("key");
     if (key.isEmpty()) {
@@ -28,7 +28,10 @@ final class EtcdRange {
     return range(key, message.bytes("range_end"));
   }
 
-  /** An empty end means one key; an end of one zero byte means all keys from {@code key} on. */
+  /**
+   * Converts an etcd range. An empty {@code end} selects only {@code key}. An {@code end} of a
+   * single zero byte selects {@code key} and all greater keys.
+   */
   static KeyRange range(Bytes key, Bytes end) {
     if (end.isEmpty()) {
       return KeyRange.of(key);

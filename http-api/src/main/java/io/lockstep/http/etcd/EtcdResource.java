@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** etcd's JSON gateway: {@code /v3} and its older names, {@code /version}, {@code /health}. */
+/**
+ * Serves etcd's JSON gateway: {@code /v3} and its older aliases, {@code /version} and {@code
+ * /health}.
+ */
 public final class EtcdResource implements Resource {
   /** The path prefixes of the calls. Older clients use {@code /v3beta/} or {@code /v3alpha/}. */
   public static final List<String> PREFIXES = List.of("/v3/", "/v3beta/", "/v3alpha/");
@@ -42,12 +45,12 @@ public final class EtcdResource implements Resource {
   }
 
   /**
-   * The version that clients see: the first 3.5 release with reliable progress requests, which
-   * Kubernetes requires.
+   * The etcd version that this node reports. It is the first 3.5 release that handles watch
+   * progress requests reliably, which Kubernetes requires.
    */
   static final String SERVER_VERSION = "3.5.13";
 
-  /** Clients choose the prefix of their paths by this version. */
+  /** The reported cluster version. Clients use it to choose one of the {@link #PREFIXES}. */
   private static final String CLUSTER_VERSION = "3.5.0";
 
   static final EtcdError NOT_SERVED = new EtcdError(EtcdError.NOT_FOUND, "Not Found");
@@ -113,7 +116,7 @@ public final class EtcdResource implements Resource {
     }
   }
 
-  /** Reports the health of the cluster, or with {@code ?serializable=true} that of this node. */
+  /** Reports the health of the cluster. With {@code ?serializable=true}, checks only this node. */
   private void health(Exchange exchange) {
     String query = exchange.target().rawQuery();
     boolean local = query != null && List.of(query.split("&")).contains("serializable=true");
@@ -204,7 +207,7 @@ public final class EtcdResource implements Resource {
     }
   }
 
-  /** Runs a call if the client has a permission for the cluster. */
+  /** Runs {@code step} if the client has the cluster permission {@code verb}. */
   private static void cluster(EtcdCall call, Verb verb, Runnable step) {
     Need need = Need.on(ObjectKind.CLUSTER, verb);
     if (verb == Verb.READ) {

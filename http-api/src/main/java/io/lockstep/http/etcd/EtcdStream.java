@@ -5,15 +5,15 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.server.ResponseStream;
 
 /**
- * A streamed response. Each message is one JSON object on one line in one chunk, because clients
- * read chunk by chunk. Owned by the exchange's loop.
+ * A streamed response. Each message is a single line of JSON in its own HTTP chunk, because clients
+ * parse the stream chunk by chunk. Runs only on the request's event loop.
  */
 final class EtcdStream {
   private final EtcdCall call;
   private final ResponseStream out;
 
   /**
-   * Creates a stream. After {@link #full} was true, {@code drained} is called when the client has
+   * Creates a stream. It calls {@code drained} when it was {@link #full} and the client has since
    * read enough to receive more messages.
    */
   EtcdStream(EtcdCall call, Runnable drained) {
@@ -46,7 +46,7 @@ final class EtcdStream {
     out.end();
   }
 
-  /** Whether the client must read before more is sent. */
+  /** Whether the send buffer is full, so that the sender must wait for the client to read. */
   boolean full() {
     return out.full();
   }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One watch of a {@link WatchCall}. Owned by its exchange's loop. */
+/** One watch of a {@link WatchCall}. Runs only on the request's event loop. */
 final class EtcdWatch implements WatchCallback {
   private static final int NO_PUT = 0;
   private static final int NO_DELETE = 1;

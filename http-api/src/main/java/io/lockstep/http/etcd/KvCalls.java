@@ -58,7 +58,10 @@ final class KvCalls {
         call, view.revision(), found.orElseThrow(() -> new EtcdException(EtcdError.TOO_LARGE)));
   }
 
-  /** The keys at a revision; 0 for the current one. Refuses future and compacted revisions. */
+  /**
+   * Returns the keys as of {@code revision}, or the current keys if it is 0. Refuses future and
+   * compacted revisions.
+   */
   static KeySpace keysAt(KvView view, long revision) {
     if (revision > view.revision()) {
       throw new EtcdException(EtcdError.FUTURE);
@@ -120,8 +123,9 @@ final class KvCalls {
   }
 
   /**
-   * Compacts the history before a revision. In etcd the compacted revision itself can still be
-   * read, but in Lockstep it cannot. So this method compacts up to the revision before.
+   * Discards the history before the requested revision. In etcd that revision remains readable, but
+   * a Lockstep compaction also removes the revision that it names. So this method compacts up to
+   * {@code revision - 1}.
    */
   static void compact(EtcdCall call, ProtoJson message) {
     long revision = message.number("revision");

@@ -13,8 +13,8 @@ public final class LargeResponseLimit {
   private static final long BYTES_MIN = 64 << 20;
 
   /**
-   * The number of threads that read large ranges. It is small, so that the event loops have enough
-   * processors.
+   * The number of threads that read large ranges. It is small so that they do not take CPU time
+   * away from the event loops.
    */
   private static final int WORKERS = 2;
 

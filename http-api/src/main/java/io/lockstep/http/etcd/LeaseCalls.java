@@ -17,10 +17,10 @@ import java.util.List;
 /** The calls of etcd's lease service, except for {@link LeaseKeepAlive}. */
 final class LeaseCalls {
   /** Milliseconds in a second. */
-  static final long MILLIS = 1_000;
+  static final long SECOND_MILLIS = 1_000;
 
-  /** The highest TTL that a command can contain. The highest TTL of a lease is far lower. */
-  private static final long MILLIS_MAX = 1L << 40;
+  /** Caps the TTL so that it fits in a command. The state machine enforces a much lower limit. */
+  private static final long COMMAND_TTL_MILLIS_MAX = 1L << 40;
 
   /** The highest TTL that etcd accepts, in seconds. The limit of the state machine is lower. */
   private static final long TTL_MAX = 9_000_000_000L;
@@ -47,7 +47,7 @@ final class LeaseCalls {
         (revision, granted) -> {
           JsonWriter json = call.begin(revision);
           ProtoJsonWriter.number(json, "ID", granted.lease().nonce());
-          ProtoJsonWriter.number(json, "TTL", granted.ttlMillis() / MILLIS);
+          ProtoJsonWriter.number(json, "TTL", granted.ttlMillis() / SECOND_MILLIS);
           call.end(json, revision);
         });
   }
@@ -59,7 +59,7 @@ final class LeaseCalls {
   static void grant(
       EtcdCall call, long id, long seconds, EtcdCall.ResultHandler<LeaseGranted> handler) {
     call.submit(
-        new Command.NamedLeaseGrant(Math.min(seconds * MILLIS, MILLIS_MAX), id),
+        new Command.NamedLeaseGrant(Math.min(seconds * SECOND_MILLIS, COMMAND_TTL_MILLIS_MAX), id),
         LeaseGranted.class,
         handler);
   }
@@ -91,8 +91,8 @@ final class LeaseCalls {
   }
 
   private static void write(JsonWriter json, LeaseView lease) {
-    ProtoJsonWriter.number(json, "TTL", lease.expiresInMillis() / MILLIS);
-    ProtoJsonWriter.number(json, "grantedTTL", lease.ttlMillis() / MILLIS);
+    ProtoJsonWriter.number(json, "TTL", lease.expiresInMillis() / SECOND_MILLIS);
+    ProtoJsonWriter.number(json, "grantedTTL", lease.ttlMillis() / SECOND_MILLIS);
     if (!lease.keys().isEmpty()) {
       json.name("keys").beginArray();
       lease.keys().forEach(key -> json.value(Base64.getEncoder().encodeToString(key.toArray())));

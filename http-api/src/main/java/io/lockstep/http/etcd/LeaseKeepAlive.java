@@ -46,7 +46,7 @@ final class LeaseKeepAlive {
     ProtoJsonWriter.number(json, "ID", id.nonce());
     // A message without a TTL tells the client that the lease has ended.
     if (result instanceof RenewalResult.Alive alive) {
-      ProtoJsonWriter.number(json, "TTL", alive.ttlMillis() / LeaseCalls.MILLIS);
+      ProtoJsonWriter.number(json, "TTL", alive.ttlMillis() / LeaseCalls.SECOND_MILLIS);
     }
     out.send(json);
     next();

@@ -5,7 +5,7 @@ import io.lockstep.raft.bytes.Bytes;
 
 /** The calls of etcd's lock service. */
 final class LockCalls {
-  /** The TTL of a lease that is granted because the client sent none. */
+  /** The TTL of the lease that this node creates if the request names no lease. */
   private static final long TTL_SECONDS = 60;
 
   private LockCalls() {}
@@ -16,7 +16,7 @@ final class LockCalls {
         call,
         message,
         Bytes.EMPTY,
-        (winner, entered, current) -> {
+        (winner, enqueuedAt, current) -> {
           JsonWriter json = call.begin(current);
           ProtoJsonWriter.bytes(json, "key", winner.key());
           call.end(json, current);
@@ -28,8 +28,8 @@ final class LockCalls {
   }
 
   /**
-   * Contends for the name in {@code message}, with the lease in {@code message}. If the client sent
-   * no lease, grants a new lease first.
+   * Waits for the lock or election that {@code message} names. Uses the lease in {@code message},
+   * or grants a new lease if it has none.
    */
   static void contend(EtcdCall call, ProtoJson message, Bytes value, Contender.WinHandler onWin) {
     Bytes name = message.bytes("name");

@@ -32,7 +32,7 @@ final class MaintenanceCalls {
 
   private MaintenanceCalls() {}
 
-  /** The state of this node. Works without a leader. */
+  /** Responds with the status of this node. Works without a leader. */
   static void status(EtcdCall call) {
     Coordinator coordinator = call.coordinator();
     RaftStatus status = coordinator.status();
@@ -53,8 +53,8 @@ final class MaintenanceCalls {
   }
 
   /**
-   * Lists the alarms of this node. An alarm starts and ends with its cause, so clients cannot
-   * activate an alarm, and a request to deactivate an alarm has no effect. As in etcd, the response
+   * Lists the alarms of this node. An alarm is active exactly as long as its cause exists. So
+   * clients cannot activate an alarm, and deactivating one has no effect. As in etcd, the response
    * has no header.
    */
   static void alarm(EtcdCall call, ProtoJson message) {
@@ -92,8 +92,8 @@ final class MaintenanceCalls {
   }
 
   /**
-   * Streams a backup in etcd's format, with one JSON object in each chunk. The blobs together are a
-   * Lockstep backup for {@code lockstep restore}, not a bbolt file.
+   * Streams a backup in etcd's format, with one JSON object in each chunk. The concatenated blobs
+   * form a Lockstep backup for {@code lockstep restore}, not a bbolt file.
    */
   static void snapshot(EtcdCall call, Backups backups) {
     backups.serve(call.exchange(), call.reads(), revision -> new SnapshotFormat(call, revision));
@@ -121,13 +121,13 @@ final class MaintenanceCalls {
     }
   }
 
-  /** The hash of all current keys. It is equal on all nodes at the same revision. */
+  /** Responds with the hash of all current keys. It is equal on all nodes at the same revision. */
   static void hash(EtcdCall call) {
     KvView view = call.coordinator().view();
     hash(call, view, view.events().keys(), json -> {});
   }
 
-  /** The hash of all keys at a revision. */
+  /** Responds with the hash of all keys at the requested revision. */
   static void hashKv(EtcdCall call, ProtoJson message) {
     KvView view = call.coordinator().view();
     hash(
@@ -138,8 +138,8 @@ final class MaintenanceCalls {
   }
 
   /**
-   * Responds with the hash of {@code keys} and with the fields that {@code more} writes. The first
-   * hash of a state reads all keys, so a worker thread computes it.
+   * Responds with the hash of {@code keys} and with the fields that {@code more} writes. A worker
+   * thread computes the hash, because hashing a state for the first time reads all its keys.
    */
   private static void hash(EtcdCall call, KvView view, KeySpace keys, Consumer<JsonWriter> more) {
     call.offLoop(

@@ -14,8 +14,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads operations of etcd's KV service. Refuses an operation if etcd would refuse it without
- * reading its state.
+ * Parses the operations of etcd's KV service. Applies the same checks that etcd makes before it
+ * looks at the store.
  */
 final class OpReader {
   private static final int OPS_MAX = 128;
@@ -75,8 +75,9 @@ final class OpReader {
   }
 
   /**
-   * Reads a transaction. As in etcd, its longest list uses up a part of {@code opsMax}, and each
-   * nested transaction is limited to the remaining part.
+   * Parses a transaction. As in etcd, none of its three lists may have more than {@code opsMax}
+   * items. The limit for a nested transaction is {@code opsMax} minus the length of the longest
+   * list.
    */
   private static EtcdOp.Txn txn(ProtoJson message, int opsMax, int depth) {
     List<ProtoJson> compares = message.messages("compare");
@@ -125,7 +126,7 @@ final class OpReader {
     throw new EtcdException(EtcdError.KEY_NOT_FOUND);
   }
 
-  /** A condition; null for one that is always true. */
+  /** Parses a comparison. Returns null if it is always true. */
   private static @Nullable Compare compare(ProtoJson message) {
     KeyRange range = EtcdRange.range(message);
     Operator operator =
@@ -151,8 +152,9 @@ final class OpReader {
   }
 
   /**
-   * Compares a field with a number. The fields are never negative, so the result for a negative
-   * number is known: null if the condition is always true, or a condition that is never true.
+   * Returns a condition that compares a version or revision with {@code number}. Versions and
+   * revisions are never negative, so a negative {@code number} gives a constant result. Then this
+   * method returns null for "always true", and an unsatisfiable condition for "always false".
    */
   private static @Nullable Compare number(
       KeyRange range, Operator operator, long number, LongFunction<Operand> operand) {

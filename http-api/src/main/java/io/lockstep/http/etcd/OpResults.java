@@ -12,9 +12,9 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Writes the results of operations. In a transaction each result has a revision. Until an operation
- * has changed a key, this is the revision before the transaction; from then on, it is the revision
- * of the transaction.
+ * Writes the results of operations. Each result in a transaction has its own revision. Results
+ * before the first change to a key get the revision that preceded the transaction. All later
+ * results, including that of the change, get the transaction's revision.
  */
 final class OpResults {
   private final JsonWriter json;

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Waits until a contender's key is the oldest. As in etcd's concurrency package, it watches only
  * the next older key, so a release wakes one waiter. It also watches the contender's own key, which
- * is deleted when its lease ends. Owned by its exchange's loop.
+ * is deleted when its lease ends. Runs only on the request's event loop.
  */
 final class PredecessorWatch implements WatchCallback {
-  /** How long this node may take to apply the revision of the contender's key. */
+  /** How long to wait for this node to apply the revision that created the contender's key. */
   private static final long CATCH_UP_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final Contender contender;
@@ -34,7 +34,9 @@ final class PredecessorWatch implements WatchCallback {
     this.call = contender.call();
   }
 
-  /** Starts with the state at {@code revision}, which this node may not have applied yet. */
+  /**
+   * Starts watching at {@code revision}. Checks the queue once this node has applied that revision.
+   */
   void start(long revision) {
     ownWatch = call.hub().watch(new Selection.OneKey(contender.key()), revision, this);
     Coordinator coordinator = call.coordinator();
@@ -117,8 +119,8 @@ final class PredecessorWatch implements WatchCallback {
   }
 
   /**
-   * Some events that this watch has not received are compacted, so the wait starts again with the
-   * current state.
+   * Restarts the wait from the current state, because compaction removed events that this watch had
+   * not received yet.
    */
   @Override
   public void gap(long oldestRevision) {

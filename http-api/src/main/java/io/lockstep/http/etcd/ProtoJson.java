@@ -20,9 +20,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A protobuf message in JSON, read as tolerantly as by etcd's gateway: integers are numbers or
- * text, enums are names or numbers, field names are in snake case or camel case, absent and null
- * fields are zero, and unknown fields are ignored.
+ * A protobuf message in JSON form. Parsing is as lenient as in etcd's gateway. An integer may be a
+ * number or a string, and an enum may be a name or a number. Field names may be in snake case or
+ * camel case. Absent and null fields have their zero value, and unknown fields are ignored.
  */
 final class ProtoJson {
   private static final int NESTING_MAX = 64;
@@ -120,8 +120,8 @@ final class ProtoJson {
   }
 
   /**
-   * Bytes in base64; empty if absent. Accepts line ends, the URL-safe alphabet and missing padding,
-   * because each of them is valid in some version of etcd.
+   * Decodes a base64 field; returns empty bytes if it is absent. Accepts line breaks, the URL-safe
+   * alphabet and missing padding, because some version of etcd accepts each of these.
    */
   Bytes bytes(String name) {
     JsonNode value = find(name);
@@ -239,7 +239,7 @@ final class ProtoJson {
     List<String> texts = new ArrayList<>();
     for (JsonNode item : array(name)) {
       if (!item.isTextual()) {
-        throw bad("field " + name + " is not a list of texts");
+        throw bad("field " + name + " is not a list of strings");
       }
       texts.add(item.textValue());
     }

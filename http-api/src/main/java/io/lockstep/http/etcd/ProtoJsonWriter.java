@@ -8,8 +8,8 @@ import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes protobuf messages in JSON: 64-bit integers are text, bytes are base64, and fields that are
- * zero, false or empty are left out. Clients rely on these rules.
+ * Writes protobuf messages in JSON: 64-bit integers are strings, bytes are base64, and fields that
+ * are zero, false or empty are left out. Clients rely on these rules.
  */
 final class ProtoJsonWriter {
   private ProtoJsonWriter() {}
@@ -70,8 +70,9 @@ final class ProtoJsonWriter {
   }
 
   /**
-   * The id of a lease; 0 for none. A lease of the /v1 API gets an id that no call accepts, so that
-   * clients still see that the key has a lease.
+   * Returns the etcd id of {@code lease}, or 0 if it is null. A lease from the /v1 API has no etcd
+   * id, so it gets a placeholder. The placeholder shows clients that the key has a lease, but they
+   * cannot use it in lease calls.
    */
   static long leaseId(@Nullable LeaseId lease) {
     if (lease == null) {

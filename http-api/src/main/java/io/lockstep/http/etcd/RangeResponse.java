@@ -13,16 +13,19 @@ import java.util.List;
 
 /**
  * The response to a range request. A large response is written in pieces while the client reads it.
- * So it does not block the loop, and its JSON text is never in memory as a whole. Owned by its
- * exchange's loop.
+ * So it does not block the event loop, and the complete JSON text is never in memory. Runs only on
+ * the request's event loop.
  */
 final class RangeResponse {
   private static final int PIECE_BYTES = 64 << 10;
 
-  /** A multiple of three, so that the base64 texts of the parts can be joined. */
+  /**
+   * The size of the parts into which a large value is split. It is a multiple of three, so that the
+   * base64 encodings of the parts have no padding and can be concatenated.
+   */
   private static final int VALUE_PART_BYTES = 48 << 10;
 
-  /** How often a response that waits for memory tries again. */
+  /** The interval between attempts to reserve memory for the response. */
   private static final long RETRY_MILLIS = 20;
 
   private final EtcdCall call;
@@ -73,7 +76,10 @@ final class RangeResponse {
     }
   }
 
-  /** Starts when there is enough memory, or refuses the request at its deadline. */
+  /**
+   * Starts sending as soon as memory can be reserved. Refuses the request if that does not happen
+   * by {@code deadlineNanos}.
+   */
   private void startBy(long deadlineNanos) {
     Exchange exchange = call.exchange();
     if (exchange.isOver()) {
@@ -97,7 +103,7 @@ final class RangeResponse {
     sendPiece();
   }
 
-  /** Sends a piece. The loop serves other clients before the next piece. */
+  /** Sends one piece, then lets the event loop serve other clients before it sends the next. */
   private void sendPiece() {
     if (out.full()) {
       return;

@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The calls of etcd's auth service for roles. They show and change only the permissions for keys:
- * etcd has no others.
+ * The role calls of etcd's auth service. They show and change only key permissions, because etcd
+ * has no other kind.
  */
 final class RoleCalls {
   private static final List<String> TYPES = List.of("READ", "WRITE", "READWRITE");
   private static final Bytes ALL_FROM_KEY = Bytes.wrap(new byte[1]);
-  private static final EtcdError NO_ROLE = AuthCalls.state("role name not found");
-  private static final EtcdError ROLE_EXISTS = AuthCalls.state("role name already exists");
+  private static final EtcdError NO_ROLE = AuthCalls.precondition("role name not found");
+  private static final EtcdError ROLE_EXISTS = AuthCalls.precondition("role name already exists");
   private static final EtcdError NOT_GRANTED =
-      AuthCalls.state("permission is not granted to the role");
+      AuthCalls.precondition("permission is not granted to the role");
   private static final EtcdError PERMISSION_MISSING =
       EtcdError.argument("etcdserver: permission not given");
 

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /**
  * A stream with the events of one or more watches, each with an id. Ends when its client
- * disconnects. Owned by its exchange's loop.
+ * disconnects. Runs only on the request's event loop.
  */
 final class WatchCall {
   /** The smallest key. As in etcd, a watch without a key starts there. */
@@ -107,7 +107,7 @@ final class WatchCall {
   }
 
   /**
-   * Answers the open progress requests, unless some events of a watch are not sent yet. The answer
+   * Answers the pending progress requests, unless a watch still has unsent events. The answer
    * contains a revision, and promises that every event up to this revision was sent.
    */
   void answerProgress() {
@@ -156,7 +156,10 @@ final class WatchCall {
     return nextId++;
   }
 
-  /** Returns the most specific selection for {@code range}, because it is the fastest. */
+  /**
+   * Returns the most specific selection for {@code range}, because more specific selections are
+   * faster to match.
+   */
   private static Selection selection(KeyRange range) {
     if (range.equals(KeyRange.of(range.from()))) {
       return new Selection.OneKey(range.from());
