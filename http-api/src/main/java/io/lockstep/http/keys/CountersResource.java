@@ -22,7 +22,10 @@ import io.lockstep.raft.bytes.Bytes;
 import io.vertx.core.http.HttpHeaders;
 import java.util.List;
 
-/** {@code POST /v1/counters/{name}:add}: adds to a counter, a key whose value is decimal text. */
+/**
+ * {@code POST /v1/counters/{name}:add}: adds to a counter. A counter is a key whose value is a
+ * decimal integer.
+ */
 public final class CountersResource implements Resource {
   /** The part of a path before the name. */
   public static final String PREFIX = "/v1/counters/";

@@ -94,7 +94,7 @@ final class KvGet {
     long modRevision = record.meta().modRevision();
     exchange.with(HttpHeaders.ETAG, Keys.etag(modRevision));
     String ifNoneMatch = exchange.list(HttpHeaders.IF_NONE_MATCH);
-    if (ifNoneMatch != null && Conditions.noneMatchHits(ifNoneMatch, modRevision)) {
+    if (ifNoneMatch != null && Conditions.matchesIfNoneMatch(ifNoneMatch, modRevision)) {
       exchange.answerEmpty(304, view.revision());
     } else {
       show(exchange, view, record, raw);
@@ -139,7 +139,7 @@ final class KvGet {
 
   private static void requireMatch(String ifMatch, @Nullable KeyRecord record) {
     boolean matches =
-        Conditions.matchHits(ifMatch, record == null ? -1 : record.meta().modRevision())
+        Conditions.matchesIfMatch(ifMatch, record == null ? -1 : record.meta().modRevision())
             && record != null;
     if (!matches) {
       Problem problem =

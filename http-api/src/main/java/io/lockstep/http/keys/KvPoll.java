@@ -64,8 +64,9 @@ final class KvPoll {
           if (record != null && record.meta().modRevision() > since) {
             show(x, view, key, raw);
           } else {
-            // An existing key is unchanged after revision since, so the poll starts at this view.
-            // A missing key may have been deleted after revision since, so the poll starts there.
+            // If the key exists, it has not changed between "since" and this view, so the poll can
+            // skip those revisions. If it is missing, it may have been deleted after "since", so
+            // the poll must start at "since".
             long after = record == null ? since : Math.max(since, view.revision());
             hub.poll(
                 x, new Selection.OneKey(key), after, waitMillis, new Ending(consistency, key, raw));
@@ -84,8 +85,8 @@ final class KvPoll {
   }
 
   /**
-   * Responds when the wait ends. The response to a weak read contains the age that the state has at
-   * that time.
+   * Responds when the wait ends. If the read is not linearizable, the response reports how stale
+   * the state is at that moment.
    */
   private record Ending(Consistency consistency, Bytes key, boolean raw)
       implements LongPoll.Ending {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code PUT /v1/kv/{key}}: writes a key. */
 final class KvPut {
-  /** The rule for content types, as errors state it. */
+  /** The part of an error message that describes a valid content type. */
   static final String CONTENT_TYPE_RULE = "must be 1 to 256 printable ASCII characters";
 
   private static final String BINARY = "application/octet-stream";

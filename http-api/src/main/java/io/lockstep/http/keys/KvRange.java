@@ -36,10 +36,10 @@ final class KvRange {
   /**
    * The page that a client requests.
    *
-   * @param delimiter groups keys by the part before it, as directories group files; null for no
-   *     groups
+   * @param delimiter groups the keys that are equal up to this delimiter, as directories group
+   *     files; null for no grouping
    * @param after the last key of the previous page; null for the first page
-   * @param atRevision 0 for the current revision
+   * @param atRevision the revision to read; 0 for the current one
    */
   record Page(
       Bytes prefix, @Nullable Bytes delimiter, @Nullable Bytes after, int limit, long atRevision) {}

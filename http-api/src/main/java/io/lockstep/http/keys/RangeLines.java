@@ -13,8 +13,9 @@ import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams a range as lines of JSON, one for each key, all at one revision. The last line has the
- * number of keys. Apart from the view itself, only one chunk is in memory at a time.
+ * Streams a range as newline-delimited JSON, one line per key. All keys are read at the same
+ * revision. The last line reports the number of keys. The stream keeps a reference to the view, and
+ * buffers only one chunk at a time.
  */
 final class RangeLines {
   private static final int CHUNK_KEYS = 256;

@@ -95,12 +95,12 @@ final class TxnBody {
     Bytes prefix = json.bytes("prefix", "prefix_b64");
     if ((key == null) == (prefix == null)) {
       throw json.refuse(
-          "key", "must be the only one of key, prefix, lock, fence, alive; and one is required");
+          "key", "is missing or conflicts: send exactly one of key, prefix, lock, fence, alive");
     }
     if (key != null) {
       Keys.require(key);
     }
-    // A key has the field "exists", and a prefix has "empty", which means the opposite.
+    // A condition on a key uses "exists". A condition on a prefix uses its opposite, "empty".
     String existence = key != null ? "exists" : "empty";
     KeyRange range = key != null ? KeyRange.of(key) : KeyRange.prefix(prefixOf(json, prefix));
     if (json.has(existence)) {
@@ -118,7 +118,7 @@ final class TxnBody {
   }
 
   private static Operand operand(JsonBody json, String existence) {
-    // "lease":null is true for a key without a lease.
+    // The condition "lease":null matches a key that has no lease.
     boolean withoutLease = json.isNull("lease");
     List<String> given =
         OPERANDS.stream()
@@ -127,11 +127,10 @@ final class TxnBody {
     if (given.size() != 1) {
       throw json.refuse(
           given.isEmpty() ? existence : given.get(1),
-          "must be the only one of "
+          "is missing or conflicts: send exactly one of "
               + existence
               + ", "
-              + String.join(", ", OPERANDS)
-              + "; and one is required");
+              + String.join(", ", OPERANDS));
     }
     return switch (given.getFirst()) {
       case "mod_revision" -> new Operand.ModRevision(json.number("mod_revision", 0, 0));
@@ -172,7 +171,7 @@ final class TxnBody {
     if (given.size() != 1) {
       throw json.refuse(
           given.isEmpty() ? "put" : given.get(1),
-          "must be the only one of put, add, get, delete; and one is required");
+          "is missing or conflicts: send exactly one of put, add, get, delete");
     }
     String name = given.getFirst();
     Bytes key = json.bytes(name, name + "_b64");
@@ -210,7 +209,7 @@ final class TxnBody {
     boolean attach = json.has("lease");
     if ((keep ? 1 : 0) + (ttl >= 0 ? 1 : 0) + (attach ? 1 : 0) > 1) {
       throw json.refuse(
-          keep ? "keep_lease" : "ttl", "must be the only one of lease, ttl, keep_lease");
+          keep ? "keep_lease" : "ttl", "conflicts: send at most one of lease, ttl, keep_lease");
     }
     if (attach) {
       return new LeaseBinding.Attach(lease(json));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseLabels {
   private LeaseLabels() {}
 
-  /** Checks the labels of a request. */
+  /** Validates the labels of a request and returns them as a list. */
   static List<Label> of(SortedMap<String, String> given) {
     List<Label> labels = new ArrayList<>(given.size());
     for (Map.Entry<String, String> label : given.entrySet()) {

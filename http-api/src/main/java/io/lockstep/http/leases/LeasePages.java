@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /v1/leases}: lists the running leases in the order of their creation. For each page
- * the node examines a limited number of leases, so a page can be empty although more follow.
+ * {@code GET /v1/leases}: lists the live leases in creation order. The node examines a limited
+ * number of leases per page, so a page can be empty even though more pages follow.
  */
 final class LeasePages {
   private static final int LIMIT_DEFAULT = 1_000;

@@ -1,4 +1,4 @@
-/** {@code /v1/leases}. */
+/** Serves the lease routes under {@code /v1/leases}. */
 @NullMarked
 package io.lockstep.http.leases;
 

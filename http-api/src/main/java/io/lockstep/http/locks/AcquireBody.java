@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The body of an acquire request.
  *
  * @param holder the lease that gets the grant
- * @param queueTtlMillis for how long a durable ticket stays in the queue after each poll; 0 if the
- *     client wants no durable ticket
+ * @param queueTtlMillis how long a durable ticket ({@code "keep":true}) stays in the queue after
+ *     each poll; 0 if the client did not request one
  * @param signed whether the client wants a signed grant
  */
 record AcquireBody(LeaseSource holder, LockRequest request, long queueTtlMillis, boolean signed) {
@@ -29,7 +29,7 @@ record AcquireBody(LeaseSource holder, LockRequest request, long queueTtlMillis,
   private static final long QUEUE_TTL_MILLIS_MIN = 1_000;
   private static final long QUEUE_TTL_MILLIS_MAX = 86_400_000;
 
-  /** Reads the options that all kinds of lock have, and those of {@code kind}. */
+  /** Reads the options common to all kinds of lock, and the options specific to {@code kind}. */
   static AcquireBody read(LockKind kind, JsonBody json) {
     LeaseSource holder = holder(json);
     long waitMillis = BodyFields.waitMillis(json);

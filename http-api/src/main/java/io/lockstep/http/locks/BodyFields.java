@@ -23,7 +23,7 @@ final class BodyFields {
     return waitMillis;
   }
 
-  /** Reads a required text of 1 to {@code bytesMax} bytes of UTF-8. */
+  /** Reads a required string field of 1 to {@code bytesMax} bytes of UTF-8. */
   static Bytes requiredText(JsonBody json, String name, int bytesMax) {
     String text = json.text(name);
     if (text == null) {

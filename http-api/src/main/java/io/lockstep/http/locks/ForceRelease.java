@@ -18,8 +18,8 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
 
 /**
- * {@code DELETE /v1/locks/{name}?force=true&reason=...}: takes a lock from its holders. The node
- * logs the outcome, even if the client has disconnected.
+ * {@code DELETE /v1/locks/{name}?force=true&reason=...}: forcibly releases a lock for all its
+ * holders. The node logs the outcome, even if the client has disconnected.
  */
 final class ForceRelease {
   private static final long TOKEN_MAX = (1L << 53) - 1;
@@ -41,7 +41,7 @@ final class ForceRelease {
     }
     String reason = query.text("reason");
     if (reason == null || reason.isBlank()) {
-      throw Query.bad("reason", "is required: the lock's history and the log of this node show it");
+      throw Query.bad("reason", "is required: it is recorded in the lock's history and the log");
     }
     BodyFields.checkedText("reason", reason);
     long token = query.number("token", 1, TOKEN_MAX, 0);

@@ -20,12 +20,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs grants for clients that request signed grants. The log contains the public key that
- * verifies the signature.
+ * Signs grants for clients that request it. The public key that verifies the signature is published
+ * in the Raft log.
  *
- * <p>After the result of the client's request is known, the signer does a linearizable read. So the
- * signed grant of a replayed result contains the time that the lease has left now, and a follower
- * signs only grants that its own state contains.
+ * <p>The signer performs a linearizable read after the client's request has completed, and signs
+ * what it reads. This has two effects. A replayed result is signed with the lease's current
+ * remaining time. And a follower signs only grants that it has applied itself.
  */
 public final class GrantSigner {
   private final Coordinator coordinator;
@@ -42,21 +42,21 @@ public final class GrantSigner {
    * The signed grants of a response, or the reason why it has none.
    *
    * @param tokens one for each requested name, in the order of the names; empty if there are none
-   * @param missing the reason why {@code tokens} is empty; an empty text if there are tokens
+   * @param missing the reason why {@code tokens} is empty; the empty string if there are tokens
    */
   record SignedGrants(List<String> tokens, String missing) {
-    /** The grants could not be confirmed as current in time. */
+    /** The node could not confirm before the deadline that the grants are still valid. */
     static final SignedGrants NOT_CONFIRMED = new SignedGrants(List.of(), "not-confirmed");
 
     /** The lease does not hold all of the names. */
     static final SignedGrants NOT_HELD = new SignedGrants(List.of(), "not-held");
 
-    /** The log no longer contains a key of this node. */
+    /** This node no longer has a published signing key. */
     static final SignedGrants NO_KEY = new SignedGrants(List.of(), "no-key");
 
     /**
-     * Writes the fields of {@code signed}. Writes nothing if {@code signed} is null, because the
-     * client requested no signed grants.
+     * Writes the fields of {@code signed}. Writes nothing if {@code signed} is null, which means
+     * that the client did not request signed grants.
      */
     static JsonWriter write(JsonWriter json, @Nullable SignedGrants signed, List<LockName> names) {
       if (signed == null) {
@@ -81,7 +81,10 @@ public final class GrantSigner {
     }
   }
 
-  /** Refuses a request for signed grants, before it takes effect, if this node has no key. */
+  /**
+   * Throws if this node has no published signing key. Call this before submitting the command, so
+   * that a refused request has no effect.
+   */
   void requireKey() {
     if (keys.inUse(coordinator.view().members().keys(), coordinator.self()) == null) {
       throw new ProblemException(
@@ -93,9 +96,9 @@ public final class GrantSigner {
   }
 
   /**
-   * Signs the grants of {@code names} that {@code lease} holds. Signs none if one of them is
-   * missing. Calls {@code then} on the exchange's loop by {@code deadlineNanos}, unless the
-   * exchange is over by then.
+   * Signs the grants that {@code lease} holds on {@code names}. Signs nothing unless the lease
+   * holds all of them. Calls {@code then} on the request's event loop no later than {@code
+   * deadlineNanos}, unless the request has already ended.
    */
   void sign(
       Exchange exchange,
@@ -108,7 +111,7 @@ public final class GrantSigner {
 
   private SignedGrants signNow(List<LockName> names, LeaseId lease) {
     String cluster = directory.clusterId();
-    // Read the clock before the state, so that the signed end of the grant is never too late.
+    // Read the clock before the state, so that the signed expiry is never later than the real one.
     long wallMillis = coordinator.wallMillis();
     LocalState state = coordinator.local();
     SigningKey key = keys.inUse(state.view().members().keys(), coordinator.self());
@@ -131,7 +134,7 @@ public final class GrantSigner {
     return new SignedGrants(tokens, "");
   }
 
-  /** Signs on the exchange's loop, once the state is confirmed as current. */
+  /** Signs the grants on the request's event loop once the linearizable read has completed. */
   private final class ConfirmedRead extends ReadTask {
     private final List<LockName> names;
     private final LeaseId lease;

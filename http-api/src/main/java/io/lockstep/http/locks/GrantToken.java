@@ -6,9 +6,9 @@ import io.lockstep.raft.NodeId;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Signs a grant as a compact JWS (RFC 7515) with EdDSA (RFC 8037). The token contains the lock, its
- * holder, and the time until which the grant cannot expire, by the wall clock of the signing node.
- * It does not prove that no newer grant exists.
+ * Signs a grant as a compact JWS (RFC 7515) with EdDSA (RFC 8037). The token names the lock and its
+ * holder. It also states the earliest time at which the grant can expire, according to the wall
+ * clock of the signing node. The token does not prove that no newer grant exists.
  */
 public final class GrantToken {
   /**
@@ -22,12 +22,13 @@ public final class GrantToken {
   private GrantToken() {}
 
   /**
-   * Returns the token.
+   * Signs {@code grant} and returns the token.
    *
    * @param cluster the cluster's id
    * @param node the signing node
    * @param wallMillis the node's wall clock, read before {@code safeForMillis} was computed
-   * @param safeForMillis for how long after {@code wallMillis} the lease cannot expire
+   * @param safeForMillis the minimum remaining lifetime of the lease, counted from {@code
+   *     wallMillis}
    */
   public static String sign(
       SigningKey key,
@@ -41,7 +42,7 @@ public final class GrantToken {
     JsonWriter claims = new JsonWriter(512);
     claims.begin().field("iss", "lockstep:" + cluster).field("cluster", cluster);
     write(claims, grant);
-    // Both times are rounded down, so that the stated end is never too late.
+    // Both times are rounded down, so that "exp" is never later than the real expiry.
     claims
         .field("iat", wallMillis / SECOND_MILLIS)
         .field("exp", (wallMillis + safeForMillis) / SECOND_MILLIS)

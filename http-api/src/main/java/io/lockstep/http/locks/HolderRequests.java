@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests of a lock's holder: it renews or releases its grant. The winner of an election can also
- * publish another value, or transfer the election to a candidate.
+ * Serves the requests that a lock holder uses to renew or release its grant. The winner of an
+ * election can also publish another value, or transfer the election to a candidate.
  */
 final class HolderRequests {
   private final Mutations mutations;
@@ -115,7 +115,8 @@ final class HolderRequests {
   }
 
   /**
-   * Responds with the new state of the grant. {@code token} 0 and {@code owner} null are omitted.
+   * Responds with the new state of the grant. Omits {@code token} if it is 0, and {@code owner} if
+   * it is null.
    */
   private static void answer(
       Exchange exchange,

@@ -16,7 +16,10 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.raft.bytes.Bytes;
 
-/** {@code POST /v1/ids/{name}:next}: takes ids of a sequence, and returns them as decimal text. */
+/**
+ * {@code POST /v1/ids/{name}:next}: allocates ids from a sequence and returns them as decimal
+ * strings.
+ */
 public final class IdsResource implements Resource {
   /** The part of a path before the name. */
   public static final String PREFIX = "/v1/ids/";
@@ -47,7 +50,7 @@ public final class IdsResource implements Resource {
         });
   }
 
-  /** Whether the client wants a hybrid logical clock stamp for each id: {@code format=hlc}. */
+  /** Whether the client wants a hybrid logical clock timestamp for each id: {@code format=hlc}. */
   private static boolean withTimestamps(Query query) {
     String format = query.text("format");
     if (format != null && !format.equals("hlc")) {

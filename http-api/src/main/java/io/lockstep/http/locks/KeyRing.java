@@ -8,10 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key pairs with which a node signs grants. Each pair is durable before it is added. The node
- * publishes the newest public key in the log. It signs with the pair whose public key is in use
- * according to the log. Any thread may read the keys, but only one thread at a time may replace
- * them.
+ * The key pairs that a node uses to sign grants. Each pair is stored on disk before it is added.
+ * The node publishes the newest public key in the Raft log, and signs with the pair that the log
+ * marks as in use. Any thread may read the keys, but only one thread at a time may replace them.
  */
 public final class KeyRing {
   private volatile List<SigningKey> keys;
@@ -19,7 +18,7 @@ public final class KeyRing {
   /**
    * Creates a ring.
    *
-   * @param keys the newest first; none for a node that signs nothing
+   * @param keys the key pairs, newest first; empty if the node does not sign grants
    */
   public KeyRing(List<SigningKey> keys) {
     this.keys = List.copyOf(keys);
@@ -28,7 +27,7 @@ public final class KeyRing {
   /**
    * Replaces all keys.
    *
-   * @param next the newest first
+   * @param next the new key pairs, newest first
    */
   public void replace(List<SigningKey> next) {
     keys = List.copyOf(next);
@@ -39,15 +38,15 @@ public final class KeyRing {
     return keys;
   }
 
-  /** The public key that the log should contain; null for a node that signs nothing. */
+  /** Returns the newest public key, which the node should publish; null if the ring is empty. */
   public @Nullable Bytes toPublish() {
     List<SigningKey> current = keys;
     return current.isEmpty() ? null : current.getFirst().publicKey();
   }
 
   /**
-   * The pair whose public key is in use according to the log; null if this ring does not contain
-   * the pair.
+   * Returns the key pair that {@code published} marks as in use for node {@code self}; null if
+   * there is none, or if this ring does not contain it.
    */
   public @Nullable SigningKey inUse(PublicKeyTable published, NodeId self) {
     MemberPublicKey current = published.inUse(self);

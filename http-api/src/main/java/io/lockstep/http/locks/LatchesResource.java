@@ -32,7 +32,10 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/latches/{name}}: arrives at a latch, and waits until all parties have arrived. */
+/**
+ * {@code /v1/latches/{name}}: records that a party has arrived at a latch, and lets the client wait
+ * until all parties have arrived.
+ */
 public final class LatchesResource implements Resource {
   /** The part of a path before the name. */
   public static final String PREFIX = "/v1/latches/";
@@ -150,7 +153,7 @@ public final class LatchesResource implements Resource {
     exchange.answer(status, revision, json.end());
   }
 
-  /** Responds when the latch has opened or the client's wait has passed. */
+  /** Responds when the latch has opened or the client's wait has timed out. */
   private final class Reply extends ReadTask {
     private final Bytes name;
     private final Result.LatchState onArrival;

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires a lock or permits, or campaigns in an election. Responds when the lock is granted, or
- * when the client's wait has passed. A waiter with a durable ticket then stays in the queue.
+ * when the client's wait times out. After a timeout, a waiter stays in the queue only if it has a
+ * durable ticket ({@code "keep":true}).
  */
 final class LockAcquisition {
   private final Coordinator coordinator;
@@ -99,8 +100,8 @@ final class LockAcquisition {
     }
     RequestKey key = RequestKeys.of(exchange, coordinator.view(), json);
     boolean durable = options.queueTtlMillis() > 0;
-    // A durable ticket stays in the queue without a waiting request. While the client waits, this
-    // node polls the ticket.
+    // A durable ticket stays queued even when no request is waiting for it, so the command itself
+    // does not wait. Instead, this node polls the ticket for as long as the client waits.
     long waitMillis = durable ? 0 : options.request().waitMillis();
     LockAcquire command =
         new LockAcquire(
@@ -139,12 +140,15 @@ final class LockAcquisition {
     exchange.onDisconnect(lockWait::cancel);
   }
 
-  /** Responds with the result, and gives the grant up if the client does not receive it. */
+  /**
+   * Responds with the result, and releases the grant if the client disconnects before it gets the
+   * response.
+   */
   private class Reply extends AnswerTask {
     final AcquireBody options;
     final long deadlineNanos;
 
-    /** Used on the loop only. It is set before the loop can receive the result. */
+    /** Accessed only on the event loop, and set before the result can arrive there. */
     @Nullable LockWait lockWait;
 
     Reply(Exchange exchange, AcquireBody options, long deadlineNanos) {
@@ -161,7 +165,10 @@ final class LockAcquisition {
       super.arrived(result);
     }
 
-    /** Gives up the grant or the ticket in {@code result}, because the client has disconnected. */
+    /**
+     * Releases the grant or cancels the ticket in {@code result}, because the client has
+     * disconnected.
+     */
     final void giveUp(SubmissionResult result) {
       LockWait wait = lockWait;
       if (wait != null) {
@@ -197,9 +204,9 @@ final class LockAcquisition {
   }
 
   /**
-   * Responds with the grant, or with the durable ticket if the wait has passed. A client that
-   * disconnects earlier does not know its ticket, so the waiter leaves the queue, unless a retry
-   * with the same idempotency key can get the ticket.
+   * Responds with the grant, or with the durable ticket if the wait times out. A client that
+   * disconnects before that never learns its ticket, so its waiter is removed from the queue. The
+   * exception is a request with an idempotency key, because a retry can still get the ticket.
    */
   private final class DurableReply extends Reply {
     private final String path;
@@ -226,8 +233,8 @@ final class LockAcquisition {
         super.answered(done);
         return;
       }
-      // A replayed result is old, so this wait begins with a new poll. The poll also restarts the
-      // ticket's time in the queue.
+      // A replayed result may be out of date, so in that case the wait begins with a new poll. The
+      // poll also restarts the ticket's queue_ttl.
       TicketWait wait =
           coordinator.poll(
               queued.name(),
@@ -268,10 +275,7 @@ final class LockAcquisition {
         DurableReply.super.answered(latest);
       }
 
-      /**
-       * The result of the poll, marked as replayed if the result of the acquire request was
-       * replayed.
-       */
+      /** Returns the result of the poll with the {@code replayed} flag of the acquire request. */
       private SubmissionResult.Done withReplayed(SubmissionResult.Done done) {
         AppliedResult polled = done.applied();
         return new SubmissionResult.Done(

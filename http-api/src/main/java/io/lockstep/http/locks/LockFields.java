@@ -29,7 +29,7 @@ final class LockFields {
 
   /**
    * Writes a holder into an open object. For a stale read, also writes {@code safe_for_ms}: the
-   * lease cannot expire within this time, even if the state is old.
+   * lease cannot expire within that time, no matter how stale this node's state is.
    */
   static JsonWriter write(JsonWriter json, HolderInfo holder, boolean stale) {
     json.field("owner", holder.owner())

@@ -20,8 +20,8 @@ final class LockRoutes {
   /**
    * Adds a route.
    *
-   * @param route the method and the path, with a placeholder for the name. The metrics count
-   *     requests under this text
+   * @param route the method and the path, with a placeholder for the name. It is also the route's
+   *     label in the metrics
    */
   LockRoutes route(String route, Handler handler) {
     handlers.put(route, handler);
@@ -37,7 +37,7 @@ final class LockRoutes {
     return handlers.containsKey(route);
   }
 
-  /** Assigns a request to a route for the metrics, and returns the handler of the route. */
+  /** Records {@code route} as the request's metrics label, and returns the route's handler. */
   Handler select(Exchange exchange, String route) {
     exchange.route(route);
     return Objects.requireNonNull(handlers.get(route), route);

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Responds to a GET of a lock, an election or a semaphore with its holders and its queue. */
 final class LockStatus {
-  /** The most holders, and the most waiters, that a response lists. */
+  /** A response lists at most this many holders and this many waiters. */
   private static final int SHOWN_MAX = 1_000;
 
   private LockStatus() {}
 
   /**
-   * Responds with the present state.
+   * Responds with the current state.
    *
    * @param stale whether the client accepts a state of any age
    */
@@ -33,7 +33,7 @@ final class LockStatus {
     }
   }
 
-  /** Responds with the last grants that have ended, the oldest end first. */
+  /** Responds with the most recently ended grants, in the order in which they ended. */
   static void showHistory(Exchange exchange, KvView view, LockName name) {
     LockView lock = view.lock(name, 0);
     JsonWriter json = exchange.json().begin().key("name", name.text()).name("history").beginArray();
@@ -74,7 +74,8 @@ final class LockStatus {
   }
 
   /**
-   * The state of a lock. A free lock is reserved while its first waiter also waits for other locks.
+   * Returns the {@code state} field of a lock. A lock without a holder is {@code reserved} while
+   * its first waiter is still waiting for other locks that it requested together with this one.
    */
   private static String state(@Nullable LockView lock) {
     if (lock != null && lock.holder() != null) {

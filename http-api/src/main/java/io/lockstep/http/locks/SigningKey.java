@@ -17,7 +17,7 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An Ed25519 key pair with which a node signs grants. Immutable; any thread may sign. {@link
+ * An Ed25519 key pair that a node uses to sign grants. Immutable; any thread may sign. {@link
  * #toString} does not reveal the private key.
  */
 public final class SigningKey {
@@ -56,7 +56,7 @@ public final class SigningKey {
   /**
    * Restores a key pair; null if the keys are invalid or do not belong together.
    *
-   * @param privateKey as {@link #privateKey} returned it
+   * @param privateKey the private key, in the encoding that {@link #privateKey} returns
    */
   public static @Nullable SigningKey of(Bytes privateKey, Bytes publicKey) {
     try {
@@ -91,7 +91,7 @@ public final class SigningKey {
     return KeyFactory.getInstance(ALGORITHM).generatePublic(new X509EncodedKeySpec(encoded));
   }
 
-  /** The id of a public key: its thumbprint by RFC 7638. */
+  /** The id of a public key: its JWK thumbprint (RFC 7638). */
   public static String idOf(Bytes publicKey) {
     String canonical =
         "{\"crv\":\"Ed25519\",\"kty\":\"OKP\",\"x\":\"" + base64Url(publicKey.toArray()) + "\"}";

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code ?ticket=t-9} on a lock, an election or a semaphore: a GET polls a durable ticket,
- * and a DELETE gives it up. Also writes the responses that have a ticket or a grant.
+ * and a DELETE cancels it. Also writes the responses that have a ticket or a grant.
  */
 final class TicketRequests {
   private static final String PARAMETER = "ticket";
@@ -49,8 +49,8 @@ final class TicketRequests {
   }
 
   /**
-   * Whether a request names a ticket. Throws if the client does not accept JSON. A poll is exempt,
-   * because its response can also be an event stream.
+   * Whether a request names a ticket. Also throws if the client does not accept JSON, except for a
+   * poll, whose response can be an event stream instead.
    */
   static boolean hasTicket(Exchange exchange) {
     boolean hasTicket = exchange.query().has(PARAMETER);
@@ -60,7 +60,10 @@ final class TicketRequests {
     return hasTicket;
   }
 
-  /** Responds with the ticket's status: once, or as an event stream until the grant. */
+  /**
+   * Responds with the ticket's status, either once or as an event stream that lasts until the lock
+   * is granted.
+   */
   void poll(Exchange exchange, LockName name) {
     exchange.refuseBody();
     exchange.varies(HeaderNames.ACCEPT);
@@ -131,9 +134,9 @@ final class TicketRequests {
   /**
    * Responds with a ticket or a grant.
    *
-   * @param permits the permits that the client requested. They are written if the result contains
-   *     none: a lease that holds a different number of permits gets an error, so these are the
-   *     permits that the lease holds
+   * @param permits the permits that the client requested. The response reports them if {@code
+   *     result} has no permits. That is correct because the request would have failed if the lease
+   *     held a different number
    * @param signed the signed grants; null if the client did not request them
    */
   static void answer(
@@ -225,7 +228,7 @@ final class TicketRequests {
     @Override
     protected void answered(SubmissionResult result) {
       if (result instanceof SubmissionResult.Unknown) {
-        // The poll may have started the ticket's queue_ttl again, but its result is unknown.
+        // The poll may have restarted the ticket's queue_ttl, but its result is unknown.
         exchange().problem(Problems.of(RequestRefusal.NOT_CONFIRMED));
       } else if (signed
           && result instanceof SubmissionResult.Done done

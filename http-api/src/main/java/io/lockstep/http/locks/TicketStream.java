@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Streams the status of a ticket as server-sent events, and polls the ticket while the stream is
- * open. While the ticket waits, the stream sends the event {@code queued} with the position of the
- * ticket: at once, and then every few seconds. The last event is {@code held} or {@code elected}
- * after a grant, {@code ended} if the ticket ended without a grant, or {@code goodbye} if this node
- * can no longer report the status.
+ * open. While the ticket is queued, the stream sends a {@code queued} event with its position
+ * immediately and then every few seconds. The last event is {@code held} or {@code elected} after a
+ * grant, {@code ended} if the ticket ended without a grant, or {@code goodbye} if this node can no
+ * longer report the status.
  */
 final class TicketStream {
   private static final long INTERVAL_MILLIS = 5_000;

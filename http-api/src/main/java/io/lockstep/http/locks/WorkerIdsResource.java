@@ -84,7 +84,8 @@ public final class WorkerIdsResource implements Resource {
 
   private void leased(Exchange exchange, AppliedResult applied, Result.Success result) {
     Result.WorkerLeased leased = Mutations.expect(Result.WorkerLeased.class, result);
-    // The previous holder stopped using the number before this grant, and so before now.
+    // The previous holder stopped using this worker id before it was leased again, so all of its
+    // timestamps are earlier than the current time.
     long minTimestamp = Math.max(leased.minTimestampMillis(), coordinator.wallMillis());
     JsonWriter json =
         exchange

@@ -19,8 +19,8 @@ public final class AccessProblems {
       case Failure.LevelTooLow(int needed) ->
           Problem.of(
                   ProblemCode.LEVEL_TOO_LOW,
-                  "the cluster is at a lower level than this request needs: upgrade it with POST"
-                      + " /v1/cluster:upgrade, after which earlier versions cannot run in it")
+                  "this request needs a higher cluster level: raise it with POST"
+                      + " /v1/cluster:upgrade; older versions cannot run in the cluster afterwards")
               .with("needed", needed);
       case Failure.AccessHasChanged _ ->
           Problem.of(
@@ -35,7 +35,7 @@ public final class AccessProblems {
                   + "': check the name in GET /v1/users or GET /v1/roles");
       case Failure.ReservedName(String name) ->
           Problem.of(
-              ProblemCode.NOT_ALLOWED, "the name '" + name + "' has a fixed meaning: use another");
+              ProblemCode.NOT_ALLOWED, "the name '" + name + "' is reserved: use another name");
       case Failure.TooManyAccessNames(long limit) ->
           Problem.of(
                   ProblemCode.TOO_MANY_ITEMS,
@@ -46,12 +46,12 @@ public final class AccessProblems {
     };
   }
 
-  /** The client does not have a permission. */
+  /** Returns the problem for a client that lacks the permission {@code missing}. */
   public static Problem forbidden(Need missing) {
     return Problem.of(
             ProblemCode.FORBIDDEN,
-            "your user has no role with the permission that 'needs' describes: ask an"
-                + " administrator for it")
+            "your user lacks the permission in the field 'needs': ask an administrator to grant"
+                + " it")
         .with(new Problem.Member.Json("needs", needs(missing)));
   }
 
@@ -61,7 +61,7 @@ public final class AccessProblems {
     return json;
   }
 
-  /** Writes a permission as an object, with the fields that permissions of roles have. */
+  /** Writes {@code need} as a JSON object, in the same format as a permission of a role. */
   public static void write(JsonWriter json, Need need) {
     switch (need) {
       case Need.OnName(ObjectKind on, Verb verb, Bytes name) ->
@@ -84,8 +84,9 @@ public final class AccessProblems {
   }
 
   /**
-   * Writes the objects of a permission as fields: {@code name} for one, {@code prefix}, or {@code
-   * from} and {@code to}; nothing for all objects.
+   * Writes the names that a permission covers. Writes {@code name} for a single name, {@code
+   * prefix} for a prefix, and {@code from} and {@code to} for any other range. Writes nothing if
+   * the permission covers all names.
    */
   public static void writeNames(JsonWriter json, KeyRange range) {
     Bytes end = range.end();

@@ -44,7 +44,7 @@ public final class Conditions {
   }
 
   /** Whether the {@code If-Match} of a read matches this revision. */
-  public static boolean matchHits(String value, long modRevision) {
+  public static boolean matchesIfMatch(String value, long modRevision) {
     return ifMatch(value).matchesStrongly(modRevision);
   }
 
@@ -52,7 +52,7 @@ public final class Conditions {
    * Whether the {@code If-None-Match} of a read matches this revision. A malformed header matches
    * no revision.
    */
-  public static boolean noneMatchHits(String value, long modRevision) {
+  public static boolean matchesIfNoneMatch(String value, long modRevision) {
     EntityTags tags = EntityTags.parse(value);
     return tags != null && tags.matchesWeakly(modRevision);
   }

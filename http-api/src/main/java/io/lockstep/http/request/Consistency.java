@@ -71,7 +71,10 @@ public sealed interface Consistency {
     }
   }
 
-  /** The value of the response header that marks a weak read; null for a linearizable read. */
+  /**
+   * The value of the {@code Lockstep-Consistency} response header; null for a linearizable read,
+   * which does not get that header.
+   */
   default @org.jspecify.annotations.Nullable String label() {
     return switch (this) {
       case Linearizable linearizable -> null;

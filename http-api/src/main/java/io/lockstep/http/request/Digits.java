@@ -1,6 +1,6 @@
 package io.lockstep.http.request;
 
-/** Parses strict decimal numbers: 1 to 18 digits, with no sign, blank or leading zero. */
+/** Parses strict decimal numbers: 1 to 18 digits, with no sign, space or leading zero. */
 public final class Digits {
   private static final int DIGITS_MAX = 18;
 
@@ -12,8 +12,8 @@ public final class Digits {
   }
 
   /**
-   * The number from position {@code from} to before {@code end}, or -1 if that text is not a
-   * number.
+   * Parses the characters from {@code from} (inclusive) to {@code end} (exclusive). Returns -1 if
+   * they are not a number.
    */
   static long parse(String text, int from, int end) {
     int length = end - from;

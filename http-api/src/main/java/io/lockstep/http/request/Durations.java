@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 
 /**
  * Parses durations such as {@code 500ms}, {@code 15s}, {@code 1.5s}, {@code 1m30s}, {@code 1h} and
- * {@code 1d}. Fractions of a millisecond are cut off.
+ * {@code 1d}. Fractions of a millisecond are truncated.
  */
 public final class Durations {
-  /** From long to short: a duration with several units must have this order. */
+  /** The units from largest to smallest. A duration must list its units in this order. */
   private static final List<String> UNITS = List.of("d", "h", "m", "s", "ms");
 
   private static final long[] UNIT_MILLIS = {86_400_000, 3_600_000, 60_000, 1_000, 1};

@@ -57,9 +57,9 @@ record EntityTags(boolean any, List<Tag> tags) {
   }
 
   /**
-   * The greatest revision of the strong tags; 0 if there are none. In a strong comparison, only
-   * this revision can match: the client has seen the key at the revisions of all tags, and the
-   * revision of a key only grows.
+   * The greatest revision of the strong tags; 0 if there are none. No other tag can match in a
+   * strong comparison: the client has already seen the key at this revision, and a key's revision
+   * never decreases.
    */
   long latestStrong() {
     return tags.stream().filter(tag -> !tag.weak()).mapToLong(Tag::revision).max().orElse(0);

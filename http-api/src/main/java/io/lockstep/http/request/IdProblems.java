@@ -18,7 +18,7 @@ final class IdProblems {
       case Failure.SizeDiffers(long given, long stored) ->
           Problem.of(
                   ProblemCode.LIMIT_DIFFERS,
-                  "this name was created with another \"parties\" or \"bits\": send "
+                  "this latch or pool was created with different \"parties\" or \"bits\": send "
                       + stored
                       + ", or use another name")
               .with("given", given)
@@ -35,7 +35,7 @@ final class IdProblems {
       case Failure.PeriodRunning(long token, long expiresIn) ->
           Problem.of(
                   ProblemCode.PERIOD_RUNNING,
-                  "another client is doing the work of this period: retry in case it fails")
+                  "another client has claimed this period: retry later to take over if it fails")
               .with("token", token)
               .with("expires_in_ms", expiresIn)
               .retryAfter(expiresIn + 1);
@@ -48,7 +48,7 @@ final class IdProblems {
                   "this claim is no longer valid: stop the work, then claim again")
               .with("token", token);
       case Failure.NameNotFound none ->
-          Problem.of(ProblemCode.NAME_NOT_FOUND, "nothing is stored under this name: check it");
+          Problem.of(ProblemCode.NAME_NOT_FOUND, "nothing has this name: check the spelling");
       case Failure.NameInUse(long count, long retryAfter) -> inUse(count, retryAfter);
       case Failure.StaleFence(long given, long current) -> {
         JsonWriter seen = new JsonWriter(TOKEN_JSON_BYTES).begin().field("token", current).end();

@@ -40,7 +40,8 @@ public final class IdempotencyKey {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       for (String part : parts) {
-        // Each part begins with its length, so that different parts never have the same digest.
+        // Each part begins with its length, so that the boundaries between the parts are
+        // unambiguous.
         byte[] encoded = part == null ? new byte[0] : Bytes.utf8(part).toArray();
         digest.update((byte) (part == null ? 0 : 1));
         digest.update(Bytes.utf8(encoded.length + ":").toArray());

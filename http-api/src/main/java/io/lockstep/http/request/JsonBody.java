@@ -28,12 +28,13 @@ public final class JsonBody {
   private static final long EXACT_MAX = (1L << 53) - 1;
 
   /**
-   * The parser rounds a greater number with a fraction to an integer, so {@link #exact} refuses it.
+   * The largest floating-point number that {@link #exact} accepts. A larger double cannot hold a
+   * fraction, so the parser may have rounded it to an integer.
    */
   private static final double FRACTIONS_MAX = 1L << 52;
 
   private static final String NOT_64_BITS =
-      "must be an integer of 64 bits; beyond 2^53 as a string of digits";
+      "must be a 64-bit integer; send values beyond 2^53 as a string of digits";
   private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,18}");
 
   /** The whole body as it was sent. */
@@ -47,8 +48,8 @@ public final class JsonBody {
   private final List<String> knownNames = new ArrayList<>(8);
 
   /**
-   * The normal forms, for {@link #normalForm}, of the fields that a client can write in several
-   * ways.
+   * The canonical values of the fields that a client can write in several ways. {@link #normalForm}
+   * uses them.
    */
   private final Map<String, Supplier<JsonNode>> normalized = new HashMap<>(4);
 
@@ -86,8 +87,8 @@ public final class JsonBody {
   }
 
   /**
-   * Throws if the text has half of a surrogate pair. UTF-8 cannot encode it, so another character
-   * would replace it.
+   * Throws if {@code text} contains an unpaired surrogate. UTF-8 cannot encode one, so the encoder
+   * would silently replace it with another character.
    */
   private String requireEncodable(String name, String text) {
     if (!Utf8.encodable(text)) {
@@ -228,7 +229,7 @@ public final class JsonBody {
     return objects;
   }
 
-  /** Strings by name, in the order of the names; empty if absent. */
+  /** Reads an object whose values are strings, sorted by field name; empty if absent. */
   public SortedMap<String, String> textMap(String name, int countMax) {
     SortedMap<String, String> texts = new TreeMap<>();
     JsonNode value = read(name);
@@ -352,9 +353,9 @@ public final class JsonBody {
   }
 
   /**
-   * The body in its normal form. It is the same for all spellings of a request: fields in any
-   * order, absent or null, and numbers, durations and base64 in any notation. It differs for
-   * different requests.
+   * Returns the body in a canonical form, which is equal for two bodies only if they mean the same.
+   * It does not depend on the order of fields, on whether a field is absent or null, or on the
+   * notation of numbers, durations and base64.
    */
   public Bytes normalForm() {
     try {

@@ -44,7 +44,7 @@ public final class JsonWriter {
     return close(']');
   }
 
-  /** Writes the name of the next value: ASCII that needs no escape. */
+  /** Writes a field name. {@code name} must be ASCII and must not need escaping. */
   public JsonWriter name(String name) {
     writeSeparator();
     put((byte) '"');
@@ -179,7 +179,8 @@ public final class JsonWriter {
   }
 
   /**
-   * The buffer of the text, without copying. Valid up to {@link #size}, and until the next change.
+   * Returns the internal buffer without copying it. Only the first {@link #size} bytes are valid,
+   * and only until the writer is next modified.
    */
   public byte[] array() {
     return array;

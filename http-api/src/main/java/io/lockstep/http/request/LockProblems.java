@@ -21,8 +21,8 @@ public final class LockProblems {
               differ.name(),
               Problem.of(
                   ProblemCode.LOCKS_DIFFER,
-                  "this lease took the lock, or waits for it, together with other locks than these:"
-                      + " release those first, or use another lease"));
+                  "this lease already holds or waits for the lock as part of a different set of"
+                      + " locks: release that set first, or use another lease"));
       case Failure.NotHolder not -> ofNotHolder(not.holder());
       case Failure.GrantLost lost ->
           Problem.of(
@@ -49,14 +49,14 @@ public final class LockProblems {
       case Failure.PermitsDiffer differ ->
           Problem.of(
                   ProblemCode.PERMITS_DIFFER,
-                  "this lease holds "
+                  "this lease already holds or waits for "
                       + differ.permits()
-                      + " permits, or waits for as many: release them first, or use another lease")
+                      + " permits: release them first, or use another lease")
               .with("permits", differ.permits());
       case Failure.SemaphoreLimitDiffers differs ->
           Problem.of(
                   ProblemCode.SEMAPHORE_LIMIT_DIFFERS,
-                  "the limit stays "
+                  "the semaphore's limit is fixed at "
                       + differs.stored()
                       + " while anyone holds permits or waits for them: send that limit, or use"
                       + " another name")
@@ -67,15 +67,15 @@ public final class LockProblems {
       case Failure.TicketNotFound none ->
           Problem.of(
               ProblemCode.TICKET_NOT_FOUND,
-              "this ticket was never issued for this name: check both, or acquire again");
+              "no such ticket was issued for this name: check ticket and name, or acquire again");
     };
   }
 
   /**
    * The problem of a request whose wait ended without a grant.
    *
-   * @param ticket the ticket with which another request of the same lease still waits; null if
-   *     there is none
+   * @param ticket the ticket of another request that has the same lease and is still waiting; null
+   *     if there is none
    * @param lock the lock that was not free, if the client requested several locks; otherwise null
    * @param held why the lock was not free at the end of the wait; null if it was free
    */
@@ -103,9 +103,9 @@ public final class LockProblems {
     return ofHeld(
         held,
         held.reason() == LockBusyReason.DELAY
-            ? "not free until the lock delay after a lost lease is over; set \"wait\" to queue, or"
-                + " retry later"
-            : "not free: others hold it or wait for it; set \"wait\" to queue, or retry later");
+            ? "the last holder lost its lease, and the lock delay has not passed yet: set \"wait\""
+                + " to queue, or retry later"
+            : "other clients hold or wait for the lock: set \"wait\" to queue, or retry later");
   }
 
   private static Problem ofHeld(Failure.LockHeld held, String detail) {
@@ -135,14 +135,14 @@ public final class LockProblems {
       case SHARED ->
           Problem.of(
                   ProblemCode.MODE_CONFLICT,
-                  "this lease holds the lock shared, or waits to: release it, then acquire it"
-                      + " exclusively")
+                  "this lease already holds or waits for the lock in shared mode: release it, then"
+                      + " acquire it in exclusive mode")
               .with("mode", "shared");
       case EXCLUSIVE ->
           Problem.of(
                   ProblemCode.MODE_CONFLICT,
-                  "this lease holds the lock exclusively, or waits to: release it, then acquire it"
-                      + " shared")
+                  "this lease already holds or waits for the lock in exclusive mode: release it,"
+                      + " then acquire it in shared mode")
               .with("mode", "exclusive");
     };
   }

@@ -56,9 +56,10 @@ public final class MembershipProblems {
                 + lost.heard()
                 + " of "
                 + lost.voters()
-                + (lost.after() ? " voters after the change respond, " : " voters respond, ")
+                + " voters respond"
+                + (lost.after() ? " in the new membership, but " : ", but ")
                 + lost.needed()
-                + " are needed: restore the others first")
+                + " are needed: bring the other voters back first")
         .with("voters", lost.voters())
         .with("heard", lost.heard())
         .with("needed", lost.needed());

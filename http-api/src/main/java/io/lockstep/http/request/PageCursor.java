@@ -4,15 +4,16 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.Base64;
 
 /**
- * The position of the next page of a range: the field {@code next} of a response, and the parameter
- * {@code after}. A key is its own cursor if it has only characters that every client sends
- * unchanged. Any other key is encoded, because clients differ in how they write a blank, a plus or
- * an umlaut in a query.
+ * Encodes the position of the next page of a range. A response returns this cursor in the field
+ * {@code next}, and the client sends it back in the parameter {@code after}. If a key has only
+ * characters that every client sends unchanged, the cursor is the key itself. Any other key is
+ * encoded in base64, because clients differ in how they write spaces, plus signs and non-ASCII
+ * characters in a query.
  */
 public final class PageCursor {
   /**
-   * Marks an encoded key. The prefix sorts before most keys: a node that does not know the prefix,
-   * and reads the cursor as a key, repeats keys instead of skipping some.
+   * Marks an encoded key. A node that does not know this prefix treats the cursor as a key. The
+   * prefix sorts before most keys, so such a node repeats keys instead of skipping them.
    */
   private static final Bytes PREFIX = Bytes.utf8("-b64-");
 
@@ -29,8 +30,8 @@ public final class PageCursor {
   }
 
   /**
-   * The key of a cursor. If {@link #of} did not encode {@code after}, then {@code after} is the key
-   * itself.
+   * Decodes a cursor into its key. Returns {@code after} unchanged if it is not an encoding that
+   * {@link #of} produces.
    */
   public static Bytes keyOf(Bytes after) {
     if (!after.startsWith(PREFIX)) {

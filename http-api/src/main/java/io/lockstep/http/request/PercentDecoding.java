@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Decodes parts of a raw request target. {@code %XX} becomes one byte. A character above ASCII
- * stands for one byte that the client sent without encoding. A plus stays a plus in a path, and
- * becomes a blank in a query, as in HTML forms. The result is neither decoded again nor normalized.
+ * Decodes parts of a raw request target. {@code %XX} becomes one byte. A non-ASCII character stands
+ * for one byte that the client sent without encoding. A plus sign is literal in a path, but means a
+ * space in a query, as in HTML forms. The result is neither decoded again nor normalized.
  */
 final class PercentDecoding {
   private PercentDecoding() {}

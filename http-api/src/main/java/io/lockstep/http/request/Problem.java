@@ -6,12 +6,12 @@ import java.util.List;
 /**
  * An error response (RFC 9457). Immutable.
  *
- * @param status the HTTP status, usually that of the code
+ * @param status the HTTP status, usually the default status of {@code code}
  * @param detail what is wrong and what to do; contains no secrets, and only short quotes of the
  *     request
  * @param retryAfterMillis the time after which the client may retry the same request; negative if a
  *     retry cannot succeed
- * @param members more fields of the response, in this order
+ * @param members additional fields of the response, in this order
  */
 public record Problem(
     ProblemCode code,
@@ -37,22 +37,22 @@ public record Problem(
     members = List.copyOf(members);
   }
 
-  /** The problem of a request that changed nothing, and for which a retry cannot succeed. */
+  /** Creates a problem with the outcome "not applied" that the client should not retry. */
   public static Problem of(ProblemCode code, String detail) {
     return new Problem(code, code.status(), detail, RequestOutcome.NOT_APPLIED, -1, List.of());
   }
 
-  /** A copy with another HTTP status. */
+  /** Returns a copy with a different HTTP status. */
   public Problem withStatus(int other) {
     return new Problem(code, other, detail, outcome, retryAfterMillis, members);
   }
 
-  /** A copy with another outcome of the request. */
+  /** Returns a copy with a different outcome. */
   public Problem withOutcome(RequestOutcome other) {
     return new Problem(code, status, detail, other, retryAfterMillis, members);
   }
 
-  /** A copy with the advice to retry after {@code millis}. */
+  /** Returns a copy that advises the client to retry after {@code millis}. */
   public Problem retryAfter(long millis) {
     return new Problem(code, status, detail, outcome, millis, members);
   }

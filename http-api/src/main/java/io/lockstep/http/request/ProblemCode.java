@@ -9,7 +9,7 @@ public enum ProblemCode {
       400,
       "Bad request target",
       "The path or query cannot be decoded: a percent sign must be followed by two hexadecimal"
-          + " digits, and there is no fragment."),
+          + " digits, and a fragment (#) is not allowed."),
   UNKNOWN_PARAMETER(
       400,
       "Unknown query parameter",
@@ -27,7 +27,7 @@ public enum ProblemCode {
       "Bad JSON",
       "The body is not a single JSON object in UTF-8 without repeated names, or it is nested too"
           + " deeply, or contains a name or a number that is too long."),
-  UNKNOWN_FIELD(400, "Unknown field", "The JSON object has a field that this route does not have."),
+  UNKNOWN_FIELD(400, "Unknown field", "This route does not accept a field of the JSON object."),
   BAD_FIELD(400, "Bad field", "A field of the JSON object is missing or of the wrong type."),
   BAD_DURATION(
       400,
@@ -56,7 +56,8 @@ public enum ProblemCode {
   UNKNOWN_VERB(
       404,
       "Unknown verb",
-      "The last literal colon of a POST's path starts a verb; a colon in a name is written %3A."),
+      "In the path of a POST, the text after the last colon is the verb. Write a colon in a name"
+          + " as %3A."),
   KEY_NOT_FOUND(404, "Key not found", "The key does not exist."),
   LEASE_NOT_FOUND(404, "Lease not found", "No lease with this id was ever granted."),
   LATCH_NOT_FOUND(
@@ -88,9 +89,9 @@ public enum ProblemCode {
   GRANT_FORGOTTEN(
       409,
       "Grant forgotten",
-      "This token or lease does not hold it now, and its grant is not among the last 16 that ended:"
-          + " whether it was released or lost is no longer known. To get the first answer to a"
-          + " repeated release, send an Idempotency-Key."),
+      "This token or lease does not hold the lock. Only the last 16 ended grants are kept, so it is"
+          + " unknown whether this grant was released or lost. Send an Idempotency-Key with a"
+          + " release, so that a retry gets the original answer."),
   AMBIGUOUS_TOKEN(
       409,
       "Ambiguous token",
@@ -116,8 +117,8 @@ public enum ProblemCode {
   SEMAPHORE_LIMIT_DIFFERS(
       409,
       "Semaphore limit differs",
-      "The semaphore has another limit while anyone holds permits or waits for them. The first"
-          + " acquire after that sets a new limit. Wait until then, or use another name."),
+      "The semaphore is in use with a different limit. The limit can change only when no client"
+          + " holds or waits for permits. Wait until then, or use another name."),
   CONDITIONS_FALSE(
       409,
       "Conditions false",
@@ -125,13 +126,13 @@ public enum ProblemCode {
   LIMIT_DIFFERS(
       409,
       "Limit differs",
-      "The first use of this name set another size, which cannot change: send that size, or use"
-          + " another name."),
+      "This latch or pool was created with a different size, which cannot change: send that size,"
+          + " or use another name."),
   NAME_IN_USE(
       409,
       "Name in use",
-      "Claims of this name are running, or numbers of this pool are leased or cooling down. Finish"
-          + " the work or revoke the leases, or retry later."),
+      "A period of this name is still claimed, or worker ids of this pool are leased or cooling"
+          + " down. Finish the work or revoke the leases, or retry later."),
   PERIOD_DONE(409, "Period done", "The work of this period is already done."),
   KEY_WITHOUT_LEASE(
       409, "Key without a lease", "The key has no lease to renew: it stays until it is deleted."),
@@ -156,7 +157,7 @@ public enum ProblemCode {
   LEVEL_TOO_LOW(
       409,
       "Level too low",
-      "The request needs a higher level of the cluster. Upgrade it when all members run the new"
+      "The request needs a higher cluster level. Raise the level once all members run the new"
           + " version."),
   MEMBER_TOO_OLD(
       409,
@@ -220,8 +221,8 @@ public enum ProblemCode {
   LOCK_HELD(
       423,
       "Lock held",
-      "Others hold the lock or too many permits, or wait for them. The request is no longer"
-          + " queued."),
+      "Other clients hold or wait for the lock, or too few permits are free. The request is no"
+          + " longer queued."),
   PERIOD_RUNNING(
       423,
       "Period running",
@@ -244,7 +245,7 @@ public enum ProblemCode {
   HEADERS_TOO_LARGE(431, "Headers too large", "The request's headers are over the limit."),
   INTERNAL(500, "Internal error", "A bug in Lockstep; see the log of this node."),
   NO_LEADER(503, "No leader", "No leader accepted the request in time."),
-  OVERLOADED(503, "Overloaded", "Too many requests are pending, or the leader commits nothing."),
+  OVERLOADED(503, "Overloaded", "Too many requests are pending, or the leader cannot commit."),
   SHUTTING_DOWN(503, "Shutting down", "This node is stopping: use another one."),
   KEY_NOT_PUBLISHED(
       503,
@@ -254,7 +255,7 @@ public enum ProblemCode {
   TOO_STALE(
       503,
       "Too stale",
-      "This node's state was last confirmed to be current longer ago than max_staleness allows:"
+      "This node has not confirmed within max_staleness that its state is current:"
           + " retry, use another node, or allow a larger max_staleness."),
   DIVERGED(
       503,
@@ -265,7 +266,7 @@ public enum ProblemCode {
       504,
       "Revision not reached",
       "This node did not reach min_revision or at_revision in time: retry, or use another node."
-          + " Send only revisions that a response has contained."),
+          + " Send only revisions that you got from a response."),
   NOT_CONFIRMED(
       504, "Read not confirmed", "No majority confirmed in time that the state is current: retry."),
   OUTCOME_UNKNOWN(

@@ -14,7 +14,7 @@ public final class Problems {
 
   private Problems() {}
 
-  /** The problem of a request that was refused before it was tried. */
+  /** The problem of a request that was refused without being executed. */
   public static Problem of(RequestRefusal refusal) {
     Problem problem =
         switch (refusal) {
@@ -25,7 +25,7 @@ public final class Problems {
           case OVERLOADED ->
               Problem.of(
                   ProblemCode.OVERLOADED,
-                  "too many requests are pending, or the leader commits nothing: retry later");
+                  "too many requests are pending, or the leader cannot commit: retry later");
           case NO_SPACE ->
               Problem.of(
                   ProblemCode.NO_SPACE,
@@ -48,14 +48,14 @@ public final class Problems {
     return problem.retryAfter(jittered());
   }
 
-  /** The problem of a request that may or may not have been applied, without an idempotency key. */
+  /** The problem for a request that has no idempotency key and whose outcome is unknown. */
   public static Problem unknown() {
     return notConfirmed("check the state before repeating it");
   }
 
   /**
-   * The problem of a request that may or may not have been applied, with an idempotency key. The
-   * client can safely repeat it.
+   * The problem for a request that has an idempotency key and whose outcome is unknown. The client
+   * can safely repeat it.
    */
   public static Problem unknownUnderKey() {
     return notConfirmed("repeat it with the same Idempotency-Key, and it is applied only once")
@@ -87,7 +87,7 @@ public final class Problems {
   }
 
   /**
-   * The problem of a retry whose first attempt was refused with details that were too long to
+   * The problem for a retry of a refused request, if the original error response was too long to
    * store.
    */
   public static Problem refusedBefore(@Nullable KeyCondition condition) {
@@ -118,7 +118,7 @@ public final class Problems {
       case Failure.StaleToken stale -> ofStale(stale);
       case Failure.QuotaExceeded quota -> ofQuota(quota);
       case Failure.TooManyKeysOnLease many ->
-          limited(ProblemCode.TOO_MANY_KEYS_ON_LEASE, "keys on one lease", many.limit());
+          limited(ProblemCode.TOO_MANY_KEYS_ON_LEASE, "keys can share one lease", many.limit());
       case Failure.TooManyKeysInRange many -> ofRange(many);
       case Failure.QueueFull full ->
           limited(
@@ -129,7 +129,7 @@ public final class Problems {
       case Failure.AnswersFull full ->
           Problem.of(
                   ProblemCode.ANSWERS_FULL,
-                  "all " + full.limit() + " stored answers are still needed: retry later")
+                  "all " + full.limit() + " slots for stored answers are in use: retry later")
               .with("limit", full.limit())
               .retryAfter(jittered());
       case Failure.RequestMismatch mismatch ->
@@ -137,7 +137,7 @@ public final class Problems {
               ProblemCode.REQUEST_MISMATCH,
               "this Idempotency-Key was used for another request: use a new one");
       case Failure.ValueTooLarge large ->
-          limited(ProblemCode.VALUE_TOO_LARGE, "bytes in a value", large.limit());
+          limited(ProblemCode.VALUE_TOO_LARGE, "bytes are allowed in a value", large.limit());
       case Failure.KeyLengthInvalid length ->
           Problem.of(
                   ProblemCode.KEY_LENGTH, "a key or name is 1 to " + length.limit() + " bytes long")
@@ -180,7 +180,7 @@ public final class Problems {
     Problem problem = Problem.of(code, code.meaning());
     KeyMeta current = failed.current();
     if (current == null) {
-      return problem.with(new Problem.Member.Json("current", nothing()));
+      return problem.with(new Problem.Member.Json("current", jsonNull()));
     }
     JsonWriter json = new JsonWriter(128).begin().field("mod_revision", current.modRevision());
     json.field("create_revision", current.createRevision()).field("version", current.version());
@@ -193,7 +193,7 @@ public final class Problems {
     return problem.with(new Problem.Member.Json("current", json.end()));
   }
 
-  private static JsonWriter nothing() {
+  private static JsonWriter jsonNull() {
     return new JsonWriter(8).plain("null");
   }
 
@@ -218,7 +218,7 @@ public final class Problems {
   private static Problem ofRange(Failure.TooManyKeysInRange many) {
     return limited(
             ProblemCode.TOO_MANY_KEYS,
-            "keys deleted by one request: set limit, and repeat until \"more\" is false",
+            "keys can be deleted by one request: set limit, and repeat until \"more\" is false",
             many.limit())
         .with("count", many.count());
   }
@@ -250,7 +250,7 @@ public final class Problems {
     problem = problem.with("given", stale.given());
     JsonWriter current = new JsonWriter(32).begin().field("token", stale.current()).end();
     return stale.current() == 0
-        ? problem.with(new Problem.Member.Json("current", nothing()))
+        ? problem.with(new Problem.Member.Json("current", jsonNull()))
         : problem.with(new Problem.Member.Json("current", current));
   }
 }

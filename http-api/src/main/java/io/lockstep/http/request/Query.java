@@ -37,7 +37,10 @@ public final class Query {
     this.parameters = parameters;
   }
 
-  /** Parses the text after the question mark; null for none. */
+  /**
+   * Parses a query string. {@code raw} is the text after the question mark, or null if there is
+   * none.
+   */
   public static Query parse(@Nullable String raw) {
     if (raw == null || raw.isEmpty()) {
       return new Query(List.of());
@@ -109,7 +112,7 @@ public final class Query {
       return null;
     }
     try {
-      // A plus that is not percent-encoded is decoded as a blank.
+      // An unescaped plus sign in the query was decoded as a space, so restore it.
       return Base64Text.decode(text.replace(' ', '+'));
     } catch (IllegalArgumentException e) {
       throw bad(name, "must be base64");
@@ -154,8 +157,8 @@ public final class Query {
   }
 
   /**
-   * The parameters in their normal form: the same for any order and encoding, and different for
-   * different parameters.
+   * Returns the parameters in a canonical form. Two queries have the same form only if they have
+   * the same parameters, regardless of order and percent-encoding.
    */
   public String normalized() {
     StringBuilder text = new StringBuilder();

@@ -4,7 +4,7 @@ package io.lockstep.http.request;
 public enum RequestOutcome {
   /** The request took effect. */
   APPLIED("applied"),
-  /** The request took no effect and will take none. */
+  /** The request did not take effect and never will. */
   NOT_APPLIED("not_applied"),
   /** The request may have taken effect, may still take effect, or may never take effect. */
   UNKNOWN("unknown");

@@ -29,7 +29,8 @@ public final class Sizes {
     long unit = 1L << 10 * UNITS.indexOf(size.group(2));
     String number = size.group(1);
     try {
-      // A node reads only whole numbers when it starts, and loading BigDecimal takes a while.
+      // Avoid BigDecimal for whole numbers: a node parses them at startup, and loading that class
+      // is slow.
       return number.indexOf('.') < 0
           ? Math.multiplyExact(Long.parseLong(number), unit)
           : new BigDecimal(number).multiply(BigDecimal.valueOf(unit)).longValueExact();

@@ -29,17 +29,18 @@ final class TxnProblems {
               .with("branch", refused.then() ? "then" : "else")
               .with("operation", refused.operation());
       case Failure.TxnTooLarge large ->
-          Problems.limited(ProblemCode.TRANSACTION_TOO_LARGE, whatOf(large.bound()), large.limit());
+          Problems.limited(
+              ProblemCode.TRANSACTION_TOO_LARGE, describe(large.bound()), large.limit());
     };
   }
 
-  /** The text that names what {@code bound} limits. */
-  private static String whatOf(TxnBound bound) {
+  /** Describes the quantity that {@code bound} limits, for the error message. */
+  private static String describe(TxnBound bound) {
     return switch (bound) {
-      case KEYS_COMPARED -> "keys compared by conditions over prefixes";
-      case KEYS_DELETED -> "keys deleted by one transaction";
-      case ANSWER_BYTES -> "bytes read by one transaction";
-      case KEYS_READ -> "keys scanned by the reads of one transaction";
+      case KEYS_COMPARED -> "keys can be compared by the prefix conditions of one transaction";
+      case KEYS_DELETED -> "keys can be deleted by one transaction";
+      case ANSWER_BYTES -> "bytes can be read by one transaction";
+      case KEYS_READ -> "keys can be scanned by the reads of one transaction";
     };
   }
 

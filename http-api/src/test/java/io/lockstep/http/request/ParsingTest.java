@@ -230,12 +230,12 @@ class ParsingTest {
 
   @Test
   void weakTagsMatchOnlyInIfNoneMatch() {
-    assertTrue(Conditions.noneMatchHits("\"1\", W/\"41\"", 41));
-    assertTrue(Conditions.noneMatchHits("*", 41));
-    assertFalse(Conditions.noneMatchHits("\"1\", \"4\"", 41));
-    assertFalse(Conditions.noneMatchHits("\"1,\"41\"", 41));
-    assertTrue(Conditions.matchHits("\"1\", \"41\"", 41));
-    assertFalse(Conditions.matchHits("\"1\", W/\"41\"", 41));
+    assertTrue(Conditions.matchesIfNoneMatch("\"1\", W/\"41\"", 41));
+    assertTrue(Conditions.matchesIfNoneMatch("*", 41));
+    assertFalse(Conditions.matchesIfNoneMatch("\"1\", \"4\"", 41));
+    assertFalse(Conditions.matchesIfNoneMatch("\"1,\"41\"", 41));
+    assertTrue(Conditions.matchesIfMatch("\"1\", \"41\"", 41));
+    assertFalse(Conditions.matchesIfMatch("\"1\", W/\"41\"", 41));
   }
 
   @Test
