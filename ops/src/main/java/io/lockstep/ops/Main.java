@@ -50,7 +50,7 @@ public final class Main {
     // Only the operating system resolves names. The DNS client of Vert.x would ask public name
     // servers if /etc/resolv.conf lists none.
     System.setProperty("vertx.disableDnsResolver", "true");
-    // Reading the options of all commands takes a node a tenth of its time to start.
+    // Load only the node command: loading all commands would take a tenth of the startup time.
     boolean node = arguments.length > 0 && arguments[0].equals("node");
     CommandLine program = node ? program(List.of(NodeCommand.class)) : program();
     int status = run(program, arguments, System.getenv());

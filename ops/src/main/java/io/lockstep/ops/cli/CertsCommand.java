@@ -56,7 +56,7 @@ public final class CertsCommand implements Callable<Integer> {
         "name the certificate to create: certs ca, certs node or certs user");
   }
 
-  /** The common part of the commands: reports exceptions as errors of the command line. */
+  /** Base class of the subcommands. Converts their exceptions into usage or startup errors. */
   private abstract static class CreateCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
 
@@ -90,8 +90,8 @@ public final class CertsCommand implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       sortOptions = false,
       description = {
-        "Creates the CA of a cluster: ca.key, which signs certificates, and ca.crt, by which nodes",
-        "and clients recognize them. Keep ca.key secret, and off the nodes."
+        "Creates the CA of a cluster. ca.key signs certificates; nodes and clients verify them",
+        "with ca.crt. Keep ca.key secret, and do not copy it to the nodes."
       })
   static final class Ca extends CreateCommand {
     @Option(names = "--cluster", paramLabel = "NAME", description = "The name of the cluster.")
@@ -107,22 +107,22 @@ public final class CertsCommand implements Callable<Integer> {
     @Option(
         names = "--next",
         description = {
-          "Creates the successor of the CA in --dir. ca.crt then holds both: copy it to all nodes",
-          "before you create certificates with the new CA."
+          "Starts a CA rotation: creates a new CA in --dir. Copy ca.crt, which then holds both",
+          "CAs, to all nodes before you create certificates with the new CA."
         })
     private boolean next;
 
     @Option(
         names = "--retire",
         description = {
-          "Ends a change of the CA: removes all but the newest from ca.crt. Copy it to all nodes."
+          "Ends a CA rotation: removes the old CAs from ca.crt. Then copy ca.crt to all nodes."
         })
     private boolean retire;
 
     @Override
     void create(PrintWriter out) throws StartupException, TlsFilesException, IOException {
       if (next && retire) {
-        throw new IllegalArgumentException("--next begins a change of the CA, --retire ends it");
+        throw new IllegalArgumentException("use either --next or --retire, not both");
       }
       if (next || retire) {
         change(out);
@@ -176,7 +176,8 @@ public final class CertsCommand implements Callable<Integer> {
     @Option(
         names = "--out",
         paramLabel = "DIR",
-        description = "The folder for tls.crt, tls.key and ca.crt (default: the name).")
+        description =
+            "The folder for tls.crt, tls.key and ca.crt (default: the node id or user name).")
     private @Nullable Path outputDirectory;
 
     @Option(
@@ -256,8 +257,8 @@ public final class CertsCommand implements Callable<Integer> {
       description = "Creates the certificate of a member.")
   static final class Node extends CreateCommand {
     /**
-     * The names of the local host, spelled as in a certificate. So they are recognized among the
-     * names of the earlier certificate.
+     * The names of the local host. They are spelled as a certificate spells them, so that a renewal
+     * does not add duplicates.
      */
     private static final List<String> LOCAL = List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1");
 
@@ -269,8 +270,8 @@ public final class CertsCommand implements Callable<Integer> {
         split = ",",
         paramLabel = "NAME",
         description = {
-          "A DNS name or IP address by which clients reach the node; repeatable. localhost is",
-          "always included. With --renew, the names of the earlier certificate stay."
+          "A DNS name or IP address that clients use for the node; repeatable. localhost is",
+          "always included. With --renew, the old certificate's names are kept."
         })
     private List<String> hosts = List.of();
 

@@ -39,7 +39,7 @@ public abstract sealed class LauncherCommand implements Callable<Integer> {
   public static final class Prepare extends LauncherCommand {
     @Option(
         names = "--quick",
-        description = "Leaves out the load. A node then needs longer to reach its full speed.")
+        description = "Skips the load phase. A node then takes longer to reach its full speed.")
     boolean quick;
   }
 }

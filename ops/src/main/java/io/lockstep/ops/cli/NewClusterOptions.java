@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * The common options of {@code restore} and {@code recover}. The resource bundle {@link #TEXTS}
- * holds the descriptions for each command.
+ * holds their help texts, which differ between the two commands.
  */
 final class NewClusterOptions {
   /** The resource bundle of commands with these options. */

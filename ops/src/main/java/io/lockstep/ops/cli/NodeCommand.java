@@ -79,8 +79,9 @@ public final class NodeCommand implements Callable<Integer> {
       defaultValue = "",
       paramLabel = "URL",
       description =
-          "The URL at which clients reach this node; all members return it (default: http:// or,"
-              + " with --tls, https:// and --client; none if that is 0.0.0.0 or [::]).")
+          "The URL to advertise to clients in the member list (default: the --client address, with"
+              + " https:// if --tls is set and http:// otherwise). There is no default if --client"
+              + " listens on 0.0.0.0 or [::].")
   private String clientUrl = "";
 
   @Option(
@@ -96,7 +97,7 @@ public final class NodeCommand implements Callable<Integer> {
       names = "--connections",
       defaultValue = "20000",
       paramLabel = "COUNT",
-      description = "The limit of open client connections (default: 20000).")
+      description = "The maximum number of open client connections (default: 20000).")
   private int connections = 20_000;
 
   @Option(
@@ -104,7 +105,8 @@ public final class NodeCommand implements Callable<Integer> {
       defaultValue = "2000",
       paramLabel = "COUNT",
       description =
-          "The same limit for one client address. Raise it if clients use a proxy (default: 2000).")
+          "The maximum number of open connections from one client address. Raise it if clients use"
+              + " a proxy (default: 2000).")
   private int connectionsPerAddress = 2_000;
 
   @Option(
@@ -129,8 +131,8 @@ public final class NodeCommand implements Callable<Integer> {
       defaultValue = "",
       paramLabel = "ID=HOST:PORT,...",
       description =
-          "The 1, 3, 5 or 7 nodes that form the new cluster, each with the address at which this"
-              + " node reaches it. Other nodes need --join.")
+          "The 1, 3, 5 or 7 initial members, and the peer addresses that this node uses to reach"
+              + " them. A node that is not in this list needs --join.")
   private String cluster = "";
 
   @Option(
@@ -138,7 +140,8 @@ public final class NodeCommand implements Callable<Integer> {
       defaultValue = "",
       paramLabel = "URL",
       description =
-          "The URL of a member whose cluster this node joins. No effect once it has joined.")
+          "Joins an existing cluster through the member at this URL. Ignored once this node is a"
+              + " member.")
   private String join = "";
 
   @Option(
@@ -169,8 +172,8 @@ public final class NodeCommand implements Callable<Integer> {
       defaultValue = "",
       paramLabel = "DIR",
       description =
-          "A folder with another certificate for the client port. Its ca.crt holds the CAs of the"
-              + " clients' certificates (default: --tls).")
+          "A folder with a separate certificate for the client port. The node verifies client"
+              + " certificates with the ca.crt in this folder (default: the --tls folder).")
   private String tlsClients = "";
 
   @Option(
@@ -202,8 +205,8 @@ public final class NodeCommand implements Callable<Integer> {
       defaultValue = "",
       paramLabel = "FILE|URL",
       description =
-          "The public keys of the issuer, as a JSON Web Key Set (default: as the issuer publishes"
-              + " them).")
+          "The public keys of the issuer, as a JSON Web Key Set (default: found through OpenID"
+              + " discovery).")
   private String jwtKeys = "";
 
   @Option(
@@ -218,8 +221,8 @@ public final class NodeCommand implements Callable<Integer> {
       defaultValue = "",
       paramLabel = "CLUSTER",
       description =
-          "Gives up the data of the cluster with this id: a node with an empty directory that"
-              + " belonged to it may form a new cluster.")
+          "Lets this node form a new cluster although its data directory, now empty, belonged to"
+              + " the cluster with this id. Use it only to give up the old cluster's data.")
   private String abandonedCluster = "";
 
   @Option(
@@ -234,7 +237,7 @@ public final class NodeCommand implements Callable<Integer> {
       defaultValue = "64",
       converter = Mebibytes.class,
       paramLabel = "SIZE",
-      description = "The size of a log segment, in MiB or as 64MB (default: 64).")
+      description = "The size of a log segment, in MiB or with a unit such as 64MB (default: 64).")
   private int segmentMebibytes = 64;
 
   @Option(
@@ -242,8 +245,9 @@ public final class NodeCommand implements Callable<Integer> {
       defaultValue = "50000",
       paramLabel = "ENTRIES",
       description =
-          "The number of log entries after which a snapshot is due (default: 50000). With a state"
-              + " above 4 MiB, the entries must also be as large as the state.")
+          "Takes a snapshot after this many log entries (default: 50000). If the state exceeds 4"
+              + " MiB, the node waits until the new entries total as many bytes as the state, but"
+              + " at most for 20 times this many entries.")
   private long snapshotEntries = 50_000;
 
   @Option(
@@ -261,8 +265,9 @@ public final class NodeCommand implements Callable<Integer> {
       converter = Mebibytes.class,
       paramLabel = "SIZE",
       description =
-          "The limit of the cluster's state, in MiB or as 512MB or 2g. Counts only when the cluster"
-              + " is formed (default: half of the heap).")
+          "The maximum size of the cluster's state, in MiB or with a unit such as 512MB or 2g"
+              + " (default: half of the heap). Used only at the first start of the cluster; change"
+              + " it later with POST /v1/cluster/limits.")
   private int quotaMebibytes;
 
   @Override

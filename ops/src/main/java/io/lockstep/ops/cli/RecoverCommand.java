@@ -20,10 +20,10 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     resourceBundle = NewClusterOptions.TEXTS,
     description = {
-      "Creates the data directory for the first node of a new cluster from that of a member whose",
-      "cluster has lost its majority for good. All writes that this member had received are kept,",
-      "even uncommitted ones; all others are lost, even acknowledged ones. Do not use this while",
-      "a majority can return, and use it with one member only."
+      "Creates the data directory for the first node of a new cluster from that of a surviving",
+      "member, after a majority is permanently lost. All writes that this member had received are",
+      "kept, even uncommitted ones; all others are lost, even acknowledged ones. Do not use this",
+      "if a majority may still come back. Run it for one member only."
     },
     footer = {"", "Exit status: 0 done; 2 wrong options; 71 a directory cannot be used."})
 public final class RecoverCommand implements Callable<Integer> {

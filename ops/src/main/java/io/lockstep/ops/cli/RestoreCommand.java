@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Creates the data directory for the first node of a new cluster from a backup.",
       "The cluster gets a new id. Its revisions, tokens and ids begin above those of the old",
-      "cluster. Start the node with a --cluster that names it alone. Start the others with",
+      "cluster. Start the node with only itself in --cluster. Start the other nodes with",
       "empty directories and --join."
     },
     footer = {
@@ -34,7 +34,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--without-tokens",
-      description = "Drops the tokens of all users, of which some may have been revoked since.")
+      description = "Drops all user tokens, because some may have been revoked after the backup.")
   private boolean withoutTokens;
 
   @Mixin private final NewClusterOptions options = new NewClusterOptions();

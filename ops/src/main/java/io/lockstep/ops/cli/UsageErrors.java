@@ -12,14 +12,15 @@ import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 
-/** Prints one line for wrong arguments. It names the wrong word and the most similar right one. */
+/** Prints a one-line usage error. For an unknown command or option, it suggests a similar one. */
 public final class UsageErrors implements IParameterExceptionHandler {
   private final UnaryOperator<String> addOrigins;
 
   /**
    * Creates the handler.
    *
-   * @param addOrigins adds to a message where the options that it names were set, such as in a file
+   * @param addOrigins extends a message with the origin of each option that it mentions, such as a
+   *     line of the configuration file
    */
   public UsageErrors(UnaryOperator<String> addOrigins) {
     this.addOrigins = addOrigins;

@@ -46,7 +46,8 @@ public record Address(String host, int port) {
       return Integer.parseInt(digits);
     } catch (NumberFormatException notANumber) {
       throw new IllegalArgumentException(
-          "an address is host:port, and '" + digits + "' in '" + text + "' is no port", notANumber);
+          "an address is host:port, and '" + digits + "' in '" + text + "' is not a port",
+          notANumber);
     }
   }
 
@@ -67,7 +68,7 @@ public record Address(String host, int port) {
     return host.equals("0.0.0.0") || host.matches("[0:]*:[0:]*");
   }
 
-  /** Whether a client on this machine connects to this address when it uses the URL. */
+  /** Whether {@code url}, used on this machine, points to this address. */
   public boolean isMeantBy(URI url) {
     String urlHost = String.valueOf(url.getHost()).replaceAll("[\\[\\]]", "");
     boolean loopback = urlHost.matches("localhost|127\\..*|::1");

@@ -8,8 +8,8 @@ import java.util.Locale;
  * Limits and rules for clients.
  *
  * @param origins the origins whose web pages may use this node, in the form that browsers send
- * @param connectionsMax the limit of open connections
- * @param connectionsPerAddressMax the limit of open connections from one address
+ * @param connectionsMax the maximum number of open connections
+ * @param connectionsPerAddressMax the maximum number of open connections from one address
  */
 public record ClientRules(List<String> origins, int connectionsMax, int connectionsPerAddressMax) {
   /** The defaults of the options. */
@@ -19,7 +19,7 @@ public record ClientRules(List<String> origins, int connectionsMax, int connecti
     origins = origins.stream().map(ClientRules::origin).toList();
     if (connectionsMax < 1 || connectionsPerAddressMax < 1) {
       throw new IllegalArgumentException(
-          "--connections and --connections-per-address are at least 1");
+          "--connections and --connections-per-address must be at least 1");
     }
   }
 

@@ -25,7 +25,7 @@ final class ConfigFile {
   /** A line that ends with an odd number of backslashes. The next line continues it. */
   private static final Pattern CONTINUED = Pattern.compile("(.*[^\\\\])?(\\\\\\\\)*\\\\");
 
-  /** A byte order mark of UTF-16, or a zero byte, in bytes that are decoded as Latin-1. */
+  /** Detects UTF-16 by its byte order mark or a zero byte. The input must be decoded as Latin-1. */
   private static final Pattern UTF_16 = Pattern.compile("^(\u00FE\u00FF|\u00FF\u00FE)|\0");
 
   private final String path;
@@ -68,7 +68,7 @@ final class ConfigFile {
       // The text ends before the first malformed byte.
       int line = LINE_END.split(text, -1).length;
       throw wrong(
-          line, "the file is not encoded as UTF-8 but, it seems, as Latin-1: save it as UTF-8");
+          line, "the file is not encoded as UTF-8 (it may be Latin-1): save it as UTF-8");
     }
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
@@ -92,7 +92,7 @@ final class ConfigFile {
     try {
       parsed.load(new StringReader(line));
     } catch (IOException | IllegalArgumentException malformed) {
-      throw wrong(number, "\\u begins the number of a character: write \\\\ for a backslash");
+      throw wrong(number, "\\u begins a Unicode escape: write \\\\ for a backslash");
     }
     for (String written : parsed.stringPropertyNames()) {
       String name = names.plain(written);

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Parses the path in {@code --data} and in similar options. With a wrong path, a node would start
- * without its data, so an ambiguous text is refused.
+ * Parses the path in {@code --data} and in similar options. Rejects an ambiguous value, because a
+ * node with the wrong path would start without its data.
  */
 public final class DataFolder {
   private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
@@ -19,7 +19,7 @@ public final class DataFolder {
 
   private DataFolder() {}
 
-  /** The absolute path in {@code --data}. */
+  /** Converts the value of {@code --data} to an absolute path. */
   public static Path named(String text) {
     if (text.isBlank()) {
       throw new IllegalArgumentException(
@@ -28,7 +28,7 @@ public final class DataFolder {
     return named("--data", text);
   }
 
-  /** The absolute path in this option. */
+  /** Converts {@code text}, the value of {@code option}, to an absolute path. */
   public static Path named(String option, String text) {
     if (text.startsWith("~")) {
       throw new IllegalArgumentException(

@@ -21,7 +21,8 @@ import picocli.CommandLine.ParameterException;
  */
 public final class Defaults implements IDefaultValueProvider {
   /**
-   * Variables without an option: the launcher, the log configuration and container images use them.
+   * Known variables that match no option. The launcher, the log configuration and container images
+   * use them.
    */
   private static final Set<String> OTHER_VARIABLES =
       Set.of(
@@ -107,8 +108,8 @@ public final class Defaults implements IDefaultValueProvider {
   }
 
   /**
-   * Appends to a message the origin of each option that the message names. Options from the command
-   * line are left out.
+   * Appends the origin (variable, or file and line) of each option that {@code message} mentions.
+   * Skips options that were given on the command line.
    */
   public String withOrigins(String message) {
     Set<String> named =

@@ -19,7 +19,7 @@ public final class ErrorMessage {
 
   private ErrorMessage() {}
 
-  /** The message of the exception. If that is only a path, the cause is added. */
+  /** Returns the message of {@code failure}. If it is only a path, appends what went wrong. */
   public static String of(Throwable failure) {
     String message = failure.getMessage();
     if (message == null) {

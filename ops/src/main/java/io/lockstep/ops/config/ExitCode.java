@@ -14,7 +14,7 @@ public enum ExitCode {
   PORT_REFUSED(72),
   /** The peers do not accept this node as a member. */
   IDENTITY_REFUSED(73),
-  /** A file of the certificate is missing or invalid, or belongs to another node. */
+  /** A certificate or key file is missing or invalid, or belongs to another node. */
   TLS_REFUSED(74);
 
   private final int status;

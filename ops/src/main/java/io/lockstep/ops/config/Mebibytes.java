@@ -15,7 +15,7 @@ public final class Mebibytes implements ITypeConverter<Integer> {
   public Integer convert(String text) {
     String size = Setting.strip(text);
     boolean number = NUMBER.matcher(size).matches();
-    // Sizes would report a very long number as malformed, not as too large.
+    // Sizes.bytes would report a very long number as malformed, not as too large.
     long bytes = number && size.length() > 9 ? Long.MAX_VALUE : bytes(number ? size + "m" : size);
     if (bytes > BYTES_MAX) {
       throw new TypeConversionException(

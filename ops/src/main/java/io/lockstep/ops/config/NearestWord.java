@@ -16,7 +16,9 @@ public final class NearestWord {
         .orElse(null);
   }
 
-  /** The number of letters to insert, remove, replace, or swap with the next one. */
+  /**
+   * The edit distance: counts insertions, deletions, replacements and swaps of adjacent letters.
+   */
   private static int distance(String a, String b) {
     int[][] costs = new int[a.length() + 1][b.length() + 1];
     for (int i = 0; i <= a.length(); i++) {

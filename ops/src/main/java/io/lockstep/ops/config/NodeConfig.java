@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param data its data directory
  * @param client the address on which it answers clients
  * @param peer the address on which it listens for peers
- * @param cluster the founders of the cluster, each with the address at which <em>this</em> node
- *     reaches it; may be empty for a node that joins or has joined
+ * @param cluster the initial members (founders), and the addresses that <em>this</em> node uses to
+ *     reach them; may be empty for a node that joins or has joined
  * @param journal the implementation of the log
  * @param segmentMebibytes the size of a log segment
  * @param snapshotEntries the number of log entries after which a snapshot is due
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param peerAdvertised the address for other members, if it differs from {@code peer}; else null
  * @param abandoned the cluster whose data the operator gives up; null for none
  * @param audit the file of the audit log; null for none
- * @param issuer another system whose tokens identify users; null for none
+ * @param issuer the external issuer of user tokens; null for none
  * @param tls the certificates; null for a node without TLS, whose peers are on the same machine
  */
 public record NodeConfig(
@@ -237,8 +237,8 @@ public record NodeConfig(
   }
 
   /**
-   * Throws if {@code cluster} lists a number of nodes that cannot form a new cluster. A member of
-   * an existing cluster may list any number of nodes.
+   * Throws unless {@code cluster} is empty or lists 1, 3, 5 or 7 nodes. This rule is only for a new
+   * cluster: a member of an existing cluster may list any number of nodes.
    */
   public void checkFounders() {
     if (!cluster.isEmpty() && (cluster.size() > FOUNDERS_MAX || cluster.size() % 2 == 0)) {

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The names of a command's options as the environment and configuration files write them. */
+/** Maps a command's options to their names in the environment and in configuration files. */
 final class OptionNames {
   static final String PREFIX = "LOCKSTEP_";
 
@@ -43,7 +43,7 @@ final class OptionNames {
     return Collections.unmodifiableSortedSet(known);
   }
 
-  /** Normalizes a name written with capitals, underscores, or the prefix of the environment. */
+  /** Normalizes a name that may have capitals, underscores, or the prefix {@code LOCKSTEP_}. */
   String plain(String written) {
     return Setting.strip(written)
         .toLowerCase(Locale.ROOT)

@@ -3,7 +3,8 @@ package io.lockstep.ops.config;
 import java.util.regex.Pattern;
 
 /**
- * Another system whose JSON Web Tokens identify users, such as an OpenID provider or Kubernetes.
+ * An external system that issues JSON Web Tokens for users, such as an OpenID provider or
+ * Kubernetes.
  *
  * @param issuer the value of the claim {@code iss}
  * @param audience a value that the claim {@code aud} must contain
@@ -27,12 +28,12 @@ public record TokenIssuer(String issuer, String audience, String keys, String cl
     }
     if (!isSecure(keys.isBlank() ? issuer : keys)) {
       throw new IllegalArgumentException(
-          "the node must read the issuer's keys from a file or from an https:// URL, because"
-              + " whoever changes them can act as every user");
+          "the node must read the issuer's keys from a file or from an https:// URL, because an"
+              + " attacker who replaces the keys can act as any user");
     }
   }
 
-  /** Whether nobody can change what this URL returns on its way. True for a file. */
+  /** Whether the source is safe from tampering in transit: a file, HTTPS, or HTTP on loopback. */
   public static boolean isSecure(String urlOrFile) {
     return !urlOrFile.startsWith("http://") || LOOPBACK.matcher(urlOrFile).find();
   }

@@ -75,10 +75,10 @@ public final class NodeMetrics implements NodeListener, RequestListener, Metrics
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final JvmGcMetrics pauses = new JvmGcMetrics();
-  private final Timer force = timer("lockstep.log.force", "Time of one force of the log");
+  private final Timer force = timer("lockstep.log.force", "Duration of one fsync of the log");
   private final DistributionSummary batch =
       DistributionSummary.builder("lockstep.log.batch.entries")
-          .description("Entries made durable by one force")
+          .description("Entries made durable by one fsync")
           .serviceLevelObjectives(COUNTS)
           .register(registry);
   private final Timer apply = timer("lockstep.apply", "Time to apply and publish one batch");
@@ -129,7 +129,7 @@ public final class NodeMetrics implements NodeListener, RequestListener, Metrics
         .register(registry);
   }
 
-  /** Micrometer holds the sources of counters weakly, so this map keeps them. */
+  /** Keeps the counters' sources reachable, because Micrometer has only weak references to them. */
   private final ConcurrentHashMap<String, Supplier<?>> counters = new ConcurrentHashMap<>();
 
   @Override
@@ -202,15 +202,15 @@ public final class NodeMetrics implements NodeListener, RequestListener, Metrics
   }
 
   @Override
-  public void stateDiverged(StateDigest own, StateDigest majoritys) {
+  public void stateDiverged(StateDigest own, StateDigest majority) {
     LOG.error(
         "the state at index {} differs from that of a majority of the voters ({}, theirs {}). This"
             + " node stops serving, and will not start again. Remove it from the cluster, and add"
             + " it again with an empty data directory",
         own.index(),
         Long.toHexString(own.hash()),
-        Long.toHexString(majoritys.hash()));
-    diverged.accept(new DivergenceFile.Found(own, majoritys));
+        Long.toHexString(majority.hash()));
+    diverged.accept(new DivergenceFile.Found(own, majority));
   }
 
   @Override

@@ -65,12 +65,12 @@ public final class RaftMeters {
         RaftStatus::appliedIndex);
     metrics.gauge(
         "lockstep.raft.cluster.time.seconds",
-        "Cluster time, by which leases expire",
+        "Cluster time, the clock for lease expiry",
         status,
         s -> s.clusterTimeMillis() / 1e3);
     metrics.gauge(
         "lockstep.raft.repairing",
-        "1 while log entries that the disk lost are not replaced",
+        "1 while the node waits for the leader to replace lost log entries",
         status,
         s -> s.repairing() ? 1 : 0);
     metrics.counter(
@@ -85,7 +85,7 @@ public final class RaftMeters {
         RaftStatus::readRounds);
     metrics.counter(
         "lockstep.raft.lease.reads",
-        "Reads that the lease of the leader confirmed; reads that wait together count as one",
+        "Reads confirmed by the leader's lease; a batch of reads counts as one",
         status,
         RaftStatus::leaseReads);
   }
@@ -146,7 +146,7 @@ public final class RaftMeters {
         NodeStats::readsRefused);
     metrics.gauge(
         "lockstep.messages.queued",
-        "Messages from other members that wait",
+        "Queued messages from other members",
         figures,
         NodeStats::messagesQueued);
     metrics.counter(

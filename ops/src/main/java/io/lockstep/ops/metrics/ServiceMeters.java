@@ -25,7 +25,7 @@ public final class ServiceMeters {
         Coordinator.OpenRequests::outstanding);
     metrics.gauge(
         "lockstep.lock.waits",
-        "Waiters for locks that are clients of this node",
+        "Clients of this node that wait for a lock",
         coordinator,
         Coordinator.OpenRequests::lockWaits);
   }
@@ -36,7 +36,7 @@ public final class ServiceMeters {
         "lockstep.state.revision", "Revision of the published state", views, KvView::revision);
     metrics.gauge(
         "lockstep.state.bytes",
-        "Size of the state, as the quota counts it",
+        "Size of the state that counts toward the quota",
         views,
         KvView::usedBytes);
     metrics.gauge(

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the audit log to a file, on a thread of its own, so that no request waits for the disk.
  * The file is opened again for each batch of lines, so another program can rename it at any time.
- * If the disk is too slow, lines are dropped, and the next line says how many.
+ * If the disk is too slow, lines are dropped, and a later line reports how many.
  */
 final class AuditFile implements AuditLog {
   private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Lowers the priority of threads that do long work for which no client waits. Java's own thread
- * priorities have no effect on Linux without special rights; lowering the priority with
- * setpriority(2) needs none. On other systems, this class does nothing.
+ * Lowers the priority of threads that run long background tasks. Java's own thread priorities have
+ * no effect on Linux without privileges; lowering the priority with setpriority(2) needs none. On
+ * other systems, this class does nothing.
  */
 final class BackgroundPriority {
   /** Added to the nice value. Under full load, such a thread gets a tenth of the usual time. */
@@ -26,7 +26,7 @@ final class BackgroundPriority {
    */
   private static final int COMPILER_NICENESS = 5;
 
-  /** The name of the threads of the optimizing compiler, cut to the length that Linux keeps. */
+  /** The thread name of the optimizing compiler, truncated to Linux's limit of 15 characters. */
   private static final String COMPILER = "C2 CompilerThre";
 
   private static final Path THREADS = Path.of("/proc/self/task");

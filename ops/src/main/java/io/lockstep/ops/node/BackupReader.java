@@ -35,7 +35,7 @@ public final class BackupReader {
       SnapshotMeta meta = source.meta();
       if (meta.last().index() != state.appliedIndex()) {
         throw UnreadableSnapshotException.damaged(
-            file + " holds another state than that of entry " + meta.last().index());
+            file + " holds a state that does not match entry " + meta.last().index());
       }
       return new RecoveredState(state, meta.last().term(), state.revision());
     } catch (IOException unreadable) {

@@ -20,7 +20,7 @@ final class BootTimeClock implements NodeClock {
   private static final Logger LOG = LoggerFactory.getLogger(BootTimeClock.class);
   private static final int CLOCK_BOOTTIME = 7;
 
-  /** Holds the function in a constant, so that the compiler can call it directly. */
+  /** Holds the function in a constant, so that the JIT compiler can call it directly. */
   private static final class Function {
     static final MethodHandle CLOCK_GETTIME = link();
   }

@@ -123,16 +123,17 @@ final class CertificateReloader {
     warned = now;
     if (now.isBefore(expires)) {
       LOG.warn(
-          "the certificate in {} expires at {}, in {} days. Renew it ('lockstep certs node ID"
-              + " --renew' where the CA is) and copy the files there; no restart is needed",
+          "the certificate in {} expires at {}, in {} days. Renew it with 'lockstep certs node ID"
+              + " --renew' on the machine with the CA, and copy the new files to this folder; no"
+              + " restart is needed",
           directory,
           expires,
           Duration.between(now, expires).toDays());
     } else {
       LOG.error(
           "the certificate in {} expired at {}, so members and clients reject this node. Renew it"
-              + " ('lockstep certs node ID --renew' where the CA is) and copy the files there; no"
-              + " restart is needed",
+              + " with 'lockstep certs node ID --renew' on the machine with the CA, and copy the"
+              + " new files to this folder; no restart is needed",
           directory,
           expires);
     }

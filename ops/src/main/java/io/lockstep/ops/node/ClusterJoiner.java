@@ -68,8 +68,8 @@ final class ClusterJoiner {
   }
 
   /**
-   * Whether the cluster exists and does not list this data directory. A founder then has lost its
-   * earlier data directory, and must join.
+   * Whether the cluster exists and does not list this node's storage id. If this node is a founder,
+   * it has lost its earlier data directory and must join like a new node.
    */
   boolean isOutside() throws StartupException {
     if (config.client().isMeantBy(join.url())) {
@@ -106,10 +106,10 @@ final class ClusterJoiner {
       lastError = answer == null ? failure : refusal(answer);
       pause();
     } while (System.nanoTime() - deadline < 0);
-    throw refused("no cluster at " + join.url() + " added it within a minute: " + lastError);
+    throw refused("could not join through " + join.url() + " within a minute: " + lastError);
   }
 
-  /** Returns the text of a temporary error. Throws any other error, which ends the start. */
+  /** Returns the message of a temporary error. Throws for any other error, which aborts startup. */
   private String refusal(HttpResponse<String> answer) throws StartupException {
     String code = ClusterResponse.problem(answer.body());
     String text = answer.statusCode() + " " + code + ": " + ClusterResponse.detail(answer.body());
@@ -118,7 +118,7 @@ final class ClusterJoiner {
             || code.equals("change-in-flight")
             || code.equals("already-member") && !isListed();
     if (!temporary) {
-      throw refused("the cluster at " + join.url() + " does not add it: " + text);
+      throw refused("the cluster at " + join.url() + " refuses to add this node: " + text);
     }
     return text;
   }
@@ -145,7 +145,7 @@ final class ClusterJoiner {
   }
 
   /**
-   * Whether the member that answers lists a node with this id. That member may not have applied the
+   * Whether the member at the join URL lists this node's id. That member may not have applied the
    * latest log entries yet.
    */
   private boolean isListed() throws StartupException {
@@ -163,7 +163,7 @@ final class ClusterJoiner {
     try {
       return ClusterResponse.parse(answer.body());
     } catch (IllegalArgumentException foreign) {
-      throw refused(join.url() + " is no Lockstep node: " + foreign.getMessage(), foreign);
+      throw refused(join.url() + " is not a Lockstep node: " + foreign.getMessage(), foreign);
     }
   }
 

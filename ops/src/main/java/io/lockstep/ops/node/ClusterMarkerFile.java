@@ -33,10 +33,7 @@ final class ClusterMarkerFile {
     return new ClusterMarkerFile(data, data.resolveSibling("." + data.getFileName() + ".cluster"));
   }
 
-  /**
-   * Writes the file if it is missing or has another text. If this fails, the node starts
-   * nevertheless.
-   */
+  /** Writes the file if it is missing or its content differs. A failure is only logged. */
   void write(Identity member) {
     String text =
         member.cluster()
@@ -86,8 +83,8 @@ final class ClusterMarkerFile {
               + ", as "
               + file
               + " says. Check that its disk is mounted. If the data is lost and the cluster has"
-              + " other members, remove this one there and start it with --join. To give up what"
-              + " the cluster stored and found a new one, start with --abandon-cluster "
+              + " other members, remove this node from the cluster and start it with --join. To"
+              + " give up the old data and form a new cluster, start with --abandon-cluster "
               + cluster);
     }
   }

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file in the data directory with the cluster name of this node's first certificate. It keeps the
- * node from starting with a certificate of another cluster.
+ * A file in the data directory that stores the cluster name from this node's first certificate. It
+ * keeps the node from starting with a certificate of another cluster.
  */
 final class ClusterNameFile {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterNameFile.class);
@@ -38,7 +38,7 @@ final class ClusterNameFile {
               + kept
               + ". Use a certificate from the CA of "
               + kept
-              + ", or, if all members get a CA with the new name, delete "
+              + ". If you are moving all members to a CA with the new name, delete "
               + file);
     }
   }

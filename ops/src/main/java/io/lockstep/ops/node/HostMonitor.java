@@ -51,7 +51,7 @@ final class HostMonitor {
     return diskFreeBytes;
   }
 
-  /** The facts about this node that it reports to the other members. */
+  /** Returns the host information that this node reports to the other members. */
   HostInfo facts(Supplier<@Nullable TlsIdentity> tls) {
     String version = HostMonitor.class.getPackage().getImplementationVersion();
     return new HostInfo(Objects.requireNonNullElse(version, ""), this::diskFreeBytes, tls);

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the JSON Web Tokens of one issuer by its public keys. {@link #refresh} reads the keys
- * again, because issuers replace them.
+ * Verifies the JSON Web Tokens of one issuer with its public keys. {@link #refresh} reads the keys
+ * again, because issuers rotate them.
  */
 final class JwtVerifier implements TokenVerifier {
   /** How often to {@link #refresh}. A token with a new key is refused until then. */
@@ -35,7 +35,9 @@ final class JwtVerifier implements TokenVerifier {
 
   private static final Logger LOG = LoggerFactory.getLogger(JwtVerifier.class);
 
-  /** Signatures with public keys. A shared secret would let each client create tokens. */
+  /**
+   * Only public-key algorithms are accepted. A shared secret would let any client create tokens.
+   */
   private static final Set<JWSAlgorithm> ALGORITHMS =
       Set.of(
           JWSAlgorithm.RS256,
@@ -52,9 +54,9 @@ final class JwtVerifier implements TokenVerifier {
   private static final int CLOCK_SKEW_SECONDS = 60;
 
   /**
-   * The issuer's keys at one time.
+   * One version of the issuer's key set.
    *
-   * @param verified the tokens that were verified with these keys
+   * @param verified a cache of the tokens that were verified with these keys
    */
   private record Keys(
       DefaultJWTProcessor<SecurityContext> processor, Map<String, Verified> verified) {}
@@ -68,8 +70,8 @@ final class JwtVerifier implements TokenVerifier {
   }
 
   /**
-   * Creates a verifier. A file of keys must be readable. If a URL cannot be reached, the node
-   * starts, and refuses the tokens until it has the keys.
+   * Creates a verifier. Throws if the keys are in a file that cannot be read. If they are at a URL
+   * that cannot be reached, the verifier rejects all tokens until {@link #refresh} gets the keys.
    */
   static JwtVerifier open(TokenIssuer issuer) throws StartupException {
     try {
@@ -105,7 +107,7 @@ final class JwtVerifier implements TokenVerifier {
     return processor;
   }
 
-  /** Reads the keys again. If that fails, the present ones stay in use. Blocks. */
+  /** Reads the keys again. If that fails, the current keys stay in use. Blocks. */
   void refresh() throws InterruptedException {
     try {
       keys = new Keys(processor(issuer, IssuerKeys.read(issuer)), new ConcurrentHashMap<>());

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members that this node knows from its options and, if it joined a cluster, from that cluster.
- * The current client addresses of other members are in the state, not here.
+ * The members that this node knows at startup, from {@code --cluster} or from the response to its
+ * join request. The current client addresses of other members are in the replicated state.
  */
 final class KnownMembers implements ClusterDirectory {
   private final @Nullable String clusterId;
@@ -80,8 +80,7 @@ final class KnownMembers implements ClusterDirectory {
   }
 
   /**
-   * Returns null for an invalid address. The node can start with the addresses of the other
-   * members.
+   * Returns null for an invalid address, so that the node can still start with the remaining ones.
    */
   private static @Nullable PeerAddress parseOrNull(String text) {
     try {

@@ -24,7 +24,7 @@ public final class LogQueue extends AsyncAppender {
    */
   private static final AtomicReference<@Nullable LogQueue> STARTED = new AtomicReference<>();
 
-  /** Has one permit for each free place in the queue. */
+  /** Has one permit for each free slot in the queue. */
   private final Semaphore room = new Semaphore(0);
 
   private final LongAdder dropped = new LongAdder();

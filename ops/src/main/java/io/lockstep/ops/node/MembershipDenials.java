@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 /**
  * Decides whether a starting node gives up because its peers say that it is not a member.
  *
- * <p>A single peer may be wrong, for example because its own data directory was exchanged. The node
- * gives up when so many peers deny its membership that this node and the remaining peers are no
- * majority. Only answers on connections that this node opened count.
+ * <p>A single peer may be wrong, for example because its own data directory was replaced. So the
+ * node gives up only when a majority of its peers deny its membership. Only answers on connections
+ * that this node opened count.
  */
 final class MembershipDenials {
   /**
@@ -27,8 +27,8 @@ final class MembershipDenials {
   private MembershipDenials() {}
 
   /**
-   * Returns the peers that deny the membership of this node, if they are enough to give up; else an
-   * empty map. While any peer is connected to this node, the map is empty.
+   * Returns the peers that deny this node's membership, with their reasons. Returns an empty map if
+   * they are not a majority of the peers, or if any peer is connected to this node.
    */
   static SortedMap<NodeId, RejectionReason> find(PeerStats stats) {
     boolean linked = stats.links().values().stream().anyMatch(PeerStats.Link::connected);
@@ -45,7 +45,7 @@ final class MembershipDenials {
                 denials.put(peer, denial.reason());
               }
             });
-    // If a majority of the others deny this node, the rest and this node are no majority.
+    // If a majority of the peers deny this node, it cannot form a quorum with the rest.
     int others = stats.links().size();
     return denials.size() >= Majority.of(others) ? denials : Collections.emptySortedMap();
   }

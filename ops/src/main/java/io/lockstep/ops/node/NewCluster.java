@@ -49,7 +49,7 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
    *
    * @param directory missing or empty
    * @param origin the state to begin with
-   * @param above the value of {@code --above}: the first revision is greater
+   * @param above the value of {@code --above}; the first revision of the new cluster is greater
    */
   public static NewCluster make(
       Path directory, NodeId id, NodeConfig.Journal journal, RecoveredState origin, long above)

@@ -67,7 +67,9 @@ final class NodeAssembly {
 
   private static final int LOOPS_MAX = 8;
 
-  /** Responses that clients have not read yet may use the heap divided by this number. */
+  /**
+   * Responses that clients have not read yet may use up to {@code 1 / UNSENT_SHARE} of the heap.
+   */
   private static final int UNSENT_SHARE = 8;
 
   /** The name of the socket for administrators, in the data directory. */
@@ -79,10 +81,12 @@ final class NodeAssembly {
   private final StartupPriority priority = new StartupPriority();
   private final SecureRandom random = new SecureRandom();
 
-  /** Measures the age of reads and of leases. It must go on while the machine is suspended. */
+  /**
+   * Measures the age of reads and of leases. It must keep counting while the machine is suspended.
+   */
   private final NodeClock clock = BootTimeClock.orNanoTime();
 
-  /** The reason why the node is not ready yet, in the words of {@code /readyz}. */
+  /** Supplies the text that {@code /readyz} shows while the node is starting. */
   private volatile Supplier<String> waiting = () -> "reads its data";
 
   private NodeAssembly(NodeConfig config) throws StartupException {
@@ -222,8 +226,7 @@ final class NodeAssembly {
 
   /**
    * Joins the cluster of {@code --join} if this is still necessary. Returns the cluster that this
-   * node has joined, now or at an earlier start; null if this node is one of the nodes that form
-   * the cluster.
+   * node has joined, now or at an earlier start. Returns null if this node is an initial member.
    */
   private @Nullable JoinedCluster joined(DataDirectory directory) throws StartupException {
     Join join = config.join();
@@ -333,7 +336,7 @@ final class NodeAssembly {
 
   /**
    * The number of event loops for clients: half of the processors, because Raft and the state
-   * machine need the others. On two processors, two loops answer a fifth fewer reads than one.
+   * machine need the others. On two processors, two loops serve 20% fewer reads than one loop.
    */
   static int loopsFor(int processors) {
     return Math.clamp(processors / 2, 1, LOOPS_MAX);
@@ -382,7 +385,7 @@ final class NodeAssembly {
     return new AccessOptions(audit == null ? null : AuditFile.open(audit), tokens);
   }
 
-  /** A node also runs without this socket, for example if its path is too long. */
+  /** Opens the admin socket. A failure, for example a path that is too long, is only logged. */
   private void openAdminSocket(HttpService http) {
     Path socket = config.data().resolve(ADMIN_SOCKET);
     http.openAdminSocket(socket)

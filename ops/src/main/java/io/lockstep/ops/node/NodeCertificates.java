@@ -66,7 +66,7 @@ final class NodeCertificates {
               + self
               + ". Run 'lockstep certs node "
               + self
-              + "' where the CA is, and copy the new files to "
+              + "' on the machine with the CA, and copy the new files to "
               + directory);
     }
     cluster.check(name, file);

@@ -44,7 +44,7 @@ public final class NodeProcess {
       if (isRemoved(stop)) {
         throw failed;
       }
-      // A signal stops the process already, so the failed start is not reported.
+      // A signal is already stopping the process, so do not report the failed start.
     }
     process.ended.await();
     return ExitCode.OK;
@@ -84,7 +84,7 @@ public final class NodeProcess {
     }
   }
 
-  /** Waits, without a limit, until a majority of the voters confirms a read. */
+  /** Waits, without a timeout, until a majority of the voters confirms a read. */
   private void awaitReady(RunningNode parts) throws StartupException, InterruptedException {
     CountDownLatch ready = new CountDownLatch(1);
     ReadinessProbe probe = new ReadinessProbe(parts.raft(), parts.loops().service(), ready);
@@ -126,7 +126,7 @@ public final class NodeProcess {
     stopping = true;
     RunningNode parts = running;
     if (parts == null) {
-      LOG.info("{} stops before the end of its start", config.id());
+      LOG.info("{} stops during startup", config.id());
     } else {
       stop(parts);
     }

@@ -36,7 +36,7 @@ final class NodeStorage {
     T read() throws IOException;
   }
 
-  /** Reads files, and refuses the data directory if that fails. */
+  /** Runs {@code files}. Converts an I/O error into {@link ExitCode#DATA_REFUSED}. */
   static <T> T read(Read<T> files) throws StartupException {
     try {
       return files.read();

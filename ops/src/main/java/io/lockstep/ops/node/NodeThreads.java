@@ -21,7 +21,7 @@ final class NodeThreads {
    *
    * @param peers the event loop of the connections to the other members
    * @param transfers reads and writes the snapshots that are transferred between members. It is
-   *     separate from {@link #snapshots}, where taking a snapshot may last for seconds
+   *     separate from {@link #snapshots}, because taking a snapshot may block that loop for seconds
    */
   NodeThreads(
       ScheduledExecutorService peers, ThreadLoop transfers, NodeClock clock, FatalHandler fatal) {
@@ -75,7 +75,7 @@ final class NodeThreads {
   }
 
   /**
-   * Runs long work on the disk, such as creating the next log segment. Each task gets its own
+   * Runs slow disk operations, such as creating the next log segment. Each task gets its own
    * thread.
    */
   static Executor bulk() {

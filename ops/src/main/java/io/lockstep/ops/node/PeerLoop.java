@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A {@link Loop} on the event loop of the connections to the other members. Its tasks receive and
+ * A {@link Loop} that runs on the Netty event loop of the peer connections. Its tasks receive and
  * send messages without waking another thread. A task that throws ends the loop and the node.
  *
- * <p>Netty reads from sockets only when it has no task left, or after a second. So tasks run in
- * rounds of limited size, and after a few rounds Netty reads before the next one.
+ * <p>Netty reads from sockets only when it has no task left, or after a second. So this loop runs
+ * its tasks in rounds of limited size, and lets Netty read after every few rounds.
  */
 final class PeerLoop implements Loop {
-  /** Callers schedule one task for all their work, so only a bug can reach this limit. */
+  /** Each caller batches its pending work into one task, so only a bug can reach this limit. */
   static final int TASKS_MAX = 1 << 16;
 
   private static final int TASKS_PER_ROUND = 64;
@@ -36,7 +36,7 @@ final class PeerLoop implements Loop {
   private int rounds;
 
   /**
-   * Creates a loop that needs no start.
+   * Creates a loop that accepts tasks immediately.
    *
    * @param name names the loop in the message of a failure
    * @param fatal called once, when a task throws or the queue is full

@@ -4,8 +4,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns once for each quota that the heap of this node is too small for it. Owned by one event
- * loop.
+ * Warns if this node's heap is too small for the cluster's quota. Warns again only after the quota
+ * has changed. Owned by one event loop.
  */
 final class QuotaWarning {
   /** How often to {@link #check}. */
@@ -20,7 +20,10 @@ final class QuotaWarning {
     this.heapBytes = heapBytes;
   }
 
-  /** Returns whether it warned. Snapshots and requests need a quarter of the heap. */
+  /**
+   * Warns if the quota exceeds three quarters of the heap, because snapshots and requests need the
+   * last quarter. Returns whether it logged a warning.
+   */
   boolean check(long quotaBytes) {
     if (quotaBytes == warnedOf || quotaBytes <= heapBytes / 4 * 3) {
       return false;

@@ -4,13 +4,13 @@ import io.lockstep.kv.access.AccessState;
 import io.lockstep.kv.apply.State;
 
 /**
- * The state with which a new cluster begins.
+ * The initial state of a new cluster.
  *
  * @param term the highest known term of the old cluster
  * @param committedRevision the last revision that the old cluster certainly committed
  */
 public record RecoveredState(State state, long term, long committedRevision) {
-  /** Returns this state without the tokens of its users, some of which may have been revoked. */
+  /** Returns this state without user tokens, because some may have been revoked since. */
   public RecoveredState withoutTokens() {
     AccessState access = state.access();
     return new RecoveredState(

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns once for each peer whose round trip is too long for {@code --timing}: elections would often
- * fail. Owned by one event loop.
+ * Warns once for each peer whose round-trip time is too long for {@code --timing}, because
+ * elections would often fail. Owned by one event loop.
  */
 final class RoundTripWarning {
   /** How often to {@link #check}. */
@@ -31,7 +31,7 @@ final class RoundTripWarning {
     this.nanosMax = TimeUnit.MILLISECONDS.toNanos(options.roundTripMillisMax());
   }
 
-  /** Returns all peers that it has warned of. */
+  /** Checks the links, and returns all peers that have caused a warning so far. */
   SortedSet<NodeId> check(SortedMap<NodeId, PeerStats.Link> links) {
     links.forEach(
         (peer, link) -> {

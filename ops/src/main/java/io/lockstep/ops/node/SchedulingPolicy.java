@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The scheduling policies of Linux threads, see sched(7). A thread with the policy {@link #IDLE}
- * runs only when no other thread wants to. Returning to {@link #USUAL} can need a right that the
- * change to IDLE does not need: RLIMIT_NICE, see setrlimit(2).
+ * runs only when no other thread wants to. A thread can always switch to {@code IDLE}, but it can
+ * switch back to {@link #USUAL} only with privileges or a sufficient RLIMIT_NICE, see setrlimit(2).
  */
 final class SchedulingPolicy {
   /** SCHED_OTHER, the default. */
@@ -43,7 +43,7 @@ final class SchedulingPolicy {
   /**
    * The policy of a thread; negative if there is no such thread.
    *
-   * @param thread the thread id of the kernel; 0 for the calling thread
+   * @param thread the kernel's id of the thread; 0 for the calling thread
    */
   int of(int thread) {
     try {

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The key pairs with which this node signs grants. A pair is durable before its public key is
+ * The key pairs that this node uses to sign grants. A pair is durable before its public key is
  * published. The methods block; only one thread at a time may call them.
  */
 final class SigningKeys {

@@ -8,10 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives this process the lowest priority while a new node starts, because no client waits for that
- * node. The low priority ends when the node is ready, after a minute, or when the node gets almost
- * no processor time. Without the right to restore the priority, this class does nothing; see {@link
- * SchedulingPolicy}.
+ * Gives this process the lowest priority while its node joins a cluster, because no client depends
+ * on that node yet. The low priority ends when the node is ready, after a minute, or when the node
+ * gets almost no processor time. This class does nothing if the process is not permitted to restore
+ * its priority; see {@link SchedulingPolicy}.
  */
 final class StartupPriority {
   private static final Logger LOG = LoggerFactory.getLogger(StartupPriority.class);
@@ -29,8 +29,8 @@ final class StartupPriority {
    * Sets the limits.
    *
    * @param nanosMax how long the low priority lasts at most
-   * @param lateNanosMax the low priority ends when the delays of the checking thread add up to this
-   *     time
+   * @param lateNanosMax the total wake-up delay of the monitoring thread that ends the low priority
+   *     early
    */
   StartupPriority(long nanosMax, long lateNanosMax) {
     this.nanosMax = nanosMax;
@@ -46,7 +46,7 @@ final class StartupPriority {
     }
   }
 
-  /** Called when the node is ready, from any thread, also without {@link #begin}. */
+  /** Signals that the node is ready. Callable from any thread, even if {@link #begin} never ran. */
   void end() {
     ready.countDown();
   }

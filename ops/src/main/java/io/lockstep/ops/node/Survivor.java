@@ -39,12 +39,13 @@ public record Survivor(RecoveredState origin, EntryId snapshot, EntryId last) {
   private static final int READ_BYTES = 1 << 20;
 
   /**
-   * Reads the data directory of a stopped node. The stored state stays the same. But this increases
-   * the start number, begins a new log segment, and deletes old snapshots and empty segments.
+   * Reads the data directory of a stopped node. The stored state does not change, but opening the
+   * directory increases the start number, begins a new log segment, and deletes old snapshots and
+   * empty segments.
    */
   public static Survivor read(Path root, NodeId id, Journal journal) throws StartupException {
     if (!Files.isRegularFile(root.resolve("format"))) {
-      throw new StartupException(ExitCode.USAGE, root + " is no data directory");
+      throw new StartupException(ExitCode.USAGE, root + " is not a data directory");
     }
     try (DataDirectory directory =
         DataDirectory.open(root, id, () -> StorageId.draw(new SecureRandom()), Disk.LOCAL)) {
@@ -127,7 +128,7 @@ public record Survivor(RecoveredState origin, EntryId snapshot, EntryId last) {
     return log.last();
   }
 
-  /** Whether the log conflicts with the snapshot. A start of the node would drop such a log. */
+  /** Whether the log conflicts with the snapshot. A node would discard such a log at startup. */
   private static boolean conflicts(SegmentedJournal log, EntryId snapshot) throws IOException {
     if (log.firstIndex() > snapshot.index()) {
       return false;

@@ -30,7 +30,7 @@ final class RehearsalClient implements AutoCloseable {
     input = new BufferedInputStream(socket.getInputStream());
   }
 
-  /** Sends a request whose response has a length. Returns the body, whatever the status is. */
+  /** Sends a request whose response has a Content-Length. Returns the body for any status. */
   String send(String method, String target, String body) throws IOException {
     write(method, target, "", body);
     int length = 0;

@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.SocketFactory;
 
-/** The usual requests of clients: puts, gets, locks, renewals and watches, at all nodes. */
+/** Sends typical client requests to all nodes: puts, gets, locks, renewals and watches. */
 final class RehearsalLoad {
   private static final int CLIENTS = 24;
   private static final int KEYS = 1_000;
@@ -36,7 +36,7 @@ final class RehearsalLoad {
     this.lease = find(ID, client.send("POST", "/v1/leases", "{\"ttl\":\"60s\"}"));
   }
 
-  /** Returns when the time is over. Throws if a connection fails. */
+  /** Sends requests for the duration {@code time}. Throws if a connection fails. */
   static void run(List<Integer> ports, Duration time) throws IOException, InterruptedException {
     long endNanos = System.nanoTime() + time.toNanos();
     List<Callable<Integer>> clients = new ArrayList<>();
@@ -53,7 +53,7 @@ final class RehearsalLoad {
     }
   }
 
-  /** Returns the number of rounds. */
+  /** Sends rounds of requests until {@code endNanos}. Returns the number of rounds. */
   private static int repeat(int port, int number, long endNanos) throws IOException {
     try (RehearsalClient client = new RehearsalClient(SocketFactory.getDefault(), port);
         RehearsalClient watcher = new RehearsalClient(SocketFactory.getDefault(), port)) {
@@ -103,7 +103,7 @@ final class RehearsalLoad {
     return "rehearsal/" + ThreadLocalRandom.current().nextInt(KEYS);
   }
 
-  /** Returns "0" if the request failed, as it may on a busy machine. */
+  /** Extracts a field. Returns "0" if the request failed, which can happen on a busy machine. */
   private static String find(Pattern field, String response) {
     Matcher found = field.matcher(response);
     return found.find() ? found.group(1) : "0";

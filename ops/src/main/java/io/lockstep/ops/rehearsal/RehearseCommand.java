@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Starts a single node, sends it common requests, and stops it; then the same with TLS. The
+ * Starts a single node, sends it common requests, and stops it. Then repeats this with TLS. The
  * launcher records the loaded classes in the class cache, so that later starts are fast.
  *
  * <p>With {@code --load}, three nodes then serve many clients. The cache records the profiles of
@@ -30,7 +30,9 @@ import picocli.CommandLine.Option;
 public final class RehearseCommand implements Callable<Integer> {
   private static final int ROUNDS = 20;
 
-  /** Few, because each request opens a connection, and TLS handshakes are slow. */
+  /**
+   * Fewer rounds with TLS, because each request opens a connection, and TLS handshakes are slow.
+   */
   private static final int ROUNDS_WITH_TLS = 3;
 
   private record Request(String method, String target, String body) {}

@@ -1,4 +1,4 @@
-/** The run from which the launcher makes the class cache. */
+/** The training run that the launcher uses to create the class cache. */
 @NullMarked
 package io.lockstep.ops.rehearsal;
 

@@ -130,7 +130,7 @@ class NodeConfigTest {
     assertEquals("[::1]:8400", Address.parse("[::1]:8400").toString());
     assertEquals("localhost:1", Address.parse("localhost:1").toString());
     refused("brackets", () -> Address.parse("::1:8400"));
-    refused("is no port", () -> Address.parse("localhost:http"));
+    refused("is not a port", () -> Address.parse("localhost:http"));
     refused("between 1 and 65535", () -> Address.parse("localhost:65536"));
     refused("host:port", () -> Address.parse("8400"));
     refused("host:port", () -> Address.parse(":8400"));

@@ -239,7 +239,7 @@ class ClusterJoinerTest {
     answers.add(new Answer(201, "<html>created</html>"));
     StartupException refused = assertThrows(StartupException.class, this::join);
     assertEquals(ExitCode.IDENTITY_REFUSED, refused.exitCode());
-    assertTrue(refused.getMessage().contains("is no Lockstep node"), refused::getMessage);
+    assertTrue(refused.getMessage().contains("is not a Lockstep node"), refused::getMessage);
     assertFalse(directory.identity().hasCluster());
   }
 }
