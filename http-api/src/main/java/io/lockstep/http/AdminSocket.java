@@ -10,9 +10,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * The file of a Unix socket that only its owner can open. A socket gets its permissions after it
- * has begun to listen. Until then it is in a folder that only the owner can enter. The methods
- * block.
+ * The file of a Unix socket that only its owner can open. The file exists only once the server
+ * listens, so its permissions cannot be set in advance. The server therefore binds the socket in a
+ * private folder, and {@link #publish} sets the permissions and moves it. The methods block.
  */
 final class AdminSocket {
   private static final Set<PosixFilePermission> OWNER_FOLDER =
@@ -35,13 +35,13 @@ final class AdminSocket {
     return SocketAddress.domainSocketAddress(unpublished.toString());
   }
 
-  /** Creates the folder in which the socket begins to listen. */
+  /** Creates the private folder for the new socket. */
   Path prepare() throws IOException {
     removeFolder();
     return Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(OWNER_FOLDER));
   }
 
-  /** Moves the listening socket to its path, in place of one that an earlier process has left. */
+  /** Moves the listening socket to its final path, replacing a file left by an earlier process. */
   Path publish() throws IOException {
     Files.setPosixFilePermissions(unpublished, OWNER_FILE);
     Files.move(unpublished, path, StandardCopyOption.ATOMIC_MOVE);
@@ -49,7 +49,7 @@ final class AdminSocket {
     return path;
   }
 
-  /** Deletes the socket, which nobody listens on any more. */
+  /** Deletes the socket file. Call this after the server has stopped listening. */
   boolean remove() throws IOException {
     removeFolder();
     return Files.deleteIfExists(path);

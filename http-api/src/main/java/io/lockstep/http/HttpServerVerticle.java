@@ -68,7 +68,7 @@ final class HttpServerVerticle implements Deployable {
   /**
    * Creates the server of one loop.
    *
-   * @param clientUrl the announced URL at which clients reach this node
+   * @param clientUrl supplies the URL that this node advertises to clients
    * @param address the address to listen on; several instances can share a port
    * @param routes creates the resources of a loop
    */

@@ -137,7 +137,7 @@ public final class HttpService {
   /**
    * Creates the API of a node. It serves nothing before {@link #start}.
    *
-   * @param keys the keys with which this node signs grants
+   * @param keys the keys that this node uses to sign grants
    * @param metrics the content of {@code /metrics}
    * @param listener is called after each response
    * @param access the audit log, and the verifier for tokens from an external issuer

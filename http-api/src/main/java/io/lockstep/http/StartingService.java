@@ -24,10 +24,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * The HTTP server of a node that has not found its cluster yet. {@code /livez} responds that the
- * node runs. Every other path responds 503, with the reason why the node waits. {@link HttpService}
- * can start to listen on the same port while this server still listens. {@link #close} then leaves
- * the port to it, and no connection is refused in between.
+ * The HTTP server of a node that has not found its cluster yet. {@code /livez} returns 200. Every
+ * other path returns 503 and says what the node is waiting for. {@link HttpService} can bind the
+ * same port before {@link #close} stops this server, so no connection is refused during the switch.
  */
 public final class StartingService {
   private static final long RETRY_MILLIS = 1_000;

@@ -51,7 +51,7 @@ public final class BackupResource implements Resource {
     }
   }
 
-  /** Names the file of a backup in the headers, and returns its format. */
+  /** Sets the backup's file name in {@code Content-Disposition}, and returns the format. */
   private BackupFormat prepare(Exchange exchange, long revision) {
     String cluster = directory.clusterId();
     String name = "lockstep-" + (cluster == null ? "" : cluster + "-") + revision + ".backup";

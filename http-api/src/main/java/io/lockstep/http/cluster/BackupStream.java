@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Sends one backup. A worker thread encodes the pieces, and waits while the queue of pieces is
  * full. The loop sends them as fast as the client reads. So apart from the state itself only a few
- * pieces are in memory. An incomplete backup has no digest at its end, and its connection is cut.
- * Owned by the exchange's loop, except for the methods that the worker runs.
+ * pieces are in memory. If the backup fails, the connection is closed before the final digest is
+ * sent. Owned by the exchange's loop, except for the methods that the worker runs.
  */
 final class BackupStream {
   private static final int QUEUED_PIECES_MAX = 2;

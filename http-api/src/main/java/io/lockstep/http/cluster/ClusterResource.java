@@ -28,8 +28,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /v1/cluster}: shows the cluster as this node sees it, also without a leader. {@code
- * ?verbose} adds the hash of the state.
+ * {@code GET /v1/cluster}: shows the cluster as this node sees it, even if there is no leader.
+ * {@code ?verbose} adds the hash of the state.
  */
 public final class ClusterResource implements Resource {
   /** The path. */
@@ -48,7 +48,7 @@ public final class ClusterResource implements Resource {
    * @param transfer serves {@code ?verb=transfer-leadership}
    * @param configure serves {@code ?verb=configure}
    * @param upgrade serves {@code ?verb=upgrade}
-   * @param warnings what an operator should change about this node
+   * @param warnings warnings about this node's configuration, for the operator
    */
   public ClusterResource(
       Coordinator coordinator,

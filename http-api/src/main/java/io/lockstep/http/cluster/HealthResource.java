@@ -14,7 +14,7 @@ import io.lockstep.raft.StateDigest;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** {@code /livez} and {@code /readyz}: reports whether this node runs, and whether it can serve. */
+/** {@code /livez} and {@code /readyz}: the liveness and readiness checks of this node. */
 public final class HealthResource implements Resource {
   /** Returns 200 as long as the process answers at all. */
   public static final String LIVE = "/livez";

@@ -14,8 +14,7 @@ public final class JoinUserAgent {
   private static final String PREFIX = "lockstep-node/";
 
   /**
-   * The first release sends the default value of the JDK's HTTP client, which begins with this
-   * text.
+   * The prefix of the JDK HTTP client's default {@code User-Agent}, which the first release sends.
    */
   private static final String FIRST_RELEASE = "Java-http-client/";
 

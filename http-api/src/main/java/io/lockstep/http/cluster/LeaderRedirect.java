@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Serves the parameter {@code redirect}: a follower responds with 307 and the leader's URL instead
- * of forwarding the request. If it cannot, it serves the request as if the parameter were absent.
+ * Implements the query parameter {@code redirect}: a follower responds with 307 and the leader's
+ * URL instead of forwarding the request. If a redirect is not possible, the node handles the
+ * request as if the parameter were absent.
  */
 public final class LeaderRedirect {
   private static final String REDIRECT = "redirect";
@@ -61,7 +62,7 @@ public final class LeaderRedirect {
     return route.startsWith("/v1/") && !LOCAL_ROUTES.contains(route);
   }
 
-  /** Adds the parameter to {@code resource}. */
+  /** Returns {@code resource} with support for the {@code redirect} parameter. */
   public Resource wrap(Resource resource) {
     return new Resource() {
       @Override

@@ -33,7 +33,7 @@ public final class LimitsResource implements Resource {
   private static final long MINUTE = 60_000;
   private static final long DAY = 86_400_000;
 
-  /** The values that a limit can have. Tests show that the contract with clients holds for them. */
+  /** The allowed values of a limit. Tests check that the API's guarantees hold in this range. */
   private record Range(long min, long max) {}
 
   private final Mutations mutations;

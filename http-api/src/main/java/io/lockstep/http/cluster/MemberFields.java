@@ -53,7 +53,7 @@ final class MemberFields {
 
   /**
    * Returns the URL at which clients reach a member: the URL that the member has published, or else
-   * the URL with which it was added. Empty if neither is known.
+   * the URL given when it was added. Empty if neither is known.
    */
   static String clientOf(
       ClusterDirectory directory, Membership membership, MemberTable members, NodeId id) {
@@ -65,7 +65,7 @@ final class MemberFields {
     return contact == null ? "" : contact.client();
   }
 
-  /** The role: voter, learner (becomes a voter), or observer (stays without a vote). */
+  /** The role: voter, learner (becomes a voter), or observer (never votes). */
   private static String role(Membership membership, NodeId id) {
     Learner learner = membership.learner(id);
     return learner == null ? "voter" : learner.observer() ? "observer" : "learner";

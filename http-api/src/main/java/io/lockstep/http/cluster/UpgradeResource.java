@@ -29,7 +29,7 @@ public final class UpgradeResource implements Resource {
   /** The path. */
   public static final String PATH = "/v1/cluster:upgrade";
 
-  /** Greater numbers are reduced to this one, which no release supports. */
+  /** A requested level is capped at this value, which no release supports. */
   private static final int LEVEL_MAX = 1_000_000;
 
   /** Stands for the highest level that all members support, if the request names no level. */
@@ -63,7 +63,7 @@ public final class UpgradeResource implements Resource {
           JsonBody json = JsonBody.parse(body);
           int requested = (int) Math.min(json.number("level", Level.FIRST, HIGHEST), LEVEL_MAX);
           json.finish();
-          // After a linearizable read this node knows all members that were added before.
+          // The linearizable read ensures that this node knows all members added so far.
           reads.current(
               exchange,
               Need.on(ObjectKind.CLUSTER, Verb.ADMIN),

@@ -21,11 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Submits changes of users and roles. */
 public final class AccessChanges {
-  /** Each of these requests can be repeated, or has a secret in its response. */
+  /**
+   * Changes of users and roles accept no conditions and no idempotency key. Each change is either
+   * safe to repeat, or returns a secret that must not be stored.
+   */
   static final UnsupportedHeaders UNSUPPORTED =
       UnsupportedHeaders.onAnyCondition(
           "changes of users and roles have no conditions",
-          "the answer would be stored: repeat the request without it");
+          "omit it, because the cluster would store the response, which may contain a secret");
 
   private static final int LEVEL = 2;
 
@@ -37,7 +40,7 @@ public final class AccessChanges {
     this.mutations = mutations;
   }
 
-  /** Submits a change whatever the present users and roles are. */
+  /** Submits a change with no precondition on the current users and roles. */
   void submit(Exchange exchange, AccessChange change, Mutations.Rendering rendering) {
     requireLevel(coordinator);
     mutations.submit(exchange, new ChangeAccess(0, change), Bytes.EMPTY, rendering);
@@ -63,7 +66,9 @@ public final class AccessChanges {
     return name;
   }
 
-  /** Reads a list of names without duplicates, in order; null if it is absent. */
+  /**
+   * Reads a list of names, sorts it and removes duplicates. Returns null if the field is absent.
+   */
   static @Nullable List<String> names(JsonBody json, String field, int max) {
     List<String> names = json.texts(field, max);
     if (names == null) {
@@ -71,7 +76,7 @@ public final class AccessChanges {
     }
     for (String name : names) {
       if (!Principal.isValidName(name)) {
-        throw json.refuse(field, "has an element that cannot be a name");
+        throw json.refuse(field, "has an element that is not a valid name");
       }
     }
     return List.copyOf(new TreeSet<>(names));

@@ -17,7 +17,10 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
 
-/** {@code /v1/auth}: the mode of permissions, and the requests for which clients had none. */
+/**
+ * {@code /v1/auth}: shows and sets the enforcement mode, and lists the requests that lacked a
+ * permission.
+ */
 public final class AuthResource implements Resource {
   /** The path. */
   public static final String PATH = "/v1/auth";
@@ -56,7 +59,10 @@ public final class AuthResource implements Resource {
     }
   }
 
-  /** Shows each client its own user, and the refused requests only to those who may read users. */
+  /**
+   * Responds with the mode and the client's own user. Includes the requests that lacked a
+   * permission only if the client may read users.
+   */
   private void show(Exchange exchange, KvView view) {
     JsonWriter json =
         exchange

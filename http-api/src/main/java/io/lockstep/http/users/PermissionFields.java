@@ -28,7 +28,7 @@ final class PermissionFields {
     }
     KeyRange names = names(json);
     if (!kind.isNamed() && !names.equals(Permission.ALL_NAMES)) {
-      throw json.refuse("on", "has no names: omit name, prefix, from and to for " + on);
+      throw json.refuse("on", "is " + on + ", which has no names: omit name, prefix, from and to");
     }
     Set<Verb> verbs = verbs(json);
     json.finish();
@@ -47,7 +47,8 @@ final class PermissionFields {
     Bytes to = json.bytes("to", "to_b64");
     int given = (name == null ? 0 : 1) + (prefix == null ? 0 : 1) + (from == null ? 0 : 1);
     if (given > 1 || to != null && from == null) {
-      throw json.refuse("name", "and prefix, and from with to, exclude each other: send only one");
+      throw json.refuse(
+          "name", "is one of three alternatives: send name, prefix, or from (optionally with to)");
     }
     if (name != null) {
       return KeyRange.of(name);

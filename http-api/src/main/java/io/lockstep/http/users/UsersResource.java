@@ -32,7 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/users}: users, and the tokens with which they authenticate. */
+/** {@code /v1/users}: users and their authentication tokens. */
 public final class UsersResource implements Resource {
   /** The path of all users. */
   public static final String PATH = "/v1/users";
@@ -168,7 +168,7 @@ public final class UsersResource implements Resource {
           if (password == null) {
             put(exchange, name, roles, null);
           } else {
-            // Hashing takes long, so other clients cannot cause it.
+            // Hashing is expensive, so check the client's permission first.
             exchange.access().whenAllowed(TO_CHANGE, () -> hash(exchange, name, roles, password));
           }
         });
@@ -198,7 +198,10 @@ public final class UsersResource implements Resource {
         });
   }
 
-  /** Creates a token. The log gets only the hash of its secret, and the response shows it once. */
+  /**
+   * Creates a token. The Raft log stores only the hash of its secret. The secret itself appears
+   * only in this response.
+   */
   private void issue(Exchange exchange, String name) {
     exchange.route("POST /v1/users/{name}:issue");
     exchange.query().finish();
@@ -214,7 +217,8 @@ public final class UsersResource implements Resource {
             throw JsonBody.bad("label", "must be at most " + LABEL_BYTES_MAX + " bytes long");
           }
           if (ttl < 0 || ttl >= FieldCodec.MILLIS_MAX) {
-            throw JsonBody.bad("ttl", "must be from 1ms to 12000d; omit it for a lasting token");
+            throw JsonBody.bad(
+                "ttl", "must be from 1ms to 12000d; omit it for a token that never expires");
           }
           BearerToken token = BearerToken.create();
           changes.submit(

@@ -1,4 +1,4 @@
-/** The resources for users, tokens, roles, and the mode in which permissions are enforced. */
+/** The resources for users, tokens, roles, and the enforcement mode. */
 @NullMarked
 package io.lockstep.http.users;
 
