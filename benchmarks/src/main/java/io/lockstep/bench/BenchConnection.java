@@ -81,7 +81,7 @@ public final class BenchConnection {
   /**
    * Requests a stream of JSON lines. {@code pieces} gets all bytes that arrive, including the
    * headers and the chunk framing. The future completes when the stream begins. It fails if the
-   * status is not 200, or if the node closes the connection before.
+   * status is not 200, or if the node closes the connection first.
    */
   public Future<Void> stream(String method, String path, String body, Handler<Buffer> pieces) {
     Promise<Void> begun = Promise.promise();

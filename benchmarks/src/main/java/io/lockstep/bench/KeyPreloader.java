@@ -19,7 +19,7 @@ final class KeyPreloader {
     this.work = work;
   }
 
-  /** Blocks until all keys are written. Repeats a put after 503 and 504; fails at other errors. */
+  /** Blocks until all keys are written. Retries a put after 503 or 504; other errors are fatal. */
   static void fill(
       Vertx vertx,
       NetClientOptions options,
@@ -62,7 +62,7 @@ final class KeyPreloader {
     if (temporary && retries++ < RETRIES_MAX) {
       put(connection, key);
     } else if (status >= 300) {
-      done.tryFail("a put was answered " + status);
+      done.tryFail("a put returned status " + status);
     } else if (++written == work.keys()) {
       done.tryComplete();
     } else {

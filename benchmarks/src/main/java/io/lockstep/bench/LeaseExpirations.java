@@ -10,10 +10,10 @@ import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /**
- * Many leases, each with a key, that expire at the same moment. The TTL of each lease is the time
- * left until that moment, so none may expire earlier. A watch reports each expiry, linearizable
- * reads show when no lease is left, and puts show whether the cluster serves other clients
- * meanwhile.
+ * Measures the simultaneous expiry of many leases, each with a key. The TTL of each lease is the
+ * time left until a common deadline, so none may expire earlier. A watch reports each expiry,
+ * linearizable reads show when no lease is left, and puts show whether the cluster serves other
+ * clients meanwhile.
  */
 final class LeaseExpirations {
   private static final int CONNECTIONS = 64;
@@ -45,9 +45,10 @@ final class LeaseExpirations {
   }
 
   /**
-   * Call on the event loop. Returns the line to print.
+   * Runs the scenario and returns the result line. Call on the event loop.
    *
-   * @param inSeconds the time until the leases expire; all must exist a second before that
+   * @param inSeconds the time until the leases expire; creating them must finish at least a second
+   *     earlier
    */
   static Future<String> run(Vertx vertx, ConnectionOpener opener, int leases, int inSeconds) {
     LeaseExpirations run =
@@ -61,12 +62,12 @@ final class LeaseExpirations {
                     .compose(begun -> run.begin(connections)));
   }
 
-  /** Rounded up, so that no lease expires early. */
+  /** Returns the time until the deadline, rounded up so that no lease expires early. */
   private String timeToLive() {
     return (endNanos - System.nanoTime() + 999_999) / 1_000_000 + "ms";
   }
 
-  /** Uses a new connection, because a node closes idle ones. */
+  /** Starts the watch on a new connection, because a node closes idle ones. */
   private Future<Void> watch(ConnectionOpener opener) {
     return opener
         .open(1)
@@ -122,7 +123,7 @@ final class LeaseExpirations {
     int complete = text.lastIndexOf('\n') + 1;
     rest = text.substring(complete);
     if (text.indexOf(GAP) >= 0) {
-      done.tryFail("the watch has a gap after " + ended + " ends or more");
+      done.tryFail("the watch has a gap after " + ended + " or more expiries");
     }
     long now = System.nanoTime();
     for (int at = text.indexOf(ENDED); at >= 0 && at < complete; at = text.indexOf(ENDED, at + 1)) {
@@ -148,9 +149,9 @@ final class LeaseExpirations {
   private String result() {
     return String.format(
         Locale.ROOT,
-        "EXPIRE leases=%d, a key each: ended %d, %d of them early; after the moment at which they"
-            + " might, a linearizable read found none left: %s; a watch told of the first end: %s,"
-            + " of half of those it told: %d ms, of the last: %s; puts beside that: %d, %d refused,"
+        "EXPIRE leases=%d, a key each: ended %d, %d of them early; time from the deadline until a"
+            + " linearizable read found none left: %s; until the watch reported an expiry: first"
+            + " %s, median %d ms, last %s; concurrent puts: %d, %d refused,"
             + " p50=%.2fms max=%.2fms",
         leases,
         ended,

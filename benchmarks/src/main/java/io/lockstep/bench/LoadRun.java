@@ -12,8 +12,8 @@ import org.HdrHistogram.Histogram;
 /**
  * One run of load over keep-alive connections, all owned by one event loop. In a closed loop, each
  * client sends its next request after the last response. In an open loop, requests are due at a
- * fixed rate, and their latency counts from the due time, so that it includes the time in which a
- * stalled server delays them.
+ * fixed rate, and their latency is measured from the due time. So it includes the time that a
+ * request waits to be sent while the server stalls.
  */
 public final class LoadRun {
   private static final long HIGHEST_MICROS = 60_000_000;

@@ -43,7 +43,7 @@ final class LockCycles {
     this.endNanos = measureNanos + seconds * 1_000_000_000L;
   }
 
-  /** Call on the event loop. Returns the line to print. */
+  /** Runs the scenario and returns the result line. Call on the event loop. */
   static Future<String> run(
       Vertx vertx,
       ConnectionOpener opener,
@@ -136,7 +136,7 @@ final class LockCycles {
 
   private void expect(RawResponse answer) {
     if (!answer.succeeded()) {
-      done.tryFail("a lock was answered " + answer.status() + " " + answer.body());
+      done.tryFail("a lock request returned " + answer.status() + " " + answer.body());
       throw new IllegalStateException("answered " + answer.status() + " " + answer.body());
     }
   }

@@ -19,7 +19,10 @@ public final class ResponseParser {
 
   private final Listener listener;
 
-  /** One character for each byte, because a string is much faster to search than a buffer. */
+  /**
+   * The bytes that are not parsed yet, one character per byte. A string is much faster to search
+   * than a buffer.
+   */
   private String pending = "";
 
   public ResponseParser(Listener listener) {

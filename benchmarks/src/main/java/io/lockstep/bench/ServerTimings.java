@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 
 /**
  * Shows where slow writes spend their time. Computes the mean values of the {@code Server-Timing}
- * header over the slowest hundredth of the responses, but at most 100,000. The phases queue,
- * replicate and apply follow each other; fsync runs during replicate. The rest of the time passes
+ * header over the slowest 1% of the responses (at most 100,000 responses). The phases queue,
+ * replicate and apply follow each other; fsync runs during replicate. The remaining time is spent
  * on the network and in the client.
  */
 public final class ServerTimings {
@@ -24,7 +24,7 @@ public final class ServerTimings {
 
   private static final int SAMPLES_MAX = 100_000;
 
-  /** The slowest responses, the fastest of them first. */
+  /** The slowest responses. The head of the queue is the fastest of them, and is evicted first. */
   private final PriorityQueue<Sample> samples =
       new PriorityQueue<>(Comparator.comparingLong(Sample::micros));
 

@@ -95,7 +95,7 @@ public final class ServiceCommand implements Callable<Integer> {
               vertx,
               opener,
               new LeaseRenewals.Plan(leases, every, bulk, warmup, seconds),
-              () -> print("all leases are there"));
+              () -> print("all leases are created"));
       case ENDS -> LeaseExpirations.run(vertx, opener, leases, endIn);
     };
   }

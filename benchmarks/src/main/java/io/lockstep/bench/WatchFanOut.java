@@ -19,7 +19,7 @@ final class WatchFanOut {
   private static final long HIGHEST_MICROS = 60_000_000;
   private static final int WATCHES_PER_CONNECTION = 1_000;
 
-  /** The text of an event before the due time. */
+  /** The text that precedes the due time in a watch event. */
   private static final String VALUE = "\"value\":\"due-";
 
   private final Vertx vertx;
@@ -30,7 +30,9 @@ final class WatchFanOut {
   private final Promise<String> done = Promise.promise();
   private final List<BenchConnection> writers = new ArrayList<>();
 
-  /** Puts that are due earlier do not count. Set when all watches have begun. */
+  /**
+   * The end of the warm-up; puts due before it are not measured. Set when all watches have begun.
+   */
   private long measureNanos = Long.MAX_VALUE;
 
   private long sent;
@@ -45,8 +47,8 @@ final class WatchFanOut {
    * The parameters of a run.
    *
    * @param watchers the number of clients that watch the key, with a connection each
-   * @param others the number of watches of other keys, rounded up to full thousands: each
-   *     connection has a thousand
+   * @param others the number of watches of other keys, rounded up to a multiple of 1,000, because
+   *     each connection carries 1,000 watches
    * @param putsPerSecond the rate of writes to the key
    * @param warmupSeconds the time before the measurement
    * @param seconds the time of the measurement
@@ -63,7 +65,7 @@ final class WatchFanOut {
     this.opener = opener;
   }
 
-  /** Call on the event loop. Returns the line to print. */
+  /** Runs the scenario and returns the result line. Call on the event loop. */
   static Future<String> run(Vertx vertx, ConnectionOpener opener, Plan plan) {
     WatchFanOut run = new WatchFanOut(vertx, opener, plan);
     return run.opener
@@ -141,7 +143,7 @@ final class WatchFanOut {
 
   private void answered(RawResponse answer, long dueNanos) {
     if (!answer.succeeded()) {
-      done.tryFail("a put was answered " + answer.status() + " " + answer.body());
+      done.tryFail("a put returned " + answer.status() + " " + answer.body());
     }
     if (dueNanos < measureNanos) {
       return;
