@@ -11,15 +11,15 @@ public sealed interface ChangeOutcome {
    */
   record Done(long index, Membership membership) implements ChangeOutcome {}
 
-  /** The change has no effect: this node does not lead. */
+  /** The change has no effect: this node is not the leader. */
   record NotLeader(@Nullable NodeId leader) implements ChangeOutcome {}
 
   /** The change has no effect: the leader refused it. */
   record Refused(ChangeRefusal reason) implements ChangeOutcome {}
 
-  /** The change has no effect: too many changes wait. */
+  /** The change has no effect: too many changes are pending. */
   record Overloaded() implements ChangeOutcome {}
 
-  /** The change may take effect or not: its leader has stepped down. */
+  /** The change may or may not take effect, because the leader has stepped down. */
   record Unknown() implements ChangeOutcome {}
 }

@@ -1,22 +1,22 @@
 package io.lockstep.raft;
 
-/** The reason for which a leader refuses a membership change. */
+/** Why a leader refuses a membership change. */
 public sealed interface ChangeRefusal {
-  /** Another change is in progress: that of the membership entry at {@code index} (thesis 4.3). */
+  /** Another change is in progress (thesis 4.3). Its membership entry is at {@code index}. */
   record InFlight(long index) implements ChangeRefusal {}
 
   /** The leader has not committed an entry of its term yet (Ongaro 2015). */
   record LeaderTooNew() implements ChangeRefusal {}
 
   /**
-   * Too few voters are active: there is no majority of the voters before the change, or of the
-   * voters after it.
+   * Too few voters are active to form a majority, either in the current membership or in the one
+   * that the change would create.
    *
    * @param voters the number of voters
    * @param heard the number of these voters that sent a message to the leader within an election
    *     timeout
    * @param needed the size of a majority
-   * @param after whether the numbers count the voters after the change, not those before it
+   * @param after whether the numbers describe the new membership rather than the current one
    */
   record QuorumLost(int voters, int heard, int needed, boolean after) implements ChangeRefusal {}
 
@@ -26,7 +26,10 @@ public sealed interface ChangeRefusal {
   /** No member with this id has the role or the storage id that the change requires. */
   record UnknownMember(NodeId id) implements ChangeRefusal {}
 
-  /** This member already has the id or the storage id of the node to add, or is already a voter. */
+  /**
+   * The node to add has the same id or storage id as member {@code id}, or the member to promote is
+   * already a voter.
+   */
   record AlreadyMember(NodeId id) implements ChangeRefusal {}
 
   /** The learner has not caught up with the leader's log (thesis 4.2.1). */

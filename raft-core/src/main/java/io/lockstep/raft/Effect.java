@@ -4,7 +4,7 @@ import io.lockstep.raft.core.RaftCore;
 import java.util.List;
 
 /**
- * An action that a {@link RaftCore} requests. The node carries out the effects in their order.
+ * An action that a {@link RaftCore} requests. The node carries out the effects in order.
  * SaveHardState, TruncateLog, AppendLog, ReadLog, CompactLog, RestoreSnapshot and EndRepair run on
  * the log thread.
  */
@@ -18,19 +18,22 @@ public sealed interface Effect {
   /**
    * Make the entries durable, then reply with {@link Input.LogFlushed}.
    *
-   * @param leaderTerm the term of this node when it appended the entries; the reply repeats it
+   * @param leaderTerm this node's term when it appended the entries; the reply echoes this value
    */
   record AppendLog(long leaderTerm, List<Entry> entries) implements Effect {}
 
-  /** Read at least one entry, and about {@code bytesMax}, then reply with {@link Input.LogRead}. */
+  /**
+   * Read about {@code bytesMax} bytes of entries, but at least one entry. Then reply with {@link
+   * Input.LogRead}.
+   */
   record ReadLog(long from, long toExclusive, int bytesMax) implements Effect {}
 
   /** Remove the entries before {@code firstKept}, which are in a durable snapshot. */
   record CompactLog(long firstKept) implements Effect {}
 
   /**
-   * Send the newest snapshot, independently of the messages. Then reply once with {@link
-   * Input.SnapshotSent}, also after a failure.
+   * Send the newest snapshot, separately from ordinary messages. Then reply exactly once with
+   * {@link Input.SnapshotSent}, even if sending fails.
    */
   record SendSnapshot(NodeId to, long term) implements Effect {}
 
@@ -40,12 +43,12 @@ public sealed interface Effect {
    * has either the old state or the new one. Earlier {@link Apply} effects are completed first. The
    * core requests no Apply, AppendLog or TruncateLog before the reply.
    *
-   * @param keepsLog whether the log has the snapshot's last entry and keeps the entries after it;
-   *     otherwise all entries are removed
+   * @param keepsLog true if the log contains the snapshot's last entry, so the entries after it are
+   *     kept; false to remove all entries
    */
   record RestoreSnapshot(SnapshotMeta meta, boolean keepsLog) implements Effect {}
 
-  /** Record durably that the repair of the log is over. This may be done later. */
+  /** Record durably that the repair of the log is over. The node may delay this write. */
   record EndRepair() implements Effect {}
 
   /** Send a message, which may be lost, delayed or repeated. */
@@ -58,14 +61,19 @@ public sealed interface Effect {
    * The membership or the peers have changed. The membership need not be committed. This effect
    * comes before the first message to a new peer.
    *
-   * @param since the entry of the membership; {@link EntryId#NONE} for the first one
-   * @param others the peers that this node may have to communicate with: the members, the members
-   *     of an earlier membership that a truncation may bring back, and, for a while, former members
+   * @param since the log entry that contains the membership; {@link EntryId#NONE} for the initial
+   *     membership
+   * @param others the peers that this node may have to communicate with. These are the current
+   *     members, recently removed members, and the members of any earlier membership that a log
+   *     truncation could restore
    */
   record MembershipChanged(EntryId since, Membership membership, List<NodeId> others)
       implements Effect {}
 
-  /** This node's state differs from that of the majority, so it serves no requests. Sent once. */
+  /**
+   * This node's state differs from that of the majority, so the node refuses requests. Emitted
+   * once.
+   */
   record StateDiverged(StateDigest own, StateDigest majority) implements Effect {}
 
   /** Report the outcome of a membership change. */

@@ -20,7 +20,7 @@ public record Entry(long index, long term, long clusterTimeMillis, EntryKind kin
     return new EntryId(term, index);
   }
 
-  /** The entry's size for byte limits: the payload and an allowance for the other fields. */
+  /** The entry's size for byte limits: the payload plus a fixed overhead for the other fields. */
   public int weightBytes() {
     return payload.length() + 48;
   }

@@ -17,8 +17,8 @@ public sealed interface Input {
   record Received(NodeId from, Message message) implements Input {}
 
   /**
-   * The process of {@code peer} seems to have ended: it has no open connection, and nothing listens
-   * at its address. The report may be wrong. Its only purpose is a faster failover.
+   * The process of {@code peer} seems to have ended: no connection to it is open, and nothing
+   * listens at its address. The report may be wrong. Its only purpose is a faster failover.
    */
   record PeerGone(NodeId peer) implements Input {}
 
@@ -29,8 +29,8 @@ public sealed interface Input {
   record Read(long ticket) implements Input {}
 
   /**
-   * Transfer the leadership to {@code to}, or to the most up-to-date voter if null. Ignored by a
-   * node that does not lead.
+   * Transfer the leadership to {@code to}, or to the most up-to-date voter if null. Ignored unless
+   * this node is the leader.
    */
   record TransferLeadership(@Nullable NodeId to) implements Input {}
 
@@ -44,8 +44,8 @@ public sealed interface Input {
       implements Input {}
 
   /**
-   * The entries of an {@link Effect.AppendLog} are durable, and all entries before them. Replies
-   * arrive in the order of the effects.
+   * The entries of an {@link Effect.AppendLog} and all earlier entries are durable. Replies arrive
+   * in the order of the effects.
    *
    * @param leaderTerm the {@code leaderTerm} of the effect
    * @param upTo the last entry of the effect
@@ -66,14 +66,16 @@ public sealed interface Input {
    */
   record Applied(long index, long nextDueMillis) implements Input {}
 
-  /** The digest of this node's state after an entry that it has applied since its start. */
+  /**
+   * This node has computed the digest of its state at an index that it reached in the current run.
+   */
   record StateHashed(StateDigest checkpoint) implements Input {}
 
   /**
    * A snapshot of this node's state is durable.
    *
-   * @param tooManySegments whether disk space is so short that the log should keep no entries that
-   *     the snapshot includes
+   * @param tooManySegments whether disk space is so low that the log should drop all entries that
+   *     the snapshot covers
    */
   record SnapshotStored(SnapshotMeta meta, boolean tooManySegments) implements Input {}
 
@@ -96,6 +98,6 @@ public sealed interface Input {
    */
   record SnapshotRestored(SnapshotMeta meta, long nextDueMillis) implements Input {}
 
-  /** A command, and the ticket under which {@link Effect.Complete} reports its outcome. */
+  /** A command to append. {@link Effect.Complete} reports its outcome with the same ticket. */
   record Proposal(long ticket, Bytes command) {}
 }

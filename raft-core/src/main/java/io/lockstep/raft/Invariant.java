@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class Invariant {
   private Invariant() {}
 
-  /** Thrown if an invariant does not hold. Do not catch it to continue. */
+  /** Thrown if an invariant does not hold. Callers must not catch it and carry on. */
   public static final class Broken extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

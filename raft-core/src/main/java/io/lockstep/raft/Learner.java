@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record Learner(NodeId id, boolean observer, @Nullable NodeId replaces)
     implements Comparable<Learner> {
   public Learner {
-    Invariant.check(!observer || replaces == null, "an observer replaces nobody");
+    Invariant.check(!observer || replaces == null, "an observer must not replace a voter");
   }
 
   @Override

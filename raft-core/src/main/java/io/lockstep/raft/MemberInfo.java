@@ -9,10 +9,10 @@ package io.lockstep.raft;
  */
 public record MemberInfo(NodeId id, String storage, String peer, String client)
     implements Comparable<MemberInfo> {
-  /** The longest text, in characters. */
+  /** The maximum length of the storage id and of each address, in characters. */
   public static final int TEXT_MAX = 256;
 
-  /** Throws {@link IllegalArgumentException} for a text that is too long. */
+  /** Throws {@link IllegalArgumentException} if a value exceeds {@link #TEXT_MAX}. */
   public MemberInfo {
     require(storage, "storage id");
     require(peer, "peer address");

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param voters the voters; in joint consensus the new voters (thesis 4.3)
  * @param outgoing the old voters in joint consensus, otherwise empty
- * @param contacts the details of members; founders may have none
- * @param leaseMillis the length of a leader's lease for reads; 0 while lease reads are off. See
+ * @param contacts the storage ids and addresses of the members; founders may be missing
+ * @param leaseMillis the duration of the leader's read lease; 0 while lease reads are off. See
  *     {@code LeaderLease}
  */
 public record Membership(
@@ -24,7 +24,7 @@ public record Membership(
 
   public static final int LEARNERS_MAX = 16;
 
-  /** The longest lease. An election may have to wait until a lease ends. */
+  /** The upper limit of {@code leaseMillis}. An election may have to wait until a lease ends. */
   public static final long LEASE_MILLIS_MAX = 60_000;
 
   public Membership {
@@ -35,18 +35,18 @@ public record Membership(
     Invariant.check(!voters.isEmpty(), "a cluster has at least one voter");
     Invariant.check(
         learners.stream().map(Learner::id).distinct().count() == learners.size(),
-        "a learner is named once");
+        "learner ids must be unique");
     Invariant.check(
         contacts.stream().map(MemberInfo::id).distinct().count() == contacts.size(),
-        "a member has one contact");
+        "a member must not have more than one contact");
     for (Learner learner : learners) {
       Invariant.check(
           !voters.contains(learner.id()) && !outgoing.contains(learner.id()),
-          "a learner is no voter");
+          "a learner must not also be a voter");
     }
     Invariant.check(
         leaseMillis >= 0 && leaseMillis <= LEASE_MILLIS_MAX,
-        "a lease has a bound",
+        "the lease duration must be between 0 and the maximum",
         leaseMillis,
         LEASE_MILLIS_MAX);
   }
@@ -93,7 +93,7 @@ public record Membership(
     return null;
   }
 
-  /** The details of this member; null if unknown. */
+  /** The contact details of {@code node}; null if unknown. */
   public @Nullable MemberInfo contact(NodeId node) {
     for (MemberInfo contact : contacts) {
       if (contact.id().equals(node)) {
@@ -133,7 +133,7 @@ public record Membership(
         .withoutNonMembers();
   }
 
-  /** The joint membership that begins a change to these voters (thesis 4.3). */
+  /** The joint membership that starts the transition to the voters {@code next} (thesis 4.3). */
   public Membership joining(List<NodeId> next) {
     Invariant.check(!joint(), "one change at a time (4.3)");
     List<Learner> kept = learners.stream().filter(learner -> !next.contains(learner.id())).toList();
@@ -145,7 +145,7 @@ public record Membership(
     return new Membership(voters, List.of(), learners, contacts, leaseMillis).withoutNonMembers();
   }
 
-  /** Adds the details of members that have none. */
+  /** Returns a copy that takes missing contact details from {@code more}. */
   public Membership withContacts(List<MemberInfo> more) {
     List<MemberInfo> all = new ArrayList<>(contacts);
     for (MemberInfo contact : more) {
@@ -177,8 +177,8 @@ public record Membership(
   }
 
   /**
-   * Removes the details of nodes that are no members. If a learner was to replace a voter that has
-   * left, the learner now replaces none.
+   * Removes the contact details of nodes that are not members. Also clears {@link Learner#replaces}
+   * if that voter has already left.
    */
   private Membership withoutNonMembers() {
     List<MemberInfo> members = contacts.stream().filter(contact -> isMember(contact.id())).toList();

@@ -12,7 +12,7 @@ public sealed interface MembershipChange {
    */
   record AddLearner(MemberInfo contact, boolean observer, @Nullable NodeId replaces)
       implements MembershipChange {
-    /** Throws {@link IllegalArgumentException} for an observer that is to replace a voter. */
+    /** Throws {@link IllegalArgumentException} if an observer is asked to replace a voter. */
     public AddLearner {
       if (observer && replaces != null) {
         throw new IllegalArgumentException("an observer replaces no voter");
@@ -29,8 +29,8 @@ public sealed interface MembershipChange {
   /**
    * Change a member's address.
    *
-   * @param storage must be the member's storage id, so that a node with a removed data directory
-   *     cannot change the address
+   * @param storage must be the member's storage id, so that a node with the same id but another
+   *     data directory cannot change the address
    * @param peer the new address for peers
    */
   record Move(NodeId id, String storage, String peer) implements MembershipChange {}

@@ -4,7 +4,10 @@ import java.util.List;
 
 /** A message between members (thesis 3.3). */
 public sealed interface Message {
-  /** The sender's term; in {@link PreVote} the term of the election that the sender would start. */
+  /**
+   * The sender's term. For {@link PreVote}, it is the term of the election that the sender would
+   * start.
+   */
   long term();
 
   /** Asks whether the receiver would vote for the sender. Changes no state (thesis 9.6). */
@@ -26,26 +29,27 @@ public sealed interface Message {
   /**
    * Entries to append after {@code previous} (thesis 3.5).
    *
-   * @param commit the leader's commit index, which may be after the last of the entries
-   * @param round the read round that a reply confirms
+   * @param commit the leader's commit index, which may be greater than the last index in {@code
+   *     entries}
+   * @param round the leader's current read round; the follower echoes it in its reply
    */
   record Append(long term, EntryId previous, List<Entry> entries, long commit, long round)
       implements Message {}
 
   /**
-   * The follower's log matches the leader's up to {@code match}, durably.
+   * The follower's log is durable and matches the leader's up to {@code match}.
    *
    * @param round the highest round that the follower has seen in this term
    */
   record Appended(long term, long match, long round) implements Message {}
 
   /**
-   * The follower does not have the entry {@code rejected}, or the request was of an earlier term. A
-   * follower with a damaged log may have acknowledged the entry before.
+   * The follower does not have the entry {@code rejected}, or the request came from an earlier
+   * term. A follower with a damaged log may have acknowledged the entry before.
    *
-   * @param hint the follower's last entry that can match: at or before {@code rejected}, and of no
-   *     later term (thesis 3.5)
-   * @param round as in {@link Appended}; 0 if the request was of an earlier term
+   * @param hint the follower's last entry that could match the leader's log. Neither its index nor
+   *     its term exceeds that of {@code rejected} (thesis 3.5)
+   * @param round as in {@link Appended}; 0 if the request came from an earlier term
    */
   record AppendRejected(long term, EntryId rejected, EntryId hint, long round) implements Message {}
 
@@ -60,26 +64,26 @@ public sealed interface Message {
   record HeartbeatReply(long term, long round) implements Message {}
 
   /**
-   * Announces a new commit index when no {@link Append} follows that would contain it. {@code
-   * commit} is as in {@link Heartbeat}. The next heartbeat repeats it, so there is no reply.
+   * Announces a new commit index when there is no {@link Append} to carry it. {@code commit} is as
+   * in {@link Heartbeat}. The next heartbeat repeats it, so there is no reply.
    */
   record Committed(long term, long commit) implements Message {}
 
   /**
-   * Requests the index at which the sender may serve reads (thesis 6.4).
+   * Asks the leader for a read index (thesis 6.4).
    *
-   * @param startNumber the start number of the sender's current run
-   * @param readId increases within a run
+   * @param startNumber identifies the sender's current run; it increases with each restart
+   * @param readId identifies the request; it increases within a run
    */
   record ReadIndex(long term, long startNumber, long readId) implements Message {}
 
   /**
-   * The reply to {@link ReadIndex}. After the request arrived, the leader has confirmed that it led
-   * when the request was sent: by a read round, by its lease, or by the request itself if the two
-   * members are a majority.
+   * The reply to {@link ReadIndex}. After receiving the request, the leader has confirmed that it
+   * was still the leader when the request was sent. It uses a read round or its lease for this. If
+   * the leader and the requester form a majority, the request itself is enough.
    *
-   * @param leaderLastIndex the end of the leader's log: earlier runs of the receiver cannot have
-   *     acknowledged more
+   * @param leaderLastIndex the leader's last log index. The receiver cannot have acknowledged a
+   *     higher index before its last restart
    * @param clusterTimeMillis the leader's cluster time when the round started or, without a round,
    *     when it replied
    */
@@ -92,7 +96,9 @@ public sealed interface Message {
       long clusterTimeMillis)
       implements Message {}
 
-  /** The reply to {@link ReadIndex} of a node that does not lead, or has too many open requests. */
+  /**
+   * Refuses a {@link ReadIndex}: the sender is not the leader, or has too many pending requests.
+   */
   record ReadIndexRefused(long term, long startNumber, long readId) implements Message {}
 
   /** The digest of the sender's state. Repeated until the leader replies. */
@@ -101,7 +107,8 @@ public sealed interface Message {
   /**
    * The reply to {@link StateReport}.
    *
-   * @param majority the digest of the majority at that index; if undecided, the reported one
+   * @param majority the digest of the majority at that index; for an undecided verdict, the digest
+   *     that the follower reported
    */
   record StateVerdict(long term, StateDigest majority, StateAgreement.Verdict verdict)
       implements Message {}

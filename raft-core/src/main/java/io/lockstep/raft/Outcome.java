@@ -13,12 +13,12 @@ public sealed interface Outcome {
    */
   record ReadAt(long index) implements Outcome {}
 
-  /** The request has no effect: this node does not lead. {@code leader} is null if unknown. */
+  /** The request has no effect: this node is not the leader. {@code leader} is null if unknown. */
   record NotLeader(@Nullable NodeId leader) implements Outcome {}
 
-  /** The request has no effect: too many requests are open. */
+  /** The request has no effect: too many requests are pending. */
   record Overloaded() implements Outcome {}
 
-  /** The proposal may take effect, now or later, or not. Never the outcome of a read. */
+  /** The proposal may or may not take effect, now or later. A read never has this outcome. */
   record Unknown() implements Outcome {}
 }

@@ -1,20 +1,21 @@
 package io.lockstep.raft;
 
 /**
- * Limits and times of a node.
+ * The limits and timeouts of a node.
  *
  * @param heartbeatMillis the interval of a leader's heartbeats
  * @param electionTimeoutMillisMin the lower end of the randomized election timeout. A follower
- *     grants no vote for this time after a message of its leader
+ *     grants no vote for this long after it last heard from its leader
  * @param electionTimeoutMillisMax the upper end
- * @param appendBytesMax the size of one message to a follower
+ * @param appendBytesMax the maximum size of one message to a follower
  * @param inflightMessagesMax unacknowledged messages per follower
  * @param inflightBytesMax unacknowledged bytes per follower
- * @param tailBytesMax the size of the entries in memory; older entries are read from the journal
- * @param applyBytesMax the size of the entries that are sent to the state machine and not applied
- *     yet
- * @param requestsInflightMax uncommitted proposals of a leader; also the limit of open reads on a
- *     node
+ * @param tailBytesMax the maximum size of the entries kept in memory; older entries are read from
+ *     the journal
+ * @param applyBytesMax the maximum size of the entries that were passed to the state machine but
+ *     are not applied yet
+ * @param requestsInflightMax the maximum number of uncommitted proposals on a leader, and also of
+ *     pending reads on any node
  * @param idleStampMillis the longest time between two entries while a lease or timer can expire
  */
 public record RaftOptions(
@@ -38,7 +39,7 @@ public record RaftOptions(
   public static final RaftOptions WAN =
       new RaftOptions(500, 3_000, 6_000, 1 << 20, 256, 32 << 20, 64 << 20, 8 << 20, 4_096, 1_000);
 
-  /** The number of round trips that an election timeout should allow. */
+  /** An election timeout should last at least this many round trips. */
   private static final int ROUND_TRIPS = 10;
 
   /** Options with {@link SnapshotOptions#DEFAULT}. */
@@ -83,15 +84,15 @@ public record RaftOptions(
   }
 
   public RaftOptions {
-    Invariant.check(heartbeatMillis > 0, "a heartbeat takes time");
+    Invariant.check(heartbeatMillis > 0, "the heartbeat interval must be positive");
     Invariant.check(
         electionTimeoutMillisMin > heartbeatMillis,
-        "an election timeout spans heartbeats",
+        "the minimum election timeout must exceed the heartbeat interval",
         electionTimeoutMillisMin,
         heartbeatMillis);
     Invariant.check(
         electionTimeoutMillisMax > electionTimeoutMillisMin,
-        "the election timeout is randomized",
+        "the maximum election timeout must exceed the minimum",
         electionTimeoutMillisMax,
         electionTimeoutMillisMin);
     Invariant.check(
@@ -101,7 +102,7 @@ public record RaftOptions(
         tailBytesMax > 0 && applyBytesMax > 0 && requestsInflightMax > 0, "limits are positive");
   }
 
-  /** The longest round trip between members that these times allow for (thesis 3.9). */
+  /** The longest round trip between members that these timeouts are suitable for (thesis 3.9). */
   public long roundTripMillisMax() {
     return electionTimeoutMillisMin / ROUND_TRIPS;
   }

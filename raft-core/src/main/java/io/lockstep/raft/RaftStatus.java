@@ -8,19 +8,20 @@ import org.jspecify.annotations.Nullable;
  * @param leader null if unknown
  * @param firstIndex the first entry that is not compacted
  * @param leaderChanges how often the known leader changed
- * @param firstIndexOfTerm on a leader the index of the first entry of its term, otherwise 0
+ * @param firstIndexOfTerm the index of the first entry of the leader's term; 0 if this node is not
+ *     the leader
  * @param readRounds the read rounds that this node confirmed as leader
  * @param leaseReads the reads that this node, as leader, confirmed by its lease, including reads on
  *     its followers
- * @param confirmedAtNanos a time of this node's monotonic clock. The applied state includes every
- *     write that any member acknowledged before that time. {@link #NEVER} if there is no such time
- *     yet
- * @param confirmedClusterTimeMillis bounds the cluster time: an entry that is committed {@code d}
- *     after {@code confirmedAtNanos}, by the leaders' clocks, has at most this cluster time plus
- *     {@code d}, rounded up. See docs/adr/0008-safe-for.md
- * @param membership the latest in this node's log, committed or not
- * @param repairing whether this node has lost durable entries, and neither votes nor campaigns
- *     until a leader has replaced them
+ * @param confirmedAtNanos a reading of this node's monotonic clock. The applied state includes
+ *     every write that any member acknowledged before that time. {@link #NEVER} if there is no such
+ *     time yet
+ * @param confirmedClusterTimeMillis an upper bound on the cluster time at {@code confirmedAtNanos}.
+ *     If an entry is committed a duration {@code d} later, as measured by the leaders' clocks, its
+ *     cluster time is at most this value plus {@code d}, rounded up. See docs/adr/0008-safe-for.md
+ * @param membership the latest membership in this node's log, committed or not
+ * @param repairing whether this node has lost durable entries. If so, it neither votes nor
+ *     campaigns until a leader has replaced them
  */
 public record RaftStatus(
     NodeId self,

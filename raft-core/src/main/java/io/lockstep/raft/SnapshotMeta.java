@@ -9,7 +9,7 @@ package io.lockstep.raft;
  */
 public record SnapshotMeta(EntryId last, long clusterTimeMillis, Membership membership) {
   public SnapshotMeta {
-    Invariant.check(last.index() > 0, "a snapshot stands for entries");
+    Invariant.check(last.index() > 0, "a snapshot must cover at least one entry");
     Invariant.check(clusterTimeMillis >= 0, "cluster time is not negative");
   }
 }

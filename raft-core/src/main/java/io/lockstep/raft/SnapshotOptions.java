@@ -1,11 +1,11 @@
 package io.lockstep.raft;
 
 /**
- * The rules by which a node takes snapshots and compacts its log.
+ * Controls when a node takes snapshots and how far it compacts its log.
  *
  * @param entriesMax take a snapshot after this many entries
  * @param entryBytesMax take a snapshot after this many bytes of entries
- * @param segmentsMax take a snapshot at this many log segments
+ * @param segmentsMax take a snapshot when the log has this many segments
  * @param tailEntries the number of entries that stay in the log although the snapshot includes
  *     them, so that a follower that is slightly behind needs no snapshot
  * @param catchUpBytesMax the most bytes of entries that a leader keeps for an active follower that
@@ -24,8 +24,8 @@ public record SnapshotOptions(
       new SnapshotOptions(50_000, 64 << 20, 16, 5_000, 1 << 30, 1_000);
 
   /**
-   * Returns options that take a snapshot after this many entries, and keep at most as many in the
-   * log.
+   * Returns options that take a snapshot after {@code entries} entries. Also caps {@code
+   * tailEntries} at that number.
    */
   public SnapshotOptions withEntriesMax(long entries) {
     long tail = Math.min(tailEntries, entries);
@@ -34,9 +34,9 @@ public record SnapshotOptions(
   }
 
   public SnapshotOptions {
-    Invariant.check(entriesMax > 0 && entryBytesMax > 0, "a snapshot stands for entries");
-    Invariant.check(segmentsMax > 1, "a log has a segment that is written and others");
+    Invariant.check(entriesMax > 0 && entryBytesMax > 0, "snapshot thresholds must be positive");
+    Invariant.check(segmentsMax > 1, "segmentsMax must be at least 2");
     Invariant.check(tailEntries >= 0 && catchUpBytesMax >= 0, "limits are not negative");
-    Invariant.check(retryMillis > 0, "a snapshot that failed waits a while");
+    Invariant.check(retryMillis > 0, "the retry delay for snapshots must be positive");
   }
 }

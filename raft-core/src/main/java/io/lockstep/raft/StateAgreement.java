@@ -5,11 +5,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of comparing a node's state with those of the other members.
  *
- * @param own the digest that was compared last; null if there is none
+ * @param own this node's most recently compared digest; null if there is none
  * @param majority the digest of the majority at that index; if {@link Verdict#UNDECIDED} it may
  *     equal {@code own}
  * @param compared the number of digests compared since the node started
- * @param membersDiverged on a leader the number of other members whose state has diverged
+ * @param membersDiverged the number of other members whose state has diverged; 0 if this node is
+ *     not the leader
  */
 public record StateAgreement(
     Verdict verdict,
@@ -23,7 +24,7 @@ public record StateAgreement(
   public enum Verdict {
     /** The state equals that of a majority of the voters, or was not compared yet. */
     AGREED,
-    /** Voters differ, and no majority of them agrees. */
+    /** The voters' digests differ, and no digest has a majority. */
     UNDECIDED,
     /** The state differs from that of a majority of the voters. This is final. */
     DIVERGED
