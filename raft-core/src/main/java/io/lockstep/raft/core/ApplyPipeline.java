@@ -7,8 +7,8 @@ import io.lockstep.raft.RaftOptions;
 import java.util.List;
 
 /**
- * Passes committed entries to the state machine, in order. A window bounds the entries that are
- * passed on and not applied yet.
+ * Passes committed entries to the state machine, in order. A window limits how much may be in
+ * flight, that is, passed on but not yet applied.
  */
 final class ApplyPipeline {
   private static final int BATCHES_MAX = 64;
@@ -71,7 +71,7 @@ final class ApplyPipeline {
     advance();
   }
 
-  /** Passes on no more entries, because a snapshot is about to replace the state. */
+  /** Stops passing on entries, because a snapshot is about to replace the state. */
   void pause() {
     paused = true;
     readFrom = 0;
@@ -94,7 +94,7 @@ final class ApplyPipeline {
     sentTo = entries.getLast().index();
     Invariant.check(
         sentTo <= log.committed(),
-        "only what is committed is applied (3.5)",
+        "only committed entries may be applied (3.5)",
         sentTo,
         log.committed());
     window.add(sentTo, weight);

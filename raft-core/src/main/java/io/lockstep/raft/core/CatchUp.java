@@ -2,8 +2,9 @@ package io.lockstep.raft.core;
 
 /**
  * Decides whether a learner is caught up (thesis 4.2.1). A round ends when the learner has all
- * entries that the leader's log had at the start of the round. A learner that needs less than an
- * election timeout for a round is caught up: as a voter it would delay no commit for longer.
+ * entries that the leader's log had at the start of the round. The learner is caught up if a round
+ * takes less than an election timeout. As a voter, it would then not delay a commit by more than
+ * that.
  */
 final class CatchUp {
   private final long roundNanosMax;
@@ -18,7 +19,10 @@ final class CatchUp {
     this.startNanos = nowNanos;
   }
 
-  /** The learner's log matches up to {@code match}; the leader's ends at {@code lastIndex}. */
+  /**
+   * Records a reply from the learner, whose log matches up to {@code match}. The leader's log ends
+   * at {@code lastIndex}.
+   */
   void answered(long match, long lastIndex, long nowNanos) {
     if (match >= target) {
       caughtUp = nowNanos - startNanos <= roundNanosMax;

@@ -4,10 +4,10 @@ package io.lockstep.raft.core;
  * A leader's cluster time, in milliseconds. It continues from the last entry of the log and
  * advances with the leader's monotonic clock (compare LogCabin's cluster clock and thesis 6.3).
  *
- * <p>The clock advances only while the leader can serve renewals, because every holder of a lease
- * must have a chance to renew the lease before it expires. So the clock stands still until a new
- * leader has applied an entry of its term, and while no entry can be committed. After a pause of
- * the process, the clock advances by at most one heartbeat interval.
+ * <p>The clock advances only while the leader can process lease renewals, because every holder of a
+ * lease must have a chance to renew the lease before it expires. So the clock stands still until a
+ * new leader has applied an entry of its term, and while no entry can be committed. After a pause
+ * of the process, the clock advances by at most one heartbeat interval.
  */
 class ClusterClock {
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -30,7 +30,7 @@ class ClusterClock {
   /**
    * Advances the clock.
    *
-   * @param serving whether the leader could serve renewals since the last call
+   * @param serving whether the leader could process lease renewals since the last call
    */
   void advanceTo(long nowNanos, boolean serving) {
     elapsedNanos += serving ? Math.min(nowNanos - this.nowNanos, gapNanosMax) : 0;

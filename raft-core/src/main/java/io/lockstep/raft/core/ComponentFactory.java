@@ -65,7 +65,7 @@ class ComponentFactory {
     return new Snapshots(member);
   }
 
-  /** Proposals whose outcome was open when this node stopped leading. */
+  /** Proposals that were still uncommitted when this node stopped leading. */
   ProposalsAfterStepDown undecided(RaftContext member) {
     return new ProposalsAfterStepDown(member);
   }

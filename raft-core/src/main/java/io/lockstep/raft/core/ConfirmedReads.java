@@ -6,7 +6,7 @@ import io.lockstep.raft.RaftStatus;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** Reads with a confirmed index, which wait until the state machine has applied it (thesis 6.4). */
+/** Holds confirmed reads until the state machine has applied their read index (thesis 6.4). */
 class ConfirmedReads {
   private final RaftLog log;
   private final Outbox outbox;
@@ -32,7 +32,7 @@ class ConfirmedReads {
     this.outbox = outbox;
   }
 
-  /** The number of reads that wait. */
+  /** The number of waiting reads. */
   int tickets() {
     return tickets;
   }
@@ -43,7 +43,7 @@ class ConfirmedReads {
   }
 
   /**
-   * The leader has confirmed these reads.
+   * Queues reads that the leader has confirmed.
    *
    * @param index the commit index at some time after {@code asked}
    * @param asked when this node requested the index

@@ -10,8 +10,8 @@ import io.lockstep.raft.StateDigest;
 import java.util.List;
 
 /**
- * Follows the leader of its term, and replicates the leader's log (thesis figure 3.1 AppendEntries,
- * 3.5). It acknowledges entries once they are durable.
+ * The role of a follower that knows the leader of its term. It replicates the leader's log (thesis
+ * figure 3.1 AppendEntries, 3.5). It acknowledges entries once they are durable.
  */
 non-sealed class Follower extends Role {
   private final NodeId leader;
@@ -164,8 +164,8 @@ non-sealed class Follower extends Role {
   }
 
   /**
-   * Tells the leader that this log has lost entries up to {@code index} that the leader expects in
-   * it.
+   * Tells the leader that this node has lost entries. The leader still assumes that this log
+   * matches up to {@code index}.
    */
   private void reportLost(long index) {
     if (!member.snapshots.restoring()) {
@@ -226,11 +226,11 @@ non-sealed class Follower extends Role {
     long from = fresh.getFirst().index();
     if (from <= log.lastIndex()) {
       Invariant.check(
-          from > matched, "what matched the leader's log still does (3.5)", from, matched);
+          from > matched, "matched entries must not be truncated (3.5)", from, matched);
       member.truncateFrom(from);
     }
     member.append(fresh);
     Invariant.check(
-        log.last().term() <= member.term(), "no entry is of a term that is yet to come");
+        log.last().term() <= member.term(), "an entry's term must not exceed the current term");
   }
 }

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * after the reply or after a heartbeat interval. So a slow link or a lost message only delays
  * reads.
  *
- * <p>A request is never sent again for later reads: the reply to the first copy could have an index
- * from before a write that these reads must see. Instead, each request has a new id, and a reply
- * serves all reads that arrived before its request.
+ * <p>A request is never resent on behalf of later reads. The reply to the first copy could carry an
+ * index that misses a write that those reads must see. Instead, each request has a new id, and a
+ * reply confirms all reads that arrived before its request was sent.
  */
 final class FollowerReads {
   /**
-   * The limit of open requests. At the limit, the reads of the oldest request join the next one,
-   * and the reply to the oldest request is ignored.
+   * The maximum number of unanswered requests. At this limit, the oldest request is abandoned: its
+   * reads move to the new request, and its reply is ignored.
    */
   private static final int OPEN_MAX = 64;
 
@@ -34,7 +34,7 @@ final class FollowerReads {
   /** The tickets of the reads that wait for the next request. */
   private List<Long> waiting = new ArrayList<>();
 
-  /** {@code tickets} are those of the reads that arrived since the previous request. */
+  /** One request. {@code tickets} identifies the reads that arrived since the previous request. */
   private record Request(long readId, long sentNanos, List<Long> tickets) {}
 
   FollowerReads(RaftContext member, NodeId leader) {
@@ -74,8 +74,8 @@ final class FollowerReads {
 
   /**
    * Sends a request in each heartbeat interval even without reads, to bound the staleness of this
-   * node. If a request is open and no read waits for its reply, sends the next one only after an
-   * election timeout.
+   * node. If an earlier request is still unanswered and no reads are waiting, the interval is an
+   * election timeout instead.
    */
   void tick() {
     boolean idle = waiting.isEmpty() && awaited() == 0 && !open.isEmpty();
@@ -85,7 +85,7 @@ final class FollowerReads {
     }
   }
 
-  /** This node no longer follows the leader. */
+  /** Fails all pending reads, because this node no longer follows the leader. */
   void close() {
     open.forEach(request -> member.completeAll(request.tickets(), new Outcome.NotLeader(null)));
     member.completeAll(waiting, new Outcome.NotLeader(null));
@@ -103,8 +103,8 @@ final class FollowerReads {
   }
 
   /**
-   * Removes the request with this id, and all earlier ones. Returns it with the reads of all these
-   * requests; null if it is not open.
+   * Removes the request with this id, and all earlier ones. Returns that request with the tickets
+   * of all removed requests, or null if it is not pending.
    */
   private @Nullable Request take(long startNumber, long readId) {
     if (startNumber != member.startNumber

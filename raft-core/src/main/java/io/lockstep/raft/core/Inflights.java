@@ -2,7 +2,8 @@ package io.lockstep.raft.core;
 
 /**
  * The batches of entries that were sent and not acknowledged yet, in index order. The window is
- * full at a limit of batches or of bytes. An empty window accepts a batch of any size.
+ * full when it reaches the maximum number of batches or bytes. An empty window accepts a batch of
+ * any size.
  */
 final class Inflights {
   private final long[] lasts;

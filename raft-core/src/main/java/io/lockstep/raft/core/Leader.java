@@ -85,15 +85,16 @@ final class Leader extends Role {
 
   /** Called at the start of each step. {@code gapNanos} is the time since the previous step. */
   void advance(long gapNanos) {
-    clock.advanceTo(member.nowNanos, servesRenewals());
+    clock.advanceTo(member.nowNanos, canRenewLeases());
     stepDown.advance(gapNanos);
   }
 
   /**
-   * Whether clients can renew their leases. They cannot before an entry of this term is applied,
-   * and while no entry can be committed, for example because the disks of a majority are full.
+   * Whether clients can renew their leases. Renewals are impossible until an entry of this term is
+   * applied. They are also impossible while no entry can be committed, for example because the
+   * disks of a majority are full.
    */
-  private boolean servesRenewals() {
+  private boolean canRenewLeases() {
     if (member.log.committed() == member.log.lastIndex()) {
       commitNanos = member.nowNanos;
     }
@@ -220,7 +221,7 @@ final class Leader extends Role {
         return false;
       }
       case TRANSFER -> transfer.begin(null);
-      case TRANSFER_IF_COMPLETE -> transfer.beginWithOneAhead();
+      case TRANSFER_IF_COMPLETE -> transfer.beginIfCaughtUp();
       case LEAD -> {}
     }
     comparison.tick();

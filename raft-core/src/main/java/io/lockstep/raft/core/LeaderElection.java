@@ -22,14 +22,14 @@ class LeaderElection {
   private long deadlineNanos;
 
   /** When {@link #campaignSoon} last shortened the election timeout. */
-  private long hastenedNanos;
+  private long shortenedNanos;
 
   LeaderElection(RaftContext member, long seed) {
     this.member = member;
     this.random = new SplitMix(seed);
     this.startNanos = member.nowNanos;
     this.lastContactNanos = member.nowNanos;
-    this.hastenedNanos = member.nowNanos - member.electionNanosMax;
+    this.shortenedNanos = member.nowNanos - member.electionNanosMax;
     restartTimer();
   }
 
@@ -39,7 +39,7 @@ class LeaderElection {
     deadlineNanos = member.nowNanos + member.electionNanosMin + random.below(spread);
   }
 
-  /** A leader sent a message. This node's answer may renew the leader's lease. */
+  /** Records a message from a leader. This node's answer may renew the leader's lease. */
   void leaderContacted() {
     lastContactNanos = member.nowNanos;
     restartTimer();
@@ -53,23 +53,23 @@ class LeaderElection {
   }
 
   /**
-   * The leader's process seems to have ended: shortens the election timeout. The voters take turns
-   * in the order of their ids, so that the first can win before the second campaigns. The timeout
-   * is shortened at most once per election timeout, because an unstable link may report the end of
-   * the process again and again.
+   * Shortens the election timeout because the leader's process seems to have ended. The voters take
+   * turns in the order of their ids, so that the first can win before the second campaigns. The
+   * timeout is shortened at most once per election timeout, because an unstable link may report the
+   * end of the process again and again.
    */
   void campaignSoon(NodeId leader) {
-    if (member.since(hastenedNanos) < member.electionNanosMax) {
+    if (member.since(shortenedNanos) < member.electionNanosMax) {
       return;
     }
-    hastenedNanos = member.nowNanos;
+    shortenedNanos = member.nowNanos;
     long turn = member.nowNanos + turnsAfter(leader) * member.heartbeatNanos / 2;
     if (turn - deadlineNanos < 0) {
       deadlineNanos = turn;
     }
   }
 
-  /** The number of voters between {@code leader} and this one in the ring of ids. */
+  /** The number of voters between {@code leader} and this node in id order, wrapping around. */
   private int turnsAfter(NodeId leader) {
     List<NodeId> voters = member.membership().voters();
     int distance = voters.indexOf(member.self) - voters.indexOf(leader);
@@ -82,7 +82,7 @@ class LeaderElection {
 
   /**
    * Whether this node may campaign as soon as the leader's process seems to have ended. While lease
-   * reads are on it may not, because the leader may still run and hold a lease.
+   * reads are on it may not, because the leader may still be alive and hold a lease.
    */
   boolean mayCampaignEarly() {
     return member.leaseNanos() == 0;
@@ -90,9 +90,9 @@ class LeaderElection {
 
   /**
    * Whether a leader may hold a lease because of an answer from this node. Until the lease ends
-   * this node neither votes nor campaigns, in whatever term and role, unless that leader transfers
-   * its leadership. After a restart this node waits too, because it may have answered a leader just
-   * before the restart.
+   * this node neither votes nor campaigns, regardless of its term and role, unless that leader
+   * transfers its leadership. After a restart this node waits too, because it may have answered a
+   * leader just before the restart.
    */
   boolean boundByLease() {
     long lease = member.leaseNanos();
@@ -152,8 +152,8 @@ class LeaderElection {
   }
 
   /** The candidate's log must be at least as up-to-date as this one (thesis 3.6.1). */
-  boolean upToDate(EntryId candidatesLast) {
-    return candidatesLast.atLeastAsUpToDateAs(member.log.last());
+  boolean upToDate(EntryId candidateLast) {
+    return candidateLast.atLeastAsUpToDateAs(member.log.last());
   }
 
   /** A node votes for one candidate per term, first come, first served (thesis 3.4). */

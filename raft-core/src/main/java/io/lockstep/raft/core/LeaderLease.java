@@ -3,20 +3,19 @@ package io.lockstep.raft.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease by which a leader answers reads without a round of messages (thesis 6.4.1), while lease
- * reads are on.
+ * Lets a leader answer reads without a round of heartbeats while lease reads are on (thesis 6.4.1).
  *
- * <p>A voter that answers the leader elects nobody else for the length of the lease, counted from
- * when it received the message ({@link LeaderElection#boundByLease}). The leader counts from when
- * it sent the round, which is earlier, and subtracts an allowance for clock drift. So no other
- * leader can be elected before the lease has ended.
+ * <p>A voter that answers the leader votes for no other candidate for the duration of the lease,
+ * counted from when it received the message ({@link LeaderElection#boundByLease}). The leader
+ * counts from when it sent the round, which is earlier, and subtracts an allowance for clock drift.
+ * So no other leader can be elected before the lease has ended.
  *
  * <p>A voter's answer counts once its log includes an entry of this term and the latest membership:
- * from then on it knows the length of the lease, even after a restart. After a new membership the
- * leader needs a new lease.
+ * from then on it knows the length of the lease, even after a restart. After a membership change,
+ * the leader must acquire a new lease.
  *
- * <p>A leader that transfers its leadership has no lease until its term ends: TimeoutNow, which
- * lets a voter campaign at once, may be delivered at any time.
+ * <p>A leader that transfers its leadership gives up its lease for the rest of its term. Its
+ * TimeoutNow message lets a voter campaign at once, and may be delivered at any later time.
  */
 class LeaderLease {
   /**
@@ -88,12 +87,14 @@ class LeaderLease {
     return peer.progress.match() >= known;
   }
 
-  /** The leader has no lease from now on. */
+  /** Gives up the lease for the rest of this term. */
   void end() {
     ended = true;
   }
 
-  /** Whether no other leader can have been elected by the time of this step. */
+  /**
+   * Whether the lease holds at the time of this step. If so, no other leader can have been elected.
+   */
   boolean isValid() {
     long lease = member.membership().leaseMillis() * MILLI;
     return lease > 0

@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  * A leader's side of linearizable reads (thesis 6.4), in numbered rounds of heartbeats.
  *
  * <p>A read joins a round that starts after the read arrived. The round's read index is the commit
- * index at its start. The round is confirmed when a majority has answered, in this term, a message
- * of this round or a later one: then no other leader had replaced this one when the round started.
- * A new leader starts rounds for reads after it has committed an entry of its term.
+ * index at its start. The round is confirmed when a majority has answered a message of this round
+ * or a later one in this term. This proves that no other leader had replaced this one when the
+ * round started. A new leader starts rounds for reads only after it has committed an entry of its
+ * term.
  *
  * <p>The request of a follower needs no round if that follower and the leader are a majority, as
  * with three voters. The request shows that the follower was in this term after its reads arrived,
- * and the leader still is. So no other leader had replaced this one when these reads arrived.
+ * and the leader is still in this term. So no other leader had replaced this one when these reads
+ * arrived.
  *
  * <p>While the leader has a {@link LeaderLease}, no read needs a round.
  */
@@ -33,7 +35,7 @@ class LeaderReads {
   /** The requests of followers that wait for the next round. */
   private List<Request> requests = new ArrayList<>();
 
-  /** The round that no majority has answered yet; null for none. */
+  /** The round that is waiting for answers from a majority; null for none. */
   private @Nullable Round inFlight;
 
   /** The number of the last round that was started. */
@@ -118,7 +120,7 @@ class LeaderReads {
     }
   }
 
-  /** This node no longer leads. */
+  /** Fails all pending reads, because this node is no longer the leader. */
   void close() {
     Round round = inFlight;
     if (round != null) {
@@ -164,7 +166,10 @@ class LeaderReads {
     return new ConfirmedReads.Moment(member.nowNanos, clusterTimeMillis());
   }
 
-  /** An upper bound of the cluster time so far. The cluster time of the last entry may be lower. */
+  /**
+   * The leader's current cluster time. It is an upper bound: the cluster time of the last entry may
+   * be lower.
+   */
   long clusterTimeMillis() {
     return term.clock().millis();
   }

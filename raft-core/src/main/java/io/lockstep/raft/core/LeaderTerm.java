@@ -8,8 +8,8 @@ package io.lockstep.raft.core;
 record LeaderTerm(
     RaftContext member, ClusterClock clock, Replication replication, long firstIndex) {
   /**
-   * Whether an entry of this term is committed. Before that the leader does not know what is
-   * committed (thesis 6.4), and must not change the membership (Ongaro 2015).
+   * Whether an entry of this term is committed. Before that the leader does not know which entries
+   * are committed (thesis 6.4), and must not change the membership (Ongaro 2015).
    */
   boolean hasCommitted() {
     return member.log.committed() >= firstIndex;

@@ -41,7 +41,7 @@ final class LeadershipTransfer {
   }
 
   /** Starts a transfer to a voter that has the whole log; does nothing if there is none. */
-  void beginWithOneAhead() {
+  void beginIfCaughtUp() {
     Peer best = mostUpToDate();
     if (!pending() && best != null && best.progress.match() == member.log.lastIndex()) {
       begin(best.id);
@@ -76,7 +76,7 @@ final class LeadershipTransfer {
     return best;
   }
 
-  /** Whether the peer can lead, also after the membership change in progress. */
+  /** Whether the peer can become leader and remain so after any pending membership change. */
   private boolean canLead(Peer peer) {
     return member.membership().voters().contains(peer.id) && !peer.diverged;
   }

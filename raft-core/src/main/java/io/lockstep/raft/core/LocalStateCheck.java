@@ -24,11 +24,11 @@ final class LocalStateCheck {
   private @Nullable StateDigest unanswered;
   private StateAgreement agreement = StateAgreement.UNCOMPARED;
 
-  /** The highest index at which this state is known to be that of the majority. */
+  /** The highest index at which this node's state is known to match the majority's. */
   private long agreedIndex;
 
   /** The highest index with an undecided verdict. */
-  private long doubtedIndex;
+  private long undecidedIndex;
 
   LocalStateCheck(Outbox outbox) {
     this.outbox = outbox;
@@ -42,7 +42,7 @@ final class LocalStateCheck {
     return membersDiverged == 0 ? agreement : agreement.withMembersDiverged(membersDiverged);
   }
 
-  boolean serves() {
+  boolean isTrusted() {
     return agreement.serves();
   }
 
@@ -60,7 +60,7 @@ final class LocalStateCheck {
     }
   }
 
-  /** The latest digest; null once its verdict is known. */
+  /** The latest digest; null once the leader has found that it matches or has diverged. */
   @Nullable StateDigest unanswered() {
     return unanswered;
   }
@@ -74,7 +74,7 @@ final class LocalStateCheck {
    *
    * @param others the digest of the majority; for an undecided verdict, only its index is valid
    */
-  void judged(Verdict verdict, StateDigest others) {
+  void recordVerdict(Verdict verdict, StateDigest others) {
     StateDigest own = recent.get(others.index());
     if (own == null || !own.comparableWith(others) || diverged()) {
       return;
@@ -83,10 +83,10 @@ final class LocalStateCheck {
     switch (verdict) {
       case AGREED -> {
         if (same) {
-          agreed(own);
+          recordAgreed(own);
         }
       }
-      case UNDECIDED -> doubted(own, others);
+      case UNDECIDED -> recordUndecided(own, others);
       case DIVERGED -> {
         if (!same) {
           answered(own);
@@ -97,19 +97,19 @@ final class LocalStateCheck {
     }
   }
 
-  private void agreed(StateDigest own) {
+  private void recordAgreed(StateDigest own) {
     answered(own);
     if (own.index() > agreedIndex) {
       agreedIndex = own.index();
-      if (doubtedIndex <= agreedIndex) {
+      if (undecidedIndex <= agreedIndex) {
         conclude(Verdict.AGREED, own, own);
       }
     }
   }
 
-  private void doubted(StateDigest own, StateDigest others) {
-    if (own.index() > agreedIndex && own.index() > doubtedIndex) {
-      doubtedIndex = own.index();
+  private void recordUndecided(StateDigest own, StateDigest others) {
+    if (own.index() > agreedIndex && own.index() > undecidedIndex) {
+      undecidedIndex = own.index();
       conclude(Verdict.UNDECIDED, own, others);
     }
   }

@@ -3,8 +3,9 @@ package io.lockstep.raft.core;
 import io.lockstep.raft.Effect;
 
 /**
- * The repair of a log whose disk has lost entries that this node may have acknowledged. Until the
- * repair is over, the node neither votes nor campaigns; see {@link LeaderElection#canVote}.
+ * Tracks the repair of the log after the disk has lost entries that this node may have
+ * acknowledged. Until the repair is over, the node neither votes nor campaigns; see {@link
+ * LeaderElection#canVote}.
  *
  * <p>The leader still relies on the entries that an earlier run of this node acknowledged. So the
  * node reports missing entries to the leader, and commits only entries that this run has compared
@@ -44,7 +45,7 @@ final class LogRepair {
     }
   }
 
-  /** The log matches the leader's up to {@code index}, durably. */
+  /** Records that the log is durable and matches the leader's up to {@code index}. */
   void matched(long index) {
     if (active && leaderLogEnd > 0 && index >= leaderLogEnd) {
       active = false;

@@ -45,7 +45,7 @@ final class LogTail {
   }
 
   void add(Entry entry) {
-    Invariant.check(entry.index() == next, "entries follow on each other", entry.index(), next);
+    Invariant.check(entry.index() == next, "indexes must be consecutive", entry.index(), next);
     if (next - first == ring.length) {
       grow();
     }
@@ -82,8 +82,8 @@ final class LogTail {
   }
 
   /**
-   * Returns the entries from {@code from} on: at most {@code bytesMax}, but at least one entry.
-   * Keeps the last result, because followers with the same progress need the same entries.
+   * Returns the entries from {@code from} on: at most {@code bytesMax} bytes, but at least one
+   * entry. Caches the last result, because followers with the same progress need the same entries.
    */
   List<Entry> slice(long from, long toExclusive, long bytesMax) {
     if (from == sliceFrom && toExclusive == sliceEnd && bytesMax == sliceBytesMax) {

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The memberships in a log. A node acts by the latest one, committed or not, so a truncation may
- * bring back the one before (thesis 4.1).
+ * The memberships in a log. A node uses the latest one, committed or not, so a truncation may
+ * restore the previous one (thesis 4.1).
  */
 class MembershipHistory {
-  private final List<Placed> placed = new ArrayList<>();
+  private final List<Indexed> history = new ArrayList<>();
 
-  /** A membership and the index of its entry, or of the log's start. */
-  record Placed(long index, Membership membership) {}
+  /** A membership with its log index. The oldest one has the index of the last snapshot, or 0. */
+  record Indexed(long index, Membership membership) {}
 
   /**
    * The memberships of a recovered log.
@@ -28,19 +28,21 @@ class MembershipHistory {
    * @param entries the membership entries after it, in order
    */
   MembershipHistory(long baseIndex, Membership base, List<Entry> entries) {
-    placed.add(new Placed(baseIndex, base));
+    history.add(new Indexed(baseIndex, base));
     append(entries);
   }
 
   /** The index of the latest membership. */
   long lastIndex() {
-    return placed.getLast().index();
+    return history.getLast().index();
   }
 
-  /** The membership that {@code self} acts by at this commit index. */
+  /** The membership that {@code self} uses when its commit index is {@code committed}. */
   MembershipView view(NodeId self, long committed) {
     List<Membership> possible =
-        placed.subList(placeAt(committed), placed.size()).stream().map(Placed::membership).toList();
+        history.subList(positionAt(committed), history.size()).stream()
+            .map(Indexed::membership)
+            .toList();
     TreeSet<NodeId> peers = new TreeSet<>();
     possible.forEach(each -> peers.addAll(each.members()));
     peers.remove(self);
@@ -48,47 +50,47 @@ class MembershipHistory {
         lastIndex(), possible.getLast(), lastIndex() <= committed, possible, List.copyOf(peers));
   }
 
-  /** Adds the membership entries among these. */
+  /** Records the membership entries in {@code entries}. */
   void append(List<Entry> entries) {
     for (Entry entry : entries) {
       if (entry.kind() == EntryKind.MEMBERSHIP && entry.index() > lastIndex()) {
-        placed.add(new Placed(entry.index(), MembershipCodec.decode(entry.payload())));
+        history.add(new Indexed(entry.index(), MembershipCodec.decode(entry.payload())));
       }
     }
   }
 
   void truncateFrom(long index) {
     while (lastIndex() >= index) {
-      Invariant.check(placed.size() > 1, "what is committed is never truncated (3.6.3)");
-      placed.removeLast();
+      Invariant.check(history.size() > 1, "committed entries must not be truncated (3.6.3)");
+      history.removeLast();
     }
   }
 
   /** Forgets the memberships before the one that is valid at {@code index}. */
   void compactTo(long index) {
-    int place = placeAt(index);
-    Membership base = placed.get(place).membership();
-    placed.subList(0, place + 1).clear();
-    placed.addFirst(new Placed(index, base));
+    int position = positionAt(index);
+    Membership base = history.get(position).membership();
+    history.subList(0, position + 1).clear();
+    history.addFirst(new Indexed(index, base));
   }
 
   /** A snapshot replaces the whole log. */
   void restore(long index, Membership membership) {
-    placed.clear();
-    placed.add(new Placed(index, membership));
+    history.clear();
+    history.add(new Indexed(index, membership));
   }
 
   /** Whether any of the memberships has this node with this storage id. */
   boolean list(NodeId node, String storage) {
-    return placed.stream().anyMatch(each -> each.membership().lists(node, storage));
+    return history.stream().anyMatch(each -> each.membership().lists(node, storage));
   }
 
-  /** The position in {@code placed} of the membership that is valid at this log index. */
-  private int placeAt(long index) {
-    int place = placed.size() - 1;
-    while (place > 0 && placed.get(place).index() > index) {
-      place--;
+  /** The position in {@code history} of the membership that is valid at this log index. */
+  private int positionAt(long index) {
+    int position = history.size() - 1;
+    while (position > 0 && history.get(position).index() > index) {
+      position--;
     }
-    return place;
+    return position;
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param index the index of the entry with the active membership, or of a snapshot that includes
  *     that entry
- * @param active the latest in the log, committed or not (thesis 4.1)
+ * @param active the latest membership in the log, committed or not (thesis 4.1)
  * @param committed whether the active membership is committed
  * @param possible the active membership, and those that a truncation may bring back
  * @param peers the other nodes that this one may have to communicate with, sorted
@@ -27,9 +27,9 @@ record MembershipView(
   }
 
   /**
-   * Whether {@code node} may have to lead. A node that is not part of its latest membership still
-   * starts elections, because it may be needed as leader until that membership is committed (thesis
-   * 4.2.2).
+   * Whether {@code node} may be needed as leader. A node that is not part of its latest membership
+   * still starts elections, because it may be needed as leader until that membership is committed
+   * (thesis 4.2.2).
    */
   boolean canLead(NodeId node) {
     return possible.stream().anyMatch(each -> each.isVoter(node));

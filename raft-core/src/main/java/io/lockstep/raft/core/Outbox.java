@@ -36,8 +36,9 @@ class Outbox {
   }
 
   /**
-   * Changes the term or the vote. Drops the messages that were held back for an older term. Of two
-   * changes in one step only the later is saved, in the place of the first.
+   * Changes the term or the vote. Drops the messages that were held back for an older term. If the
+   * hard state changes twice in one step, the second save effect replaces the first one in the
+   * list.
    */
   void promise(HardState hardState) {
     if (hardState.term() > latestHardState.term()) {

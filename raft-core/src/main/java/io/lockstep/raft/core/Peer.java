@@ -7,7 +7,7 @@ final class Peer {
   final NodeId id;
   Progress progress;
 
-  /** When its last message arrived; at first the start of the leader's term. */
+  /** When its last message arrived; initially, when the leader began to track it. */
   long lastContactNanos;
 
   /** Whether it has sent a message in this term. */
@@ -25,7 +25,7 @@ final class Peer {
   /** The highest read round in its Appended messages. A later round means a newer message. */
   long ackRound = -1;
 
-  /** The highest commit index sent to it, as far as its log matches. */
+  /** The highest commit index sent to it, capped at the last index that it has or was sent. */
   long commitSent;
 
   final CatchUp catchUp;

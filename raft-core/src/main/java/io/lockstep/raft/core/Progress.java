@@ -51,7 +51,7 @@ sealed interface Progress {
     }
 
     /**
-     * The follower's log matches up to {@code index}. Returns the progress from now on.
+     * The follower's log matches up to {@code index}. Returns the new progress.
      *
      * @param window the empty window for {@link Replicate}
      */

@@ -64,7 +64,7 @@ final class Proposals {
     }
   }
 
-  /** Appends an entry that only has a cluster time. */
+  /** Appends an empty entry, which carries only the cluster time. */
   void appendEmpty() {
     append(EntryKind.EMPTY, Bytes.EMPTY);
   }
@@ -81,7 +81,10 @@ final class Proposals {
     }
   }
 
-  /** This node no longer leads: a later leader decides whether the open proposals take effect. */
+  /**
+   * Called when this node steps down. A later leader decides whether the uncommitted proposals take
+   * effect.
+   */
   void close() {
     while (open > 0) {
       member.undecided.add(tickets[head], new EntryId(term, indexes[head]));

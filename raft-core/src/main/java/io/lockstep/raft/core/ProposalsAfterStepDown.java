@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * commit decide their outcomes (thesis 3.5, 3.6.2). In most cases a later leader commits the
  * proposal's own entry, so a change of leader only delays the outcome.
  *
- * <p>The number of these proposals is limited, and so is the time that each of them waits. Beyond a
- * limit, the outcome of the oldest ones is {@link Outcome.Unknown}.
+ * <p>The number of these proposals is limited, and so is the time that each of them waits. When
+ * either limit is exceeded, the oldest proposals end as {@link Outcome.Unknown}.
  */
 class ProposalsAfterStepDown {
-  /** The most time that a proposal waits, in maximum election timeouts. */
+  /** How long a proposal may wait, as a multiple of the maximum election timeout. */
   private static final int TIMEOUTS_MAX = 5;
 
   private record Proposed(long ticket, EntryId entry, long addedNanos) {}
@@ -50,9 +50,9 @@ class ProposalsAfterStepDown {
   }
 
   /**
-   * The outcome of the proposal with this entry; null while it is open. The entry can no longer be
-   * committed if another entry is committed at its index, or if an entry of a later term is
-   * committed before it, because terms never decrease along a log.
+   * The outcome of the proposal with this entry; null while it is undecided. The entry can no
+   * longer be committed if another entry is committed at its index, or if an entry of a later term
+   * is committed before it, because terms never decrease along a log.
    */
   @Nullable Outcome decided(EntryId entry) {
     long committed = member.log.committed();

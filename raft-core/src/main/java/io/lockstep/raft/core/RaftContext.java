@@ -41,7 +41,7 @@ final class RaftContext {
   /** Up to date with the log and the commit index after each {@link #updateView}. */
   MembershipView view;
 
-  /** The node's monotonic clock at the running step. */
+  /** The node's monotonic clock at the current step. */
   long nowNanos;
 
   /** When this node last requested a read index. */
@@ -61,7 +61,7 @@ final class RaftContext {
 
   private long readIds;
 
-  /** Former members, each with the time until which it stays among the peers. */
+  /** Former members, each mapped to the time when it stops being a peer. */
   private final TreeMap<NodeId, Long> departed = new TreeMap<>();
 
   RaftContext(CoreStart start, ComponentFactory rules) {
@@ -69,7 +69,7 @@ final class RaftContext {
     RecoveredLog recovered = start.log();
     Invariant.check(
         hardState.term() >= recovered.last().term(),
-        "the durable term is not below the last entry's: else the hard state was lost",
+        "the hard state was lost: the stored term is lower than the term of the last entry",
         hardState.term(),
         recovered.last().term());
     this.self = start.self();
@@ -103,9 +103,9 @@ final class RaftContext {
 
   /**
    * Whether the log includes the membership that added this data directory; always true for a
-   * founder. Until then the node acts by an older membership. If that one lists a voter with this
-   * node's id, it means a removed member whose data directory is lost. So this node must not vote
-   * or campaign yet.
+   * founder. Until then the node uses an older membership. That membership may list a voter with
+   * this node's id, but that voter is a removed member whose data directory was lost. So this node
+   * must not vote or campaign yet.
    */
   boolean admitted() {
     return joinedAs == null || memberships.list(self, joinedAs);
@@ -151,7 +151,7 @@ final class RaftContext {
 
   /**
    * Updates the {@link #view} from the log and the commit index. Called when one of them has
-   * changed, and on each tick, because {@link #departed} members leave the peers after a while.
+   * changed, and on each tick, because {@link #departed} members stop being peers after a timeout.
    */
   void updateView() {
     if (view.committed() && view.index() == memberships.lastIndex() && departed.isEmpty()) {
@@ -214,7 +214,7 @@ final class RaftContext {
   }
 
   /**
-   * Whether the limit of open reads is reached. {@code waiting} is the number of reads without a
+   * Whether the limit on pending reads is reached. {@code waiting} is the number of reads without a
    * read index.
    */
   boolean readsFull(int waiting) {

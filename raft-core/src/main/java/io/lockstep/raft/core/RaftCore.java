@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The Raft protocol of one node, as a function from inputs to effects: the same start and the same
- * inputs always give the same effects. Not thread-safe.
+ * The Raft protocol of one node, as a function from inputs to effects: the same initial state and
+ * the same inputs always give the same effects. Not thread-safe.
  *
  * <p>This class compares the terms of messages (thesis 3.3, figure 3.1 Rules for Servers), and
- * passes all else on to the node's {@link Role} and the other parts.
+ * delegates everything else to the node's {@link Role} and the other parts.
  */
 public class RaftCore {
   private final RaftContext member;
@@ -47,7 +47,7 @@ public class RaftCore {
    *
    * @param nowNanos the node's monotonic clock. If more than the minimum election timeout has
    *     passed since the last call, the process was paused. A follower then restarts its election
-   *     timeout, because messages of the leader may still be waiting
+   *     timeout, because messages from the leader may still be waiting
    * @return the effects to carry out, in order; the caller owns the list
    */
   public List<Effect> step(long nowNanos, Input input) {
@@ -150,7 +150,7 @@ public class RaftCore {
   }
 
   private void propose(List<Input.Proposal> proposals) {
-    if (member.stateCheck.serves()) {
+    if (member.stateCheck.isTrusted()) {
       role().propose(proposals);
     } else {
       member.refuse(proposals, new Outcome.NotLeader(null));
@@ -158,7 +158,7 @@ public class RaftCore {
   }
 
   private void read(long ticket) {
-    if (member.stateCheck.serves()) {
+    if (member.stateCheck.isTrusted()) {
       role().read(ticket);
     } else {
       member.complete(ticket, new Outcome.NotLeader(null));
@@ -183,7 +183,7 @@ public class RaftCore {
     role().logRead(from, entries);
   }
 
-  /** A snapshot counts as a message of the leader. One of an earlier term is ignored. */
+  /** Treats a snapshot like a message from the leader. Ignores a snapshot from an earlier term. */
   private void snapshotReceived(Input.SnapshotReceived received) {
     if (received.term() < member.term()) {
       return;
@@ -239,7 +239,8 @@ public class RaftCore {
       case Message.StateReport report ->
           toLeader(report, leader -> leader.stateReported(from, report.checkpoint()));
       case Message.StateVerdict found ->
-          fromLeader(from, found, _ -> member.stateCheck.judged(found.verdict(), found.majority()));
+          fromLeader(
+              from, found, _ -> member.stateCheck.recordVerdict(found.verdict(), found.majority()));
     }
   }
 
@@ -281,7 +282,7 @@ public class RaftCore {
     };
   }
 
-  /** Processes a message of this term if this node leads. */
+  /** Processes a message of the current term if this node is the leader. */
   private void toLeader(Message message, Consumer<Leader> receiver) {
     if (message.term() == member.term() && role() instanceof Leader leader) {
       receiver.accept(leader);
@@ -299,8 +300,8 @@ public class RaftCore {
 
   /**
    * Whether this node adopts the later term of a message (thesis 3.3). It ignores the term of a
-   * pre-vote and of a granted reply to one, because that term has not begun (9.6). It also ignores
-   * the term of a candidate that would disturb an active leader (4.2.3).
+   * pre-vote request and of a granted pre-vote reply, because that term has not begun (9.6). It
+   * also ignores the term of a candidate that would disturb an active leader (4.2.3).
    */
   private boolean raisesTerm(Message message) {
     if (message instanceof Message.Vote request) {
@@ -350,8 +351,8 @@ public class RaftCore {
   }
 
   /**
-   * A refusal has the term of the voter. A granted reply has the term of the request, which is the
-   * next one.
+   * Counts a pre-vote reply. A refusal carries the voter's term. A granted reply carries the term
+   * of the request, which is this node's term plus one.
    */
   private void preVoteAnswered(NodeId from, Message.PreVoteReply reply) {
     boolean current = reply.term() == member.term() + (reply.granted() ? 1 : 0);

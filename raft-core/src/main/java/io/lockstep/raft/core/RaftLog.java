@@ -108,7 +108,9 @@ class RaftLog {
     return new EntryId(term(index), index);
   }
 
-  /** Whether this log has the entry, and with it all entries before (thesis 3.5, Log Matching). */
+  /**
+   * Whether this log has the entry, and therefore all preceding entries (thesis 3.5, Log Matching).
+   */
   boolean holds(EntryId id) {
     return id.index() >= start.index()
         && id.index() <= lastIndex()
@@ -127,7 +129,7 @@ class RaftLog {
   /** Appends entries; they are durable after {@link #flushed(long, EntryId)}. */
   void append(List<Entry> entries) {
     for (Entry entry : entries) {
-      Invariant.check(entry.term() >= lastTerm, "terms rise along a log", entry.term(), lastTerm);
+      Invariant.check(entry.term() >= lastTerm, "terms must not decrease", entry.term(), lastTerm);
       Invariant.check(
           entry.clusterTimeMillis() >= lastStampMillis,
           "cluster time never decreases along a log",
@@ -148,7 +150,7 @@ class RaftLog {
    */
   void truncateFrom(long index, long leaderTerm) {
     Invariant.check(
-        index > committed, "what is committed is never truncated (3.6.3)", index, committed);
+        index > committed, "committed entries must not be truncated (3.6.3)", index, committed);
     tail.truncateFrom(index);
     terms.truncateFrom(index);
     lastTerm = terms.termAt(index - 1);
@@ -166,20 +168,21 @@ class RaftLog {
    * removed and appended again since. A leader never truncates its own entries.
    */
   void flushed(long leaderTerm, EntryId upTo) {
-    if (covers(leaderTerm) && upTo.index() > start.index()) {
-      Invariant.check(holds(upTo), "what was flushed is in the log", upTo.index(), lastIndex());
+    if (notTruncatedAfter(leaderTerm) && upTo.index() > start.index()) {
+      Invariant.check(
+          holds(upTo), "a flushed entry must be in the log", upTo.index(), lastIndex());
       flushed = Math.max(flushed, upTo.index());
       evict();
     }
   }
 
-  /** Whether no leader of a term after {@code leaderTerm} has truncated the log. */
-  boolean covers(long leaderTerm) {
+  /** Returns false if a leader of a term after {@code leaderTerm} has truncated the log. */
+  boolean notTruncatedAfter(long leaderTerm) {
     return leaderTerm >= lastTruncationTerm;
   }
 
   void commitTo(long index) {
-    Invariant.check(index <= lastIndex(), "only what is in the log commits", index, lastIndex());
+    Invariant.check(index <= lastIndex(), "cannot commit past the log's end", index, lastIndex());
     if (index > committed) {
       committed = index;
       evict();
@@ -187,7 +190,7 @@ class RaftLog {
   }
 
   void appliedTo(long index) {
-    Invariant.check(index <= committed, "only what is committed is applied", index, committed);
+    Invariant.check(index <= committed, "only committed entries may be applied", index, committed);
     applied = Math.max(applied, index);
   }
 
@@ -195,7 +198,7 @@ class RaftLog {
   void snapshotStored(SnapshotMeta meta) {
     Invariant.check(
         meta.last().index() <= applied,
-        "a snapshot is of what was applied",
+        "a snapshot must not be ahead of the applied index",
         meta.last().index(),
         applied);
     snapshot = meta;
@@ -206,7 +209,7 @@ class RaftLog {
     long index = firstKept - 1;
     Invariant.check(
         index <= snapshotIndex(),
-        "only what is in a snapshot is compacted (5.1)",
+        "the log must not be compacted beyond the snapshot (5.1)",
         index,
         snapshotIndex());
     start = id(index);
@@ -215,8 +218,8 @@ class RaftLog {
   }
 
   /**
-   * A snapshot of the leader replaced the state. If the log contains the snapshot's last entry, it
-   * keeps the entries after it. Otherwise the whole log is discarded (thesis 5.3).
+   * A snapshot from the leader replaced the state. If the log contains the snapshot's last entry,
+   * it keeps the entries after it. Otherwise the whole log is discarded (thesis 5.3).
    */
   void restored(SnapshotMeta meta, boolean keepsLog) {
     EntryId last = meta.last();
@@ -224,7 +227,7 @@ class RaftLog {
         last.index() > committed, "only a newer snapshot is restored", last.index(), committed);
     snapshot = meta;
     if (keepsLog) {
-      Invariant.check(holds(last), "a log goes on from an entry that it holds");
+      Invariant.check(holds(last), "a log that is kept must contain the snapshot's last entry");
       compactTo(last.index() + 1);
     } else {
       start = last;

@@ -60,7 +60,7 @@ class Reconfiguration {
    * appended a new membership.
    */
   boolean promote() {
-    if (member.membership().learners().isEmpty() || notNow() != null) {
+    if (member.membership().learners().isEmpty() || temporaryRefusal() != null) {
       return false;
     }
     for (Learner learner : member.membership().learners()) {
@@ -96,12 +96,12 @@ class Reconfiguration {
     return false;
   }
 
-  /** Whether this leader is no voter of the committed membership. */
+  /** Whether the committed membership no longer lists this leader as a voter. */
   boolean removed() {
     return removed;
   }
 
-  /** This node no longer leads: a later leader decides whether the change takes effect. */
+  /** Called when this node steps down. A later leader decides whether the change takes effect. */
   void close() {
     Long open = ticket;
     if (open != null) {
@@ -119,7 +119,7 @@ class Reconfiguration {
   }
 
   /** The reason to refuse every change at this time; null if there is none. */
-  private @Nullable ChangeRefusal notNow() {
+  private @Nullable ChangeRefusal temporaryRefusal() {
     if (!established()) {
       return new ChangeRefusal.LeaderTooNew();
     }
@@ -128,9 +128,9 @@ class Reconfiguration {
   }
 
   private @Nullable ChangeRefusal refusal(MembershipChange change, List<MemberInfo> known) {
-    ChangeRefusal notNow = notNow();
-    if (notNow != null) {
-      return notNow;
+    ChangeRefusal temporary = temporaryRefusal();
+    if (temporary != null) {
+      return temporary;
     }
     return switch (change) {
       case MembershipChange.AddLearner add -> refusal(add, known);
@@ -148,7 +148,7 @@ class Reconfiguration {
     if (old.isMember(contact.id())) {
       return new ChangeRefusal.AlreadyMember(contact.id());
     }
-    // A removed member stays among the peers for a while.
+    // A removed member remains a peer for a while. Its id cannot be reused during that time.
     if (member.view.peers().contains(contact.id())) {
       return new ChangeRefusal.InFlight(member.view.index());
     }
@@ -207,14 +207,14 @@ class Reconfiguration {
   }
 
   private @Nullable ChangeRefusal quorumLost(List<NodeId> voters, boolean after) {
-    int heard = (int) voters.stream().filter(this::hears).count();
+    int heard = (int) voters.stream().filter(this::isActive).count();
     int needed = Majority.of(voters.size());
     return heard < needed
         ? new ChangeRefusal.QuorumLost(voters.size(), heard, needed, after)
         : null;
   }
 
-  private boolean hears(NodeId voter) {
+  private boolean isActive(NodeId voter) {
     if (voter.equals(member.self)) {
       return true;
     }

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  *     is compacted
  * @param memberships the membership entries of the log, in order
  * @param snapshot the newest snapshot, from which the state was read; null if there is none
- * @param damaged whether entries are lost that this node may have acknowledged; see {@link
+ * @param damaged whether the node has lost entries that it may have acknowledged; see {@link
  *     LogRepair}
  * @param joinedAs the storage id of a data directory that joined a running cluster; null for a
- *     founder's. See {@link RaftContext#admitted}
+ *     founder. See {@link RaftContext#admitted}
  */
 public record RecoveredLog(
     EntryId start,
@@ -78,12 +78,12 @@ public record RecoveredLog(
     return new RecoveredLog(start, last, tail, starts, memberships, snapshot, false, null);
   }
 
-  /** The same log, under repair. */
+  /** Returns a copy that is marked as damaged. */
   public RecoveredLog underRepair() {
     return new RecoveredLog(start, last, tail, termStarts, memberships, snapshot, true, joinedAs);
   }
 
-  /** The same log, in a directory that joined with this storage id; null for a founder's. */
+  /** Returns a copy with {@code joinedAs} set to {@code storage}, which is null for a founder. */
   public RecoveredLog joinedAs(@Nullable String storage) {
     return new RecoveredLog(start, last, tail, termStarts, memberships, snapshot, damaged, storage);
   }
@@ -113,13 +113,13 @@ public record RecoveredLog(
 
   private static void checkSnapshot(EntryId start, EntryId last, @Nullable SnapshotMeta snapshot) {
     if (snapshot == null) {
-      Invariant.check(start.equals(EntryId.NONE), "what is compacted is in a snapshot");
+      Invariant.check(start.equals(EntryId.NONE), "a compacted log must have a snapshot");
       return;
     }
     long index = snapshot.last().index();
     Invariant.check(
-        start.index() <= index, "compaction ends at the snapshot", start.index(), index);
-    Invariant.check(index <= last.index(), "the log reaches the snapshot", index, last.index());
+        start.index() <= index, "the log must not start after the snapshot", start.index(), index);
+    Invariant.check(index <= last.index(), "the log must reach the snapshot", index, last.index());
   }
 
   private static void checkTermStarts(EntryId start, EntryId last, List<EntryId> starts) {
@@ -130,13 +130,13 @@ public record RecoveredLog(
     Invariant.check(!starts.isEmpty(), "a log has terms");
     Invariant.check(
         starts.getFirst().index() == Math.max(1, start.index()),
-        "the terms are known from the start on, also where the tail is shorter than the log",
+        "termStarts must begin at the start of the log, even if the tail begins later",
         starts.getFirst().index(),
         start.index());
     for (int i = 1; i < starts.size(); i++) {
-      Invariant.check(starts.get(i).term() > starts.get(i - 1).term(), "terms rise along a log");
+      Invariant.check(starts.get(i).term() > starts.get(i - 1).term(), "terms must increase");
       Invariant.check(starts.get(i).index() > starts.get(i - 1).index(), "each term has entries");
     }
-    Invariant.check(starts.getLast().term() == last.term(), "the last term is the last entry's");
+    Invariant.check(starts.getLast().term() == last.term(), "termStarts must end at the last term");
   }
 }

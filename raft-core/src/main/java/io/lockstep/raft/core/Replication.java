@@ -74,7 +74,10 @@ class Replication {
     peers.forEach(this::sendPending);
   }
 
-  /** Sends a heartbeat to all peers. Answers to messages from now on confirm {@code round}. */
+  /**
+   * Sends a heartbeat to all peers. This and all later messages carry {@code round}, so their
+   * replies confirm it.
+   */
   void heartbeat(long round) {
     this.round = round;
     peers.forEach(this::heartbeat);
@@ -97,7 +100,7 @@ class Replication {
   void appended(Peer peer, Message.Appended message) {
     Invariant.check(
         message.match() <= log.lastIndex(),
-        "a follower matches no more than the leader has",
+        "a follower's match index must not exceed the leader's last index",
         message.match(),
         log.lastIndex());
     peer.ackRound = Math.max(peer.ackRound, message.round());
@@ -118,8 +121,9 @@ class Replication {
   }
 
   /**
-   * Probes an earlier entry: the last one in this log that is neither after the follower's hint nor
-   * of a later term. So one exchange skips all entries of a conflicting term (thesis 3.5).
+   * Handles a rejection by probing an earlier entry. It picks the last entry whose index and term
+   * do not exceed those of the follower's hint. So one exchange skips all entries of a conflicting
+   * term (thesis 3.5).
    *
    * <p>A follower under {@link LogRepair} may reject an entry that it acknowledged before, because
    * it has lost the entry. Then its match index starts again at 0. Entries that were committed with
@@ -161,8 +165,8 @@ class Replication {
   }
 
   /**
-   * Sends again if the peer has not advanced for a heartbeat interval, because messages may be
-   * lost. In the state {@link Replicate} it sends an Append without entries: a follower that misses
+   * Retransmits if the peer has made no progress for a heartbeat interval, because messages may be
+   * lost. In the state {@link Replicate} it sends an Append without entries: a follower that lacks
    * entries rejects it, and then the leader probes.
    */
   void resendIfStalled(Peer peer) {
@@ -188,7 +192,10 @@ class Replication {
     }
   }
 
-  /** Takes entries that were read from disk; the log may have been compacted since. */
+  /**
+   * Sends entries that were read from disk to the peers that wait for them. The log may have been
+   * compacted in the meantime.
+   */
   void logRead(long from, List<Entry> entries) {
     for (Peer peer : peers) {
       if (peer.readFrom == from) {
@@ -221,7 +228,7 @@ class Replication {
     return quorum.reached(ownMatch(), peer -> peer.progress.match());
   }
 
-  /** The leader's own log also counts only as far as it is flushed (thesis 10.2.1). */
+  /** The leader's own match index. As for followers, only flushed entries count (thesis 10.2.1). */
   long ownMatch() {
     return log.flushed();
   }
@@ -246,7 +253,7 @@ class Replication {
     return quorum.reached(round, peer -> peer.round);
   }
 
-  /** The highest round that a quorum has answered, if only these peers count. */
+  /** The highest round that a quorum has answered, ignoring peers that {@code counts} rejects. */
   long quorumRound(Predicate<Peer> counts) {
     return quorum.reached(round, peer -> counts.test(peer) ? peer.round : 0);
   }
@@ -277,11 +284,11 @@ class Replication {
 
   /**
    * Sends a snapshot to a peer that is active, unless this node's state may be wrong. After a
-   * failure the leader probes the peer first: only the confirmation may have been lost, and then
-   * the peer needs no snapshot.
+   * failure the leader probes the peer first. If only the confirmation was lost, the peer needs no
+   * second snapshot.
    */
   private void send(Peer peer, Snapshot snapshot) {
-    if (!recentlyActive(peer) || !member.stateCheck.serves()) {
+    if (!recentlyActive(peer) || !member.stateCheck.isTrusted()) {
       return;
     }
     if (snapshot.isOver(member.nowNanos)) {

@@ -108,7 +108,9 @@ abstract sealed class Role
    */
   void close() {}
 
-  /** The highest index that this node does not have to send to any peer. */
+  /**
+   * The highest index that all peers have; {@link Long#MAX_VALUE} if this node is not the leader.
+   */
   long replicatedTo() {
     return Long.MAX_VALUE;
   }
@@ -132,8 +134,8 @@ abstract sealed class Role
   }
 
   /**
-   * The number of other members whose state differs from that of the majority; 0 if this node does
-   * not lead.
+   * The number of other members whose state differs from that of the majority; 0 if this node is
+   * not the leader.
    */
   int membersDiverged() {
     return 0;

@@ -30,7 +30,10 @@ final class RoleTransitions {
     return leaderChanges;
   }
 
-  /** The leader of this term sent a message: other candidates of the term have lost (3.4). */
+  /**
+   * Follows {@code leader}, which sent a message in this term. Any other candidate of the term has
+   * lost (thesis 3.4).
+   */
   Follower leaderContacted(NodeId leader) {
     Follower follower = role instanceof Follower known ? known : follow(leader);
     Invariant.check(follower.leader().equals(leader), "a term has one leader (3.4)");

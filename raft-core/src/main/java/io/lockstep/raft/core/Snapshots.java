@@ -8,11 +8,12 @@ import io.lockstep.raft.SnapshotOptions;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** Compacts the log after a snapshot was taken, and installs snapshots of the leader (thesis 5). */
+/**
+ * Compacts the log after a snapshot was taken, and installs snapshots from the leader (thesis 5).
+ */
 class Snapshots {
   /**
-   * About this many marks divide the newest {@link SnapshotOptions#catchUpBytesMax} bytes of
-   * entries.
+   * The approximate number of marks per {@link SnapshotOptions#catchUpBytesMax} bytes of entries.
    */
   private static final int MARKS = 16;
 
@@ -23,13 +24,14 @@ class Snapshots {
   private final SnapshotOptions options;
 
   /**
-   * Positions in the log by which {@link #noteAffordable} measures entries in bytes. Oldest first.
+   * Sampled log positions, oldest first. {@link #addMark} uses them to convert a byte limit
+   * to an index.
    */
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
 
   private Effect.@Nullable RestoreSnapshot restoring;
 
-  /** The last index at one time, and the bytes of all entries appended until then. */
+  /** A sample of the last log index and of the total bytes appended up to that point. */
   private record Mark(long lastIndex, long weightAppended) {}
 
   Snapshots(RaftContext member) {
@@ -45,7 +47,7 @@ class Snapshots {
   void appended() {
     long bytesSinceMark = log.weightAppended() - marks.getLast().weightAppended();
     if (bytesSinceMark > options.catchUpBytesMax() / MARKS) {
-      noteAffordable();
+      addMark();
     }
   }
 
@@ -58,9 +60,11 @@ class Snapshots {
   }
 
   /**
-   * A snapshot of this node's state is durable: compacts the log, except for the last entries.
+   * Compacts the log after a snapshot of this node's state became durable. Keeps the most recent
+   * entries.
    *
-   * @param tight whether the log has too many segments, so that it keeps entries only for followers
+   * @param tight whether the log has too many segments. If so, entries that the snapshot covers are
+   *     kept only if a follower needs them
    * @param wanted the lowest index that an active follower needs; {@link Long#MAX_VALUE} for none.
    *     The log keeps the entries from there on, unless they exceed {@link
    *     SnapshotOptions#catchUpBytesMax}
@@ -71,9 +75,9 @@ class Snapshots {
     }
     log.snapshotStored(meta);
     memberships.compactTo(meta.last().index());
-    long affordable = noteAffordable() + 1;
+    long firstWithinLimit = addMark() + 1;
     long keptAnyway = Math.min(firstKept(meta.last().index(), tight), log.flushed() + 1);
-    long firstKept = Math.min(keptAnyway, Math.max(wanted, affordable));
+    long firstKept = Math.min(keptAnyway, Math.max(wanted, firstWithinLimit));
     if (firstKept > log.start().index() + 1) {
       log.compactTo(firstKept);
       outbox.add(new Effect.CompactLog(firstKept));
@@ -90,7 +94,7 @@ class Snapshots {
    * Adds a mark, and returns the lowest marked index after which at most {@link
    * SnapshotOptions#catchUpBytesMax} bytes of entries were appended.
    */
-  private long noteAffordable() {
+  private long addMark() {
     long weight = log.weightAppended();
     marks.add(new Mark(log.lastIndex(), weight));
     while (weight - marks.getFirst().weightAppended() > options.catchUpBytesMax()) {
@@ -99,7 +103,9 @@ class Snapshots {
     return marks.getFirst().lastIndex();
   }
 
-  /** A snapshot of the leader is on disk: installs it if it is newer than this node's state. */
+  /**
+   * Installs a snapshot that was received from the leader, if it is newer than this node's state.
+   */
   void received(SnapshotMeta meta) {
     if (restoring != null || meta.last().index() <= log.committed()) {
       return;
@@ -118,8 +124,8 @@ class Snapshots {
   /** The snapshot is durable, and reads see its state. */
   void restored(SnapshotMeta meta, long nextDueMillis) {
     Effect.RestoreSnapshot restore =
-        Invariant.present(restoring, "only a snapshot that was asked for is restored");
-    Invariant.check(restore.meta().equals(meta), "the snapshot asked for is restored");
+        Invariant.present(restoring, "a snapshot was restored although none was requested");
+    Invariant.check(restore.meta().equals(meta), "the restored snapshot must be the requested one");
     restoring = null;
     log.restored(meta, restore.keepsLog());
     if (restore.keepsLog()) {

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the members' states on the leader, by their digests at the same index. If a majority of
- * the voters has the same digest, a member with another digest has diverged. If voters differ and
- * no majority agrees for an election timeout, the verdict for all members is {@link
- * Verdict#UNDECIDED} until a majority agrees.
+ * the voters has the same digest, a member with another digest has diverged. If the voters' digests
+ * differ and none gains a majority within an election timeout, the verdict for all members is
+ * {@link Verdict#UNDECIDED} until a majority agrees.
  *
  * <p>Members report a digest until they receive its verdict, so lost messages do no harm.
  */
@@ -28,10 +28,10 @@ class StateComparison {
   /** The highest index at which a majority agrees. */
   private long settledIndex;
 
-  /** The highest index at which voters differ without a majority; 0 for none. */
+  /** The highest index at which the voters' digests differ and none has a majority; 0 for none. */
   private long conflictIndex;
 
-  /** When the voters began to differ or, if later, when a majority last agreed. */
+  /** When the conflict began, or when a majority last agreed, whichever is later. */
   private long conflictNanos;
 
   StateComparison(RaftContext member, Replication replication) {
@@ -56,13 +56,13 @@ class StateComparison {
     answer(peer, reported);
   }
 
-  /** Makes this node undecided if voters have differed for too long. */
+  /** Sets this node's verdict to undecided if the voters' digests have differed for too long. */
   void tick() {
     if (inDoubt()) {
       Map<NodeId, StateDigest> last = reports.get(conflictIndex);
       StateDigest own = last == null ? null : last.get(member.self);
       if (own != null && member.stateCheck.agreement().verdict() == Verdict.AGREED) {
-        member.stateCheck.judged(Verdict.UNDECIDED, own);
+        member.stateCheck.recordVerdict(Verdict.UNDECIDED, own);
       }
     }
   }
@@ -109,7 +109,7 @@ class StateComparison {
     }
     StateDigest own = digests.get(member.self);
     if (own != null && digests.size() > 1) {
-      member.stateCheck.judged(verdict(own, right), right);
+      member.stateCheck.recordVerdict(verdict(own, right), right);
     }
     if (right.index() > settledIndex) {
       settledIndex = right.index();

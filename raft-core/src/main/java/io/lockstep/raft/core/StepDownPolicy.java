@@ -2,7 +2,7 @@ package io.lockstep.raft.core;
 
 /**
  * Decides when a leader steps down (thesis 4.2.2, 6.2), and when it transfers its leadership
- * because another member can serve better.
+ * because another member would be a better leader.
  */
 final class StepDownPolicy {
   enum Action {
@@ -19,7 +19,7 @@ final class StepDownPolicy {
   private final LeadershipTransfer transfer;
   private boolean removed;
 
-  /** The last time that a flush ended or all of the log was flushed. */
+  /** The last time that a flush completed or that nothing was left to flush. */
   private long flushNanos;
 
   /** Whether the process was paused, and no quorum has answered since. */
@@ -34,7 +34,7 @@ final class StepDownPolicy {
     this.flushNanos = member.nowNanos;
   }
 
-  /** Called first in each step, {@code gapNanos} after the last one. */
+  /** Called at the start of each step. {@code gapNanos} is the time since the previous step. */
   void advance(long gapNanos) {
     boolean paused = gapNanos > member.electionNanosMax && !resumed;
     if (paused) {
@@ -51,8 +51,8 @@ final class StepDownPolicy {
   }
 
   /**
-   * The leader is no voter of the committed membership. It tries once to transfer its leadership,
-   * and then steps down.
+   * The committed membership no longer lists the leader as a voter. The leader tries once to
+   * transfer its leadership, and then steps down.
    */
   void removed() {
     if (!removed) {
@@ -84,7 +84,7 @@ final class StepDownPolicy {
     return member.log.flushed() < member.log.lastIndex() && member.since(flushNanos) > nanos;
   }
 
-  /** After a pause the members get a minimum election timeout to answer. */
+  /** After a pause of this process, the leader waits one minimum election timeout for answers. */
   private boolean quorumLost(long silence) {
     boolean waits = resumed && member.since(resumedNanos) < member.electionNanosMin;
     return silence > member.electionNanosMax && !waits;

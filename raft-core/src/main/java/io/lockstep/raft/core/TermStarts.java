@@ -41,7 +41,7 @@ final class TermStarts {
   /** Removes the terms before {@code index}, which becomes the start of the log. */
   void compactTo(long index) {
     int run = runOf(index);
-    Invariant.check(run >= 0, "a log is compacted to a place in it", index, count);
+    Invariant.check(run >= 0, "the compaction index must be within the log", index, count);
     System.arraycopy(starts, run, starts, 0, count - run);
     System.arraycopy(terms, run, terms, 0, count - run);
     count -= run;

@@ -6,7 +6,7 @@ enum VoteResult {
   WON,
   LOST;
 
-  /** The result after this many votes of {@code voters} (thesis 3.4). */
+  /** The result for the given numbers of voters, granted votes and refusals (thesis 3.4). */
   static VoteResult of(int voters, int granted, int refused) {
     if (granted >= Majority.of(voters)) {
       return WON;

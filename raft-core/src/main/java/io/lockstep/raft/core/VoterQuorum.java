@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The voters whose progress a leader counts; in joint consensus both sets (thesis 4.3). Learners do
- * not count (4.2.1), nor does a leader that is no voter itself (4.2.2).
+ * not count (4.2.1), nor does a leader that is not a voter itself (4.2.2).
  */
 final class VoterQuorum {
   /** The voters; null stands for the leader itself. */
@@ -21,7 +21,7 @@ final class VoterQuorum {
   /**
    * Creates the quorum.
    *
-   * @param peers include all voters except the leader
+   * @param peers must include all voters except the leader
    */
   VoterQuorum(NodeId self, List<NodeId> incoming, List<NodeId> outgoing, List<Peer> peers) {
     this.incoming = find(self, incoming, peers);
@@ -59,7 +59,7 @@ final class VoterQuorum {
         }
       }
       Invariant.check(
-          voter.equals(self) == (found[i] == null), "a leader knows each of its voters");
+          voter.equals(self) == (found[i] == null), "every voter except the leader must be a peer");
     }
     return found;
   }

@@ -25,9 +25,9 @@ class Votes {
   }
 
   VoteResult record(NodeId voter, boolean granted) {
-    int place = members.indexOf(voter);
-    if (place >= 0 && answers[place] == 0) {
-      answers[place] = granted ? GRANTED : REFUSED;
+    int position = members.indexOf(voter);
+    if (position >= 0 && answers[position] == 0) {
+      answers[position] = granted ? GRANTED : REFUSED;
     }
     VoteResult incoming = result(voters);
     return outgoing.isEmpty() ? incoming : JointQuorum.of(incoming, result(outgoing));
