@@ -57,8 +57,8 @@ final class Applier<R> {
   private sealed interface Work<R> {}
 
   /**
-   * {@code waiting} has the proposal of each entry, or null if this node did not propose the entry.
-   * It is empty if there are no proposals.
+   * Entries to apply. For each entry, {@code waiting} holds its proposal, or null if this node did
+   * not propose it. The list is empty if this node proposed none of them.
    */
   private record Batch<R>(List<Entry> entries, List<@Nullable OpenProposal<R>> waiting)
       implements Work<R> {}
@@ -101,7 +101,7 @@ final class Applier<R> {
     nextTurn.schedule();
   }
 
-  /** Reads the state from the newest snapshot; on the apply loop, before the first entry. */
+  /** Reads the state from the newest snapshot. Runs on the apply loop, before the first entry. */
   void recover(SnapshotMeta meta) throws IOException {
     readState(meta);
     counters.recovered(applied);
@@ -128,7 +128,7 @@ final class Applier<R> {
     return queued.get();
   }
 
-  /** Proposals whose entries were added and whose results are not reported. */
+  /** The number of proposals that were passed to {@link #add} and have not received a result. */
   int unanswered() {
     return unanswered.get();
   }
@@ -164,7 +164,7 @@ final class Applier<R> {
       apply(batch);
       entries += batch.entries().size();
     }
-    // Without entries, checks the type again: a batch may have been added since the loop ended.
+    // The else branch must check the type: a batch may have arrived since the loop ended.
     if (entries > 0) {
       publish(begin, entries);
     } else if (arrivals.peek() instanceof Restore<R>(SnapshotMeta meta)) {

@@ -3,8 +3,8 @@ package io.lockstep.raft.node;
 import java.util.ArrayDeque;
 
 /**
- * Remembers when the entries that this node appended as the leader of one term were durable on its
- * own disk. Call {@link #setForceTime} in ascending order of index. Owned by the raft loop.
+ * Records when the leader's entries of the current term became durable on its own disk. Call {@link
+ * #setForceTime} in ascending order of index. Owned by the raft loop.
  */
 final class FlushTimes {
   private record Flush(long upTo, long nanos) {}

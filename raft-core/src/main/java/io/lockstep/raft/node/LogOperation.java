@@ -7,10 +7,10 @@ import java.util.List;
 
 /** An operation that other loops pass to {@link LogWriter}. The log loop performs it. */
 sealed interface LogOperation {
-  /** Done in order, ahead of the operations on entries. */
+  /** An operation on the hard state. These run in order, ahead of the operations on entries. */
   sealed interface OnHardState extends LogOperation {}
 
-  /** Done in order. */
+  /** An operation on log entries. These run in order. */
   sealed interface OnEntries extends LogOperation {}
 
   record Save(HardState hardState) implements OnHardState {}
@@ -21,7 +21,7 @@ sealed interface LogOperation {
   /** Run {@code then}, which must not block, once all hard states added before are durable. */
   record AfterHardStates(Runnable then) implements OnHardState {}
 
-  /** {@code entries} is not empty. */
+  /** Append {@code entries}, which must not be empty. */
   record Append(long leaderTerm, List<Entry> entries, long weightBytes) implements OnEntries {
     static Append of(long leaderTerm, List<Entry> entries) {
       long weight = 0;

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 
 /**
  * Writes the log and the hard state, and reports to the core what is durable (thesis 10.2.1). One
- * force covers all entries that a turn appends. Other loops add operations; the log loop performs
- * them.
+ * force (fsync) covers all entries that are appended in one turn of the log loop. Other loops add
+ * operations; the log loop performs them.
  *
  * <p>Hard states are written ahead of entries: a term must be durable before entries of that term,
  * and may be durable before older entries.
@@ -35,12 +35,12 @@ import java.util.function.Consumer;
  * <h2>Full disk</h2>
  *
  * An operation that finds no space stays at the head of its queue and is tried again every {@code
- * roomRetryMillis}. While a hard state waits, entries wait too. While entries wait, hard states are
- * still written, and reads are answered up to the first entry that a waiting operation changes.
- * Compaction does not wait, since it frees space.
+ * roomRetryMillis}. A blocked hard state also blocks entries, but blocked entries do not block hard
+ * states. Reads are still answered, up to the first entry that a blocked operation would change.
+ * Compaction is never blocked, since it frees space.
  */
 final class LogWriter {
-  /** The log is idle when nothing was forced for so long. */
+  /** The log counts as idle after this long without a force. */
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final LogStore log;
@@ -106,7 +106,7 @@ final class LogWriter {
     this.nextTurn = new CoalescedTask(loop, () -> guard(this::turn));
   }
 
-  /** Takes over the recovered log; on the log loop, before the first operation. */
+  /** Takes over the recovered log. Runs on the log loop, before the first operation. */
   void begin() throws IOException {
     segments = log.segments();
     updateRoom();
@@ -161,12 +161,12 @@ final class LogWriter {
     segmentsKept = segments;
   }
 
-  /** The weight of entries that were added and are not durable. */
+  /** The size in bytes of the queued entries that are not durable yet. */
   long bytesPending() {
     return bytesPending.get();
   }
 
-  /** Whether so much is pending that no entries should be added. */
+  /** Whether the backlog exceeds its limit, so that callers should stop adding entries. */
   boolean isBehind() {
     return bytesPending() > backlogBytesMax;
   }
@@ -269,7 +269,7 @@ final class LogWriter {
     queued.incrementAndGet();
   }
 
-  /** Appends the entries that fit, and returns their weight. */
+  /** Appends the entries that fit, and returns their size in bytes. */
   private long append(LogOperation.Append append) throws IOException {
     List<Entry> added = append.entries();
     int count = log.append(added);
@@ -315,7 +315,7 @@ final class LogWriter {
 
   private void restore(LogOperation.Restore restore) throws IOException {
     if (!unforced.isEmpty()) {
-      force(); // The entries may be dropped below, and must be reported as flushed before.
+      force(); // Report the entries as flushed first, because the code below may drop them.
     }
     SnapshotMeta meta = restore.meta();
     if (!restore.installed()) {

@@ -11,7 +11,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Membership changes without an outcome. Any thread offers; the raft loop does the rest. */
+/**
+ * Pending membership changes. Any thread may call {@link #offer}; only the raft loop calls the
+ * other methods.
+ */
 final class MembershipChangeQueue {
   private static final int UNANSWERED_MAX = 16;
 
@@ -23,7 +26,7 @@ final class MembershipChangeQueue {
   private record Request(
       MembershipChange change, List<MemberInfo> known, ChangeCompletion completion) {}
 
-  /** Returns false, and keeps nothing, when too many changes have no outcome. */
+  /** Queues a change. Returns false instead if too many changes are pending. */
   boolean offer(MembershipChange change, List<MemberInfo> known, ChangeCompletion completion) {
     if (unanswered.incrementAndGet() > UNANSWERED_MAX) {
       unanswered.decrementAndGet();
@@ -50,7 +53,10 @@ final class MembershipChangeQueue {
     completion.answered(outcome);
   }
 
-  /** Ends all changes: as unknown if the core has them, otherwise as refused. */
+  /**
+   * Ends all pending changes. Those already passed to the core end as {@code Unknown}, the others
+   * as {@code NotLeader}.
+   */
   void closeAll() {
     ChangeCompletion completion;
     while ((completion = open.takeOldest()) != null) {

@@ -67,7 +67,7 @@ final class MessageQueue {
     return dropped.get();
   }
 
-  /** The weight of the entries in a message; 0 for a message without entries. */
+  /** The size in bytes of the entries in a message; 0 for a message without entries. */
   static long weightBytes(Message message) {
     return message instanceof Message.Append append ? weightBytes(append) : 0;
   }

@@ -4,7 +4,7 @@ import io.lockstep.raft.Input;
 import java.util.function.Consumer;
 
 /**
- * What the parts of one node share.
+ * The objects that the parts of one node share.
  *
  * @param report queues an input for the core; callable from any thread
  */

@@ -31,7 +31,7 @@ public interface NodeListener {
 
   /**
    * A snapshot could not be written, received or read. The node will try again or take another one.
-   * On the bulk loop or the transport's thread for files.
+   * On the bulk loop or the transport's file thread.
    */
   default void snapshotFailed(IOException reason) {}
 
@@ -50,10 +50,11 @@ public interface NodeListener {
   default void repaired(EntryId last) {}
 
   /**
-   * This node's state differs from that of a majority, so it serves no requests. On the raft loop.
+   * This node's state differs from that of a majority, so the node refuses requests. On the raft
+   * loop.
    */
-  default void stateDiverged(StateDigest own, StateDigest majoritys) {}
+  default void stateDiverged(StateDigest own, StateDigest majority) {}
 
-  /** The room on the log's disk changed. On the log loop. */
+  /** The level of free space on the log's disk changed. On the log loop. */
   default void roomChanged(Room room) {}
 }

@@ -5,17 +5,19 @@ import io.lockstep.raft.Invariant;
 /**
  * The queue limits and intervals of a node.
  *
- * @param proposalsMax proposals that wait for the core
- * @param proposalBytesMax the bytes of their commands
+ * @param proposalsMax the maximum number of proposals that wait for the core
+ * @param proposalBytesMax the maximum total size of the waiting proposals
  * @param proposalAgeMillisMax new proposals are refused while the oldest one in the queue has
  *     waited longer
- * @param readsMax reads without a result
- * @param messagesMax received messages that wait for the core; further ones are dropped
- * @param messageBytesMax the bytes of their entries
- * @param logBacklogBytesMax entries waiting to become durable; beyond this limit no proposals are
- *     taken and messages with entries are dropped
- * @param forceBytesMax about the most bytes written before a force
- * @param applyEntriesMax about the most entries applied before the state is published
+ * @param readsMax the maximum number of pending reads
+ * @param messagesMax the maximum number of received messages that wait for the core; further ones
+ *     are dropped
+ * @param messageBytesMax the maximum total size of the entries in the waiting messages
+ * @param logBacklogBytesMax the maximum size of the entries that are not durable yet. Beyond it,
+ *     proposals stay queued and messages with entries are dropped
+ * @param forceBytesMax the approximate maximum number of bytes written per force
+ * @param applyEntriesMax the approximate maximum number of entries applied before the state is
+ *     published
  * @param tickMillis the interval between ticks of the core
  * @param roomRetryMillis the interval between attempts to write to a full disk
  */

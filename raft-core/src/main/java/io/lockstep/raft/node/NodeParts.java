@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param founders the membership before the first entry
  * @param joinedAs the storage id of a node that joined an existing cluster; null for a founder
  * @param transport the caller starts it, with a receiver that calls {@link RaftNode#receive}
- * @param stateMachine without any applied entry
+ * @param stateMachine must not have applied any entry yet
  * @param startNumber different for each start of this node
  * @param seed for the random election timeouts
  * @param <R> the state machine's result

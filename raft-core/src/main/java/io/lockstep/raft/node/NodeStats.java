@@ -3,16 +3,16 @@ package io.lockstep.raft.node;
 /**
  * Counters of a node since its start, all read at about the same time.
  *
- * @param forces forces of the log
+ * @param forces how often the log was forced to disk
  * @param forceNanos the time spent in forces
  * @param forcedEntries entries that were forced
  * @param appliedEntries entries applied
  * @param publishes batches of applied entries
  * @param proposalsQueued proposals that wait for the core
- * @param proposalsInflight proposals that the core or the applier has
+ * @param proposalsInflight proposals in progress in the core or the applier
  * @param proposalsRefused proposals refused because the queue was full, or its oldest proposal had
  *     waited too long
- * @param readsInflight reads without a result
+ * @param readsInflight pending reads
  * @param readsRefused reads refused because too many were in flight
  * @param messagesQueued received messages that wait for the core
  * @param messagesDropped messages dropped because a queue was full
@@ -50,7 +50,7 @@ public record NodeStats(
    * @param notSent snapshots that could not be delivered
    * @param installed snapshots received from a leader and installed
    * @param lastIndex the index of the newest snapshot; 0 for none
-   * @param lastBytes the size of the state in the last one taken
+   * @param lastBytes the size of the state in the last snapshot that this node took
    */
   public record Snapshots(
       long taken,

@@ -4,8 +4,8 @@ import io.lockstep.raft.Outcome;
 import io.lockstep.raft.bytes.Bytes;
 
 /**
- * A proposal without an outcome, and the times of its steps. Owned by the raft loop until its entry
- * is committed, then by the apply loop.
+ * A pending proposal, with a timestamp for each stage that it has passed. Owned by the raft loop
+ * until its entry is committed, then by the apply loop.
  */
 final class OpenProposal<R> {
   private final Bytes command;
@@ -29,7 +29,7 @@ final class OpenProposal<R> {
     return offeredNanos;
   }
 
-  /** The core has the proposal. */
+  /** Records when the proposal was passed to the core. */
   void proposed(long nowNanos) {
     proposedNanos = offeredNanos + span(offeredNanos, nowNanos);
   }

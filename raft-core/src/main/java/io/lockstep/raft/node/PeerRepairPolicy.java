@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a node drop damaged entries if other members can replace them, that is, unless it is the
- * only voter. The latest membership that is left on the disk decides. If a later membership was
- * among the lost entries, the node may in fact be the only voter. Then it waits for a leader in
- * vain, and never leads without the lost entries.
+ * only voter. The decision is based on the latest membership that is left on the disk. If a later
+ * membership was among the lost entries, the node may in fact be the only voter. It then waits for
+ * a leader forever, but it never becomes leader without the lost entries.
  *
  * @param founders the membership before the first entry
  * @param joinedAs the storage id of a node that joined later; null for a founder. If a membership
- *     does not list this storage id, it is older than the node, so other members have the entries
+ *     does not list this storage id, it predates the node's joining, so other members have the
+ *     entries
  * @param listener receives a report of the damage when entries are dropped
  */
 public record PeerRepairPolicy(

@@ -45,12 +45,12 @@ final class PendingCompletions<R> {
     return committed.size();
   }
 
-  /** To be called when the term changes, since entries may be replaced. */
+  /** Call this when the term changes, since entries may be replaced. */
   void clearFlushTimes() {
     flushTimes.clear();
   }
 
-  /** The entries that this node appended as leader of the current term are on its disk. */
+  /** Records that this leader's entries up to {@code upTo} are on its disk. */
   void flushed(long upTo, long nowNanos) {
     if (proposals.size() > 0) {
       flushTimes.flushed(upTo, nowNanos);
@@ -131,7 +131,10 @@ final class PendingCompletions<R> {
     }
   }
 
-  /** Ends all proposals as unknown and all reads as refused; returns the number of reads. */
+  /**
+   * Ends all proposals as {@code Unknown} and all reads as {@code NotLeader}. Returns the number of
+   * reads.
+   */
   int closeAll() {
     OpenProposal<R> proposal;
     while ((proposal = committed.takeOldest()) != null) {

@@ -3,8 +3,8 @@ package io.lockstep.raft.node;
 import io.lockstep.raft.Outcome;
 
 /**
- * Receives the outcome of one proposal: exactly one call. It is made on a loop of the node or, if
- * the queue is full, on the proposing thread. Must not block.
+ * Receives the outcome of one proposal. Exactly one method is called, once. The call is made on a
+ * loop of the node or, if the queue is full, on the proposing thread. Must not block.
  *
  * @param <R> the state machine's result
  */

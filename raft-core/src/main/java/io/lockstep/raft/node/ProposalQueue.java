@@ -12,16 +12,16 @@ import java.util.function.LongConsumer;
 
 /**
  * Proposals that wait for the core, in order of arrival. The queue is full when it has too many
- * proposals, too many bytes, or an oldest proposal that has waited too long. Any thread offers; the
- * raft loop takes.
+ * proposals, too many bytes, or an oldest proposal that has waited too long. Any thread may add
+ * proposals; only the raft loop takes them.
  *
  * <p>While the previous batch is not committed, new proposals wait and form the next batch, so that
  * they share messages and forces (Nagle's algorithm, RFC 896). If the commit is late, the first
  * turn after {@link #BATCH_NANOS} takes them.
  *
- * <p>With many clients, those that have just got their results soon send again. So the next batch
- * also waits until it has as many proposals as were open when the previous one was committed, but
- * at most until {@link #GATHER_NANOS} after that one began.
+ * <p>Under load, clients send their next request soon after they get a result. So the queue counts
+ * the proposals in flight or queued when a batch commits, and the next batch waits until it reaches
+ * that size. This wait ends at the latest {@link #GATHER_NANOS} after the previous batch began.
  */
 final class ProposalQueue<R> {
   private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -44,10 +44,10 @@ final class ProposalQueue<R> {
   /** The proposals in flight when the last batch began; 0 once all of them are committed. */
   private int uncommitted;
 
-  /** The number of proposals for which the next batch waits; 0 for none. */
+  /** The size that the next batch waits to reach; 0 if it does not wait. */
   private int expected;
 
-  /** From this size of the queue on, an offer must wake the raft loop. */
+  /** An offer must wake the raft loop if the queue has at least this size. */
   private volatile int wakeUpSize;
 
   /**
@@ -63,7 +63,7 @@ final class ProposalQueue<R> {
     this.ageNanosMax = TimeUnit.MILLISECONDS.toNanos(options.proposalAgeMillisMax());
   }
 
-  /** Returns false, and keeps nothing, when the queue is full. */
+  /** Queues a proposal. Returns false instead if the queue is full. */
   boolean offer(Bytes command, ProposalCompletion<R> completion) {
     long now = clock.nanoTime();
     OpenProposal<R> oldest = queue.peek();
@@ -129,7 +129,7 @@ final class ProposalQueue<R> {
     }
   }
 
-  /** To be called when the core has the batch. {@code inFlight} is as in {@link #take}. */
+  /** Call this after passing the batch to the core. {@code inFlight} is as in {@link #take}. */
   void proposed(long nowNanos, int inFlight) {
     proposedNanos = nowNanos;
     uncommitted = inFlight;

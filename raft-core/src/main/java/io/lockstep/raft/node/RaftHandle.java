@@ -31,7 +31,7 @@ public interface RaftHandle<R> {
       MembershipChange change, List<MemberInfo> known, ChangeCompletion completion);
 
   /**
-   * Returns the state that this node has applied.
+   * Passes this node's applied state to {@code taken}.
    *
    * @param taken called once on the apply loop; must not block. Receives null if nothing was
    *     applied or the node has failed
@@ -40,7 +40,7 @@ public interface RaftHandle<R> {
 
   RaftStatus status();
 
-  /** The room on the log's disk. */
+  /** The level of free space on the log's disk. */
   Room room();
 
   /** Transfers leadership to {@code to}, or to the most up-to-date member if null. */

@@ -38,10 +38,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Order of inputs within a turn</h2>
  *
- * First the results of the disk and of the state machine, then messages, then the tick: after a
- * pause of the process, waiting heartbeats must be processed before an election timeout can expire.
- * New requests come last. The other loops are woken at the end of the turn, so that one force
- * covers all that the turn appended.
+ * A turn is one pass of the raft loop over its queues. It processes results from the disk and the
+ * state machine first, then messages, then the tick. The order matters after a pause of the
+ * process: waiting heartbeats must be processed before an election timeout can expire. New requests
+ * come last. The other loops are woken at the end of the turn, so that one force covers all entries
+ * that the turn appended.
  *
  * @param <R> the state machine's result
  */
@@ -120,10 +121,10 @@ public final class RaftNode<R> implements RaftHandle<R> {
   }
 
   /**
-   * Recovers the state on the disk, then takes part in the cluster. Called once.
+   * Recovers the state on the disk, then starts to participate in the cluster. Called once.
    *
    * @param whenStarted called on the raft loop after the first turn: by then the transport knows
-   *     the members that the log names. Not called after a failure or a stop
+   *     the members listed in the log. Not called after a failure or a stop
    */
   public void start(Runnable whenStarted) {
     parts.loops().log().execute(() -> failure.guard("recovery", () -> recover(whenStarted)));
@@ -156,10 +157,10 @@ public final class RaftNode<R> implements RaftHandle<R> {
     parts
         .loops()
         .raft()
-        .execute(() -> failure.guard("raft loop", () -> takePart(recovery, whenStarted)));
+        .execute(() -> failure.guard("raft loop", () -> startCore(recovery, whenStarted)));
   }
 
-  private void takePart(Recovery recovery, Runnable whenStarted) {
+  private void startCore(Recovery recovery, Runnable whenStarted) {
     if (closed) {
       return;
     }
@@ -181,9 +182,9 @@ public final class RaftNode<R> implements RaftHandle<R> {
   }
 
   /**
-   * Stops taking part and closes the log. If the core has received a proposal or a membership
-   * change, its outcome is {@code Unknown}. All other open and later requests end as {@code
-   * NotLeader}. A leader should transfer its leadership first.
+   * Stops the node and closes the log. If the core has received a proposal or a membership change,
+   * its outcome is {@code Unknown}. All other open and later requests end as {@code NotLeader}. A
+   * leader should transfer its leadership first.
    *
    * @param whenStopped called on the log loop when the log is closed; not after a failure
    */
@@ -208,7 +209,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
 
   /**
    * Prepares to receive a snapshot from an authenticated member of this cluster. Called on the
-   * transport's thread for files, as are the methods of the returned sink.
+   * transport's file thread, as are the methods of the returned sink.
    *
    * @return the sink for its chunks, to be finished or aborted; null to refuse the snapshot
    */
@@ -216,7 +217,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
     return transfers.accept(term, meta);
   }
 
-  /** Reports that the snapshot's sink is finished; on the same thread. */
+  /** Reports that the snapshot's sink is finished. Called on the transport's file thread. */
   public void receiveSnapshot(NodeId from, long term, SnapshotMeta meta) {
     transfers.received(from, term, meta);
   }
@@ -262,7 +263,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
     }
   }
 
-  /** Of several requests before the next turn, the latest counts. */
+  /** If called several times before the next turn, only the last call takes effect. */
   @Override
   public void transferLeadership(@Nullable NodeId to) {
     transfer.set(new Input.TransferLeadership(to));
@@ -313,8 +314,8 @@ public final class RaftNode<R> implements RaftHandle<R> {
   }
 
   /**
-   * Wakes the raft loop and the apply loop, so that each of them ends the requests that it has.
-   * Runs on the thread that failed.
+   * Wakes the raft loop and the apply loop, so that each of them fails its pending requests. Runs
+   * on the thread that failed.
    */
   private void wakeAfterFailure() {
     nextTurn.schedule();
@@ -397,8 +398,8 @@ public final class RaftNode<R> implements RaftHandle<R> {
   }
 
   /**
-   * Transfers leadership once each time the room shrinks. Repeating it would pass leadership around
-   * for ever among nodes with full disks.
+   * Transfers leadership once each time the free disk space drops to a lower {@link Room} level.
+   * With repeated attempts, nodes with full disks would pass leadership around forever.
    */
   private void transferIfDiskFull(RaftCore started) {
     Room current = log.room();
@@ -413,9 +414,9 @@ public final class RaftNode<R> implements RaftHandle<R> {
   }
 
   /**
-   * Reads the clock after it has taken the proposals. With an earlier time, an entry could get a
-   * cluster time from before its proposal was offered, and a lease that it grants would end too
-   * early.
+   * Passes queued proposals to the core. The clock must be read after the proposals are dequeued.
+   * Otherwise an entry could get a cluster time from before its proposal was offered, and a lease
+   * that it grants would end too early.
    */
   private void takeProposals(RaftCore started) {
     List<OpenProposal<R>> taken = proposals.take(completions.openProposals(), proposalLimit());

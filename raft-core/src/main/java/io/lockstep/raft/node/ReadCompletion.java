@@ -3,8 +3,8 @@ package io.lockstep.raft.node;
 import io.lockstep.raft.Outcome;
 
 /**
- * Receives the outcome of one linearizable read: exactly one call. It is made on a loop of the node
- * or, if the queue is full, on the reading thread. Must not block.
+ * Receives the outcome of one linearizable read. Exactly one method is called, once. The call is
+ * made on a loop of the node or, if the queue is full, on the reading thread. Must not block.
  */
 public interface ReadCompletion {
   /** The published state has all writes that the cluster acknowledged before the read began. */

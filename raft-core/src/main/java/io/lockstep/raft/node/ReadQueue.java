@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Reads that wait for the core. The limit also counts reads that the core has not completed. Any
- * thread offers; the raft loop takes.
+ * thread may add reads; only the raft loop takes them.
  */
 final class ReadQueue {
   private final Queue<ReadCompletion> queue = new ConcurrentLinkedQueue<>();
@@ -21,7 +21,7 @@ final class ReadQueue {
     this.inflightMax = options.readsMax();
   }
 
-  /** Returns false, and keeps nothing, when there are too many reads. */
+  /** Queues a read. Returns false instead if too many reads are pending. */
   boolean offer(ReadCompletion reader) {
     if (inflight.incrementAndGet() > inflightMax) {
       inflight.decrementAndGet();

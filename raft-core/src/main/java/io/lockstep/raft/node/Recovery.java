@@ -90,7 +90,7 @@ record Recovery(HardState hardState, RecoveredLog log) {
     parts
         .listener()
         .damaged(
-            gap + "; all after entry " + kept.index() + " is dropped; " + PeerRepairPolicy.NEXT);
+            gap + "; the log past entry " + kept.index() + " is dropped; " + PeerRepairPolicy.NEXT);
   }
 
   private static void checkTerm(HardState hardState, long term, String what) throws IOException {
@@ -117,9 +117,9 @@ record Recovery(HardState hardState, RecoveredLog log) {
   }
 
   /**
-   * The entry before the first one that the core may use; the core needs its term. If the log
-   * begins before the snapshot's end, this is the first entry of the log, because the terms of
-   * older entries are unknown.
+   * Returns the entry that the core treats as the last compacted one. The core needs its term. So
+   * if a compacted log overlaps the snapshot, this is the first entry of the log, because the terms
+   * of older entries are unknown.
    */
   private static EntryId startOf(LogStore log, @Nullable SnapshotMeta snapshot) throws IOException {
     long first = log.firstIndex();

@@ -5,15 +5,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map whose keys only rise and whose values are removed in about that order. It is a ring buffer
- * over the range from the lowest key to the highest. Not thread-safe.
+ * A map whose keys are added in increasing order and removed in roughly the same order. It is a
+ * ring buffer over the range from the lowest key to the highest. Not thread-safe.
  */
 final class SequenceMap<T> {
   private static final int CAPACITY_MIN = 64;
 
   private @Nullable Object[] ring = new Object[CAPACITY_MIN];
 
-  /** The lowest number in use, and one more than the highest. */
+  /** All keys are in the range from {@code low}, inclusive, to {@code high}, exclusive. */
   private long low;
 
   private long high;
@@ -25,7 +25,7 @@ final class SequenceMap<T> {
       low = number;
       high = number;
     }
-    Invariant.check(number >= high, "numbers rise", number, high);
+    Invariant.check(number >= high, "keys must be added in increasing order", number, high);
     reserve(number - low + 1);
     ring[slot(number)] = value;
     high = number + 1;

@@ -35,7 +35,7 @@ final class SnapshotCounters {
     lastIndex.set(index);
   }
 
-  /** The state was read from a snapshot at the start. */
+  /** The state was read from a snapshot at startup. */
   void recovered(long index) {
     lastIndex.set(index);
   }

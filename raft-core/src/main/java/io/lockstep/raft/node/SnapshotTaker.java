@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>When a snapshot is due</h2>
  *
- * A snapshot is due when there are enough entries since the last snapshot, and when they have at
- * least as many bytes as the state. So snapshots write no more bytes than the log does. For a small
+ * A snapshot is due when enough entries were applied since the last one, and these entries are at
+ * least as large as the state. So snapshots write no more bytes than the log does. For a small
  * state the second condition does not apply. A snapshot is due in any case when a restart would
  * have to apply too many entries, or when the log has too many segments.
  *
@@ -36,13 +36,16 @@ import org.jspecify.annotations.Nullable;
  * snapshot is written after {@link LogOperation.AfterHardStates}.
  */
 final class SnapshotTaker {
-  /** The size of the largest small state. Such a state is written within milliseconds. */
+  /** A state up to this size counts as small. It is written within milliseconds. */
   private static final long SMALL_STATE_BYTES = 4 << 20;
 
-  /** A snapshot of a large state is due after this many times {@code entriesMax}. */
+  /**
+   * A snapshot of a large state is due at the latest after this multiple of {@code entriesMax}
+   * entries.
+   */
   private static final long ENTRIES_FACTOR_MAX = 20;
 
-  /** How often the time between attempts doubles while the disk is full. */
+  /** While the disk is full, the retry delay doubles at most this many times. */
   private static final int DOUBLINGS_MAX = 5;
 
   private final StateMachine<?> stateMachine;

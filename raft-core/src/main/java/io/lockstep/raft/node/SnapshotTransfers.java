@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives snapshots. The bulk loop starts a transfer. The transport's thread for files
- * reads and writes the chunks, because writing a snapshot can keep the bulk loop busy for seconds.
+ * Sends and receives snapshots. The bulk loop starts a transfer. The transport's file thread reads
+ * and writes the chunks, because writing a snapshot can keep the bulk loop busy for seconds.
  */
 final class SnapshotTransfers {
   private final SnapshotStore store;
@@ -35,7 +35,7 @@ final class SnapshotTransfers {
   private final AtomicBoolean occupied = new AtomicBoolean();
 
   /**
-   * Starts without transfers.
+   * Creates an instance with no transfer in progress.
    *
    * @param unreadable called when the newest snapshot is found to be damaged
    */
@@ -106,7 +106,7 @@ final class SnapshotTransfers {
     report.accept(new Input.SnapshotReceived(from, term, meta));
   }
 
-  /** The received snapshot is installed or was not needed. */
+  /** Allows the next snapshot, after the received one was installed or found unnecessary. */
   void release() {
     occupied.set(false);
   }

@@ -53,7 +53,7 @@ public final class ThreadLoop implements Loop {
     this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
   }
 
-  /** Called once. */
+  /** Starts the thread. Call this only once. */
   public void start() {
     thread.start();
   }

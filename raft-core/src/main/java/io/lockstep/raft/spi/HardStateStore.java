@@ -14,7 +14,7 @@ public interface HardStateStore {
   HardState load() throws IOException;
 
   /**
-   * Returns when {@code hardState} survives a power cut.
+   * Saves {@code hardState}, and blocks until it would survive a power failure.
    *
    * @throws NoSpaceException if the disk is full; the last saved hard state is still there, and
    *     this one may be saved again later

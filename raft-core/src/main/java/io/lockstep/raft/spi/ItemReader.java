@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /**
  * Reads the items of an {@link ItemWriter}. Allocates memory only for bytes that the source has
- * delivered, never for a length, which may be damaged. Owned by one thread.
+ * delivered. It never allocates based on a length field, which may be corrupt. Owned by one thread.
  */
 public final class ItemReader {
   private static final int LENGTH_BYTES = 4;

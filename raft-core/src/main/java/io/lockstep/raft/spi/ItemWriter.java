@@ -11,10 +11,7 @@ import java.io.IOException;
  * items always give the same chunks. Owned by one thread.
  */
 public final class ItemWriter {
-  /**
-   * The writer passes its buffer to the sink after the item with which the buffer reaches this
-   * length.
-   */
+  /** After each item, the writer flushes its buffer if the buffer has at least this many bytes. */
   public static final int CHUNK_BYTES_AIM = 128 << 10;
 
   public static final int ITEM_BYTES_MAX = 256 << 20;
@@ -38,7 +35,7 @@ public final class ItemWriter {
 
   public void end() throws IOException {
     int length = buffer.size() - start - LENGTH_BYTES;
-    Invariant.check(start >= 0 && length <= ITEM_BYTES_MAX, "an item has a bounded length");
+    Invariant.check(start >= 0 && length <= ITEM_BYTES_MAX, "item not begun, or too long");
     buffer.patchI32(start, length);
     start = -1;
     if (buffer.size() >= CHUNK_BYTES_AIM) {
@@ -48,7 +45,7 @@ public final class ItemWriter {
 
   /** Passes all complete items to the sink. Must be called after the last item. */
   public void flush() throws IOException {
-    Invariant.check(start < 0, "the last item has ended");
+    Invariant.check(start < 0, "the last item must be ended before a flush");
     int size = buffer.size();
     for (int from = 0; from < size; from += ChunkSink.CHUNK_BYTES_MAX) {
       int toExclusive = Math.min(size, from + ChunkSink.CHUNK_BYTES_MAX);

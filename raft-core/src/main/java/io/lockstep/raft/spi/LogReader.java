@@ -10,7 +10,7 @@ import java.util.List;
 public interface LogReader {
   /**
    * Reads the entries from {@code from} on, in order, with about {@code bytesMax} bytes in all.
-   * Returns at least one entry, and none from {@code toExclusive} on. All entries of the range must
+   * Returns at least one entry, and stops before {@code toExclusive}. All entries of the range must
    * exist.
    */
   List<Entry> read(long from, long toExclusive, int bytesMax) throws IOException;

@@ -11,13 +11,13 @@ import java.util.List;
  */
 public interface LogStore extends LogReader, AutoCloseable {
   /**
-   * The last entry. If the log has no entries: the entry given to the last {@link #resetTo}, or
+   * The last entry. For an empty log, returns the entry given to the last {@link #resetTo}, or
    * {@link EntryId#NONE}.
    */
   EntryId last();
 
   /**
-   * The index of the first entry. If the log has no entries: the index of the next entry to be
+   * The index of the first entry. For an empty log, returns the index of the next entry to be
    * appended. Earlier entries must be in a snapshot. The store cannot distinguish compacted entries
    * from lost ones, so the node compares this index with the newest snapshot at every start.
    */
@@ -32,8 +32,8 @@ public interface LogStore extends LogReader, AutoCloseable {
   int append(List<Entry> entries) throws IOException;
 
   /**
-   * Removes the entries from {@code fromIndex} on. A restart can bring them back until other
-   * entries were appended and forced.
+   * Removes the entries from {@code fromIndex} on. They may reappear after a restart, unless new
+   * entries have been appended and forced since.
    */
   void truncateFrom(long fromIndex) throws IOException;
 
@@ -46,7 +46,7 @@ public interface LogStore extends LogReader, AutoCloseable {
   void compactTo(long firstKept) throws IOException;
 
   /**
-   * Replaces the log by one without entries that continues after {@code last}. Durable when this
+   * Replaces the log with an empty one that continues after {@code last}. Durable when this
    * returns; a crash leaves the old log or the new one.
    *
    * @param last the last entry of a durable snapshot
@@ -61,8 +61,8 @@ public interface LogStore extends LogReader, AutoCloseable {
   int segments();
 
   /**
-   * Returns when all appended entries survive a power cut, and all truncations before the last
-   * append. After a failure, never retry.
+   * Blocks until all appended entries would survive a power failure. Truncations made before the
+   * last append become durable too. Never retry this call after a failure.
    */
   void force() throws IOException;
 
@@ -74,18 +74,21 @@ public interface LogStore extends LogReader, AutoCloseable {
 
   /**
    * Records which entries were forced, so that the next start can distinguish a torn tail (a write
-   * that a crash has cut off) from damage. Does not force the record. Call this after a {@link
-   * #force}, when there is no other work.
+   * that a crash has cut off) from damage. The marker itself is not forced to disk. Call this after
+   * a {@link #force}, when there is no other work.
    */
   void markForced() throws IOException;
 
   /**
-   * The room on the disk. While it is not {@link Room#AMPLE}, this call also lets the store try
-   * again to reserve space, at most once a second.
+   * The level of free space on the disk. While it is not {@link Room#AMPLE}, this call also lets
+   * the store try again to reserve space, at most once a second.
    */
   Room room() throws IOException;
 
-  /** Whether only this store changes {@link #room}. If not, other files can fill the disk. */
+  /**
+   * Whether only this store's own writes can change {@link #room}. If false, other files can use up
+   * the space, so the caller must poll it.
+   */
   default boolean keepsRoom() {
     return true;
   }
@@ -93,7 +96,7 @@ public interface LogStore extends LogReader, AutoCloseable {
   @Override
   void close() throws IOException;
 
-  /** The room for more entries, from the most to the least. A full disk is not a failure. */
+  /** The levels of free space for new entries, from most to least. A full disk is not a failure. */
   enum Room {
     AMPLE,
     /** Only the reserve is left: writes that need more space must be refused. */

@@ -6,8 +6,8 @@ import io.lockstep.raft.Invariant;
 /**
  * Records that a node has lost durable entries, which it may have acknowledged. Until the repair
  * ends, the node grants no vote and starts no election, because an election could otherwise lose
- * committed entries. The repair ends when the node's log durably has all entries up to the commit
- * index of a leader, in that leader's term.
+ * committed entries. The repair ends when the node has caught up with a leader: its durable log
+ * matches the leader's up to the last index that the leader reported in its first read index reply.
  *
  * @param kept the last entry before the loss
  * @param seenUpTo the highest index found on the disk; the lost entries may have gone further

@@ -8,12 +8,14 @@ import org.jspecify.annotations.Nullable;
  * node stops.
  */
 public interface RepairStore {
-  /** Null if the node is not under repair. */
+  /** Returns the pending repair; null if the node is not under repair. */
   @Nullable PendingRepair load() throws IOException;
 
-  /** Durable when this returns. Called before the damaged entries are dropped. */
+  /** Durably records the start of a repair. Called before the damaged entries are dropped. */
   void begin(PendingRepair repair) throws IOException;
 
-  /** Durable when this returns. Called only when the replaced entries are durable. */
+  /**
+   * Durably records the end of the repair. Called only when the replacement entries are durable.
+   */
   void end() throws IOException;
 }

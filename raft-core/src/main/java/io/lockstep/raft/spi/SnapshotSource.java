@@ -19,8 +19,8 @@ public interface SnapshotSource extends ChunkSource, AutoCloseable {
   @Nullable Bytes next() throws IOException;
 
   /**
-   * As {@link #next()}, but writes the chunk with its length to {@code target} instead of copying
-   * it.
+   * As {@link #next()}, but writes the chunk's length and bytes to {@code target}, which lets an
+   * implementation avoid a copy.
    *
    * @return the chunk's length; 0 at the end, where nothing is written
    */

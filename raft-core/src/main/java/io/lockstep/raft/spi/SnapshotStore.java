@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Stores the newest snapshot of a node, and at most one snapshot that is being received. A crash
  * leaves the old snapshot or the new one.
  *
- * <p>The node's thread for long disk work (the bulk loop) calls {@link #save} and {@link #open}.
- * The transport's thread for files calls {@link #receive}, and the log thread calls {@link
- * #install}. Any thread may call {@link #newest}.
+ * <p>The node's bulk loop, which does slow disk work, calls {@link #save} and {@link #open}. The
+ * transport's file thread calls {@link #receive}, and the log thread calls {@link #install}. Any
+ * thread may call {@link #newest}.
  *
  * <p>After a {@link NoSpaceException} the existing snapshot is still there, and the operation may
  * be tried again. After any other {@link IOException} of {@link #save}, {@link #install} or a
@@ -21,8 +21,9 @@ public interface SnapshotStore extends AutoCloseable {
   @Nullable SnapshotMeta newest();
 
   /**
-   * The header of the newest snapshot when the store was opened, even if the rest of that snapshot
-   * is damaged. Use the header only for the membership. Null if no header could be read.
+   * The header of the snapshot that was the newest when the store was opened. The rest of that
+   * snapshot may be damaged, so use the header only to get the membership. Null if no header could
+   * be read.
    */
   default @Nullable SnapshotMeta newestHeader() {
     return newest();

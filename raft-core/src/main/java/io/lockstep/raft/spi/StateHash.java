@@ -9,7 +9,8 @@ public interface StateHash {
   int format();
 
   /**
-   * Equal for equal states. The time needed depends on the changes since the last computed hash.
+   * Computes the hash, which is equal for equal states. The cost depends on how much has changed
+   * since the last computed hash.
    */
   long value();
 

@@ -25,7 +25,7 @@ public interface Transport {
   void send(NodeId to, Message message);
 
   /**
-   * Sends a message of the service, such as a forwarded request. It arrives at most once.
+   * Sends an application-level message, such as a forwarded request. It arrives at most once.
    *
    * @return false if it was certainly not sent
    */
@@ -35,7 +35,7 @@ public interface Transport {
    * Sets the current membership.
    *
    * @param since the log entry that contains {@code membership}. If two nodes know different
-   *     memberships, the membership with the later entry is valid.
+   *     memberships, the one with the later entry wins.
    * @param others all nodes that this node may exchange messages with; other connections are closed
    */
   default void members(EntryId since, Membership membership, List<NodeId> others) {}
@@ -44,8 +44,8 @@ public interface Transport {
   boolean connected(NodeId peer);
 
   /**
-   * Sends a snapshot on a connection of its own, so that no message waits for it. Returns at once.
-   * {@code snapshot} is read and closed on the transport's thread for files.
+   * Sends a snapshot on a separate connection, so that it does not delay messages. Returns at once.
+   * {@code snapshot} is read and closed on the transport's file thread.
    *
    * @param term the sender's term
    * @param done called exactly once, unless the transport is closed
@@ -76,7 +76,7 @@ public interface Transport {
 
     /**
      * Whether this node knew the latest committed membership at some time in the last {@code
-     * millis}. If not, a peer that this node does not list may be a member nevertheless.
+     * millis}. If not, a peer that is unknown to this node may still be a member.
      */
     default boolean confirmedWithin(long millis) {
       return true;
@@ -84,7 +84,7 @@ public interface Transport {
 
     /**
      * Another member begins to send a snapshot. Only one is received at a time. This method and
-     * those of the sink are called on the transport's thread for files.
+     * those of the sink are called on the transport's file thread.
      *
      * @param term the sender's term
      * @return the sink for the chunks, which will be finished or aborted; null to refuse the
@@ -95,7 +95,9 @@ public interface Transport {
       return null;
     }
 
-    /** The sink is finished. The sender gets its confirmation after this call. */
+    /**
+     * Called after {@link SnapshotSink#finish}. The sender gets its confirmation after this call.
+     */
     default void onSnapshotReceived(NodeId from, long term, SnapshotMeta meta) {
       throw new IllegalStateException("a refused snapshot was received");
     }

@@ -27,8 +27,8 @@ public final class UnreadableSnapshotException extends IOException {
   }
 
   /**
-   * Reports that {@code part} has format {@code found}, and that {@code known} is the latest format
-   * that this program reads.
+   * Creates the exception for a {@code part} in format {@code found}, when this program reads only
+   * formats up to {@code known}.
    */
   public static UnreadableSnapshotException newer(String part, long found, long known) {
     return new UnreadableSnapshotException(
