@@ -72,7 +72,7 @@ public final class ByteReader {
       value |= (long) (next & 0x7f) << shift;
       if (next < 0x80) {
         if (next == 0 && shift > 0) {
-          throw new Malformed("a varint has no empty last byte");
+          throw new Malformed("a multi-byte varint must not end in a zero byte");
         }
         return value;
       }

@@ -47,10 +47,10 @@ public final class ByteWriter {
     return this;
   }
 
-  /** An unsigned LEB128 number; {@code value} is not negative. */
+  /** Writes an unsigned LEB128 number; {@code value} must not be negative. */
   public ByteWriter varint(long value) {
     if (value < 0) {
-      throw new IllegalArgumentException("a varint is not negative: " + value);
+      throw new IllegalArgumentException("a varint must not be negative: " + value);
     }
     long remaining = value;
     while (remaining >= 0x80) {
@@ -60,7 +60,7 @@ public final class ByteWriter {
     return u8((int) remaining);
   }
 
-  /** A length and that many bytes. */
+  /** Writes the length as a varint, then the bytes. */
   public ByteWriter bytes(Bytes value) {
     varint(value.length());
     reserve(value.length());
@@ -69,14 +69,14 @@ public final class ByteWriter {
     return this;
   }
 
-  /** A length and that many bytes of UTF-8. */
+  /** Writes the length in bytes as a varint, then the text as UTF-8. */
   public ByteWriter text(String value) {
     byte[] encoded = value.getBytes(StandardCharsets.UTF_8);
     varint(encoded.length);
     return raw(encoded, 0, encoded.length);
   }
 
-  /** Bytes without a length. */
+  /** Writes bytes without a length prefix. */
   public ByteWriter raw(byte[] source, int from, int length) {
     reserve(length);
     System.arraycopy(source, from, array, size, length);
@@ -84,7 +84,7 @@ public final class ByteWriter {
     return this;
   }
 
-  /** Overwrites four bytes that were written before, as for a length that was not known yet. */
+  /** Overwrites four bytes that were written before, for example to fill in a length afterwards. */
   public ByteWriter patchI32(int position, int value) {
     INT.set(array, position, value);
     return this;
@@ -107,7 +107,7 @@ public final class ByteWriter {
     return Bytes.wrap(toArray());
   }
 
-  /** Starts again at the beginning and keeps the capacity. */
+  /** Discards the contents and keeps the capacity. */
   public void clear() {
     size = 0;
   }

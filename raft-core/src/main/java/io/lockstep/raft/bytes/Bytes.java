@@ -61,7 +61,7 @@ public final class Bytes implements Comparable<Bytes> {
     System.arraycopy(array, 0, target, position, array.length);
   }
 
-  /** A read-only view without copy. */
+  /** A read-only view; the bytes are not copied. */
   public ByteBuffer asBuffer() {
     return ByteBuffer.wrap(array).asReadOnlyBuffer();
   }
@@ -76,7 +76,7 @@ public final class Bytes implements Comparable<Bytes> {
         && Arrays.equals(array, 0, prefix.array.length, prefix.array, 0, prefix.array.length);
   }
 
-  /** The bytes themselves, for readers in this package that change nothing. */
+  /** The backing array. Callers must not modify it. */
   byte[] shared() {
     return array;
   }
@@ -103,7 +103,7 @@ public final class Bytes implements Comparable<Bytes> {
     return hash;
   }
 
-  /** The text where it is printable ASCII, with other bytes as {@code \xNN}. */
+  /** Shows printable ASCII as is, and other bytes as {@code \xNN}. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder(array.length);

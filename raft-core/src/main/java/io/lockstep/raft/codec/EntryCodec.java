@@ -8,8 +8,8 @@ import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
 
 /**
- * Encodes a log entry. The format has no version: messages and journal records have one. An encoded
- * entry is never longer than {@link Entry#weightBytes}.
+ * Encodes a log entry. The format has no version of its own, because the enclosing message or
+ * journal record has one. An encoded entry is never longer than {@link Entry#weightBytes}.
  */
 public final class EntryCodec {
   /** The size of the smallest entry: one byte for each number and for the payload's length. */

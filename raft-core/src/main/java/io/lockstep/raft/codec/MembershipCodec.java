@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes a {@link Membership}, as log entries and snapshots hold it. Decoding accepts only what
- * {@link #encode} writes, and throws {@link Malformed} for anything else.
+ * Encodes a {@link Membership} for log entries and snapshots. Decoding accepts only what {@link
+ * #encode} writes, and throws {@link Malformed} for anything else.
  */
 public final class MembershipCodec {
   /** The format version. Earlier ones were never released. */

@@ -6,7 +6,7 @@ import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
 
-/** Encodes the description of a snapshot, for its file and for sending it. */
+/** Encodes a {@link SnapshotMeta} for snapshot files and snapshot transfers. */
 public final class SnapshotMetaCodec {
   private static final int VERSION = 1;
 
@@ -30,7 +30,7 @@ public final class SnapshotMetaCodec {
     EntryId last = new EntryId(source.varint(), source.varint());
     long clusterTimeMillis = source.varint();
     if (last.index() == 0 || last.term() == 0) {
-      throw new Malformed("a snapshot stands for entries");
+      throw new Malformed("the last index and term of a snapshot must be positive");
     }
     return new SnapshotMeta(last, clusterTimeMillis, MembershipCodec.decode(source.bytes()));
   }

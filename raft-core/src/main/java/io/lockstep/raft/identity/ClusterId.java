@@ -24,8 +24,9 @@ public record ClusterId(String text) implements Comparable<ClusterId> {
   }
 
   /**
-   * The id of the cluster that these data directories form: the first half of the SHA-256 of the
-   * sorted storage ids, each followed by a line feed. So all founders compute the same id.
+   * Computes the id of the cluster that these data directories form. It is the first half of the
+   * SHA-256 of the sorted storage ids, each followed by a line feed. So all founders compute the
+   * same id.
    */
   public static ClusterId formedBy(Collection<StorageId> storages) {
     TreeSet<StorageId> sorted = new TreeSet<>(storages);

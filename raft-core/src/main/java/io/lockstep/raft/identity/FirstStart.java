@@ -88,7 +88,7 @@ public sealed interface FirstStart {
   /** The introduction of a node without a cluster. */
   static Introduction introduction(
       Identity own, SortedSet<NodeId> nodes, SortedMap<NodeId, Introduction> answers) {
-    Invariant.check(!own.hasCluster(), "a node without a cluster");
+    Invariant.check(!own.hasCluster(), "the node must not belong to a cluster yet");
     return new Introduction(own.node(), own.storage(), null, nodes, knownStorages(own, answers));
   }
 

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The identity stored in a data directory. It has no cluster until the first start forms or joins
- * one, and keeps that cluster for ever. It is durable before the node grants any vote.
+ * one, and never changes its cluster after that. It is durable before the node grants any vote.
  *
  * @param node the id of the node
  * @param storage the id of this data directory
  * @param cluster null before the first start
- * @param members the storage ids of the first members, including this one; empty before the first
+ * @param members the storage ids of the founders, including this node; empty before the first
  *     start. Immutable.
  * @param startNumber how often a node was started on this directory
  */
@@ -28,7 +28,7 @@ public record Identity(
   public Identity {
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
     if (startNumber < 0) {
-      throw new IllegalArgumentException("a start number is not negative: " + startNumber);
+      throw new IllegalArgumentException("the start number must not be negative: " + startNumber);
     }
     if (cluster == null) {
       if (!members.isEmpty()) {
@@ -55,7 +55,10 @@ public record Identity(
     return cluster != null;
   }
 
-  /** This directory as a member of {@code joined}. It must not belong to a cluster yet. */
+  /**
+   * Returns a copy that belongs to the cluster {@code joined}. This identity must not belong to a
+   * cluster yet.
+   */
   public Identity join(ClusterId joined, SortedMap<NodeId, StorageId> joinedMembers) {
     Invariant.check(!hasCluster(), "a directory joins one cluster only");
     return new Identity(node, storage, joined, joinedMembers, startNumber);

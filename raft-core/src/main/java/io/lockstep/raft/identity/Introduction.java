@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node introduces itself to a peer.
+ * The information that a node sends to a peer to identify itself.
  *
  * @param storage the storage id of its data directory
  * @param cluster null before the first start of the cluster
@@ -27,15 +27,15 @@ public record Introduction(
   public Introduction {
     nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
     storages = Collections.unmodifiableSortedMap(new TreeMap<>(storages));
-    require(nodes.contains(node), "a node lists itself");
-    require(storage.equals(storages.get(node)), "a node knows its own storage id");
-    require(nodes.containsAll(storages.keySet()), "storage ids belong to listed nodes");
+    require(nodes.contains(node), "a node must list itself");
+    require(storage.equals(storages.get(node)), "a node must list its own storage id");
+    require(nodes.containsAll(storages.keySet()), "storage ids must belong to listed nodes");
     require(
         cluster == null || storages.size() == nodes.size(),
-        "a member knows the storage id of every member");
+        "a member must list the storage id of every member");
   }
 
-  /** How a member of a formed cluster introduces itself. */
+  /** Returns the introduction of a node that already belongs to a cluster. */
   public static Introduction of(Identity formed) {
     return new Introduction(
         formed.node(),

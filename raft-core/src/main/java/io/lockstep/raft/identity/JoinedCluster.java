@@ -5,8 +5,8 @@ import io.lockstep.raft.NodeId;
 import java.util.List;
 
 /**
- * The cluster that a node joined after the first start, as a member described it. This is enough to
- * apply the log from its first entry, and to reach a member.
+ * Describes an existing cluster that a node has joined. A member supplied this information. It is
+ * enough to apply the log from its first entry, and to reach a member.
  *
  * @param founders the voters at the first start of the cluster
  * @param members the contacts of all members when the node joined, including the node itself

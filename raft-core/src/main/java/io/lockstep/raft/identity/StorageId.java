@@ -4,7 +4,7 @@ import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 
 /**
- * The id of a data directory: 128 random bits, drawn when the directory is created. If a node
+ * The id of a data directory: 128 random bits, generated when the directory is created. If a node
  * returns with another storage id, it has lost its data, including the votes that it granted.
  *
  * @param text 32 lower-case hexadecimal digits
@@ -19,7 +19,9 @@ public record StorageId(String text) implements Comparable<StorageId> {
     }
   }
 
-  /** Draws a new id. {@code source} must be a {@code SecureRandom}, except in simulations. */
+  /**
+   * Generates a random id. {@code source} must be a {@code SecureRandom}, except in simulations.
+   */
   public static StorageId draw(RandomGenerator source) {
     byte[] bits = new byte[BYTES];
     source.nextBytes(bits);
