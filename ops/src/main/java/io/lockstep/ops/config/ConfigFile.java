@@ -67,8 +67,7 @@ final class ConfigFile {
     if (malformed) {
       // The text ends before the first malformed byte.
       int line = LINE_END.split(text, -1).length;
-      throw wrong(
-          line, "the file is not encoded as UTF-8 (it may be Latin-1): save it as UTF-8");
+      throw wrong(line, "the file is not encoded as UTF-8 (it may be Latin-1): save it as UTF-8");
     }
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }

@@ -225,8 +225,7 @@ non-sealed class Follower extends Role {
     List<Entry> fresh = known == 0 ? entries : List.copyOf(entries.subList(known, entries.size()));
     long from = fresh.getFirst().index();
     if (from <= log.lastIndex()) {
-      Invariant.check(
-          from > matched, "matched entries must not be truncated (3.5)", from, matched);
+      Invariant.check(from > matched, "matched entries must not be truncated (3.5)", from, matched);
       member.truncateFrom(from);
     }
     member.append(fresh);

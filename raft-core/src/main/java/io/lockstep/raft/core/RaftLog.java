@@ -169,8 +169,7 @@ class RaftLog {
    */
   void flushed(long leaderTerm, EntryId upTo) {
     if (notTruncatedAfter(leaderTerm) && upTo.index() > start.index()) {
-      Invariant.check(
-          holds(upTo), "a flushed entry must be in the log", upTo.index(), lastIndex());
+      Invariant.check(holds(upTo), "a flushed entry must be in the log", upTo.index(), lastIndex());
       flushed = Math.max(flushed, upTo.index());
       evict();
     }

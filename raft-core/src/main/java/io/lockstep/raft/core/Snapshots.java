@@ -24,8 +24,8 @@ class Snapshots {
   private final SnapshotOptions options;
 
   /**
-   * Sampled log positions, oldest first. {@link #addMark} uses them to convert a byte limit
-   * to an index.
+   * Sampled log positions, oldest first. {@link #addMark} uses them to convert a byte limit to an
+   * index.
    */
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
 

@@ -180,8 +180,7 @@ final class JournalRecovery {
     damage = found;
   }
 
-  private boolean tryReplay(JournalReplay replay, Segment segment, long limit)
-      throws IOException {
+  private boolean tryReplay(JournalReplay replay, Segment segment, long limit) throws IOException {
     try {
       replay.read(segment, limit);
       return true;
