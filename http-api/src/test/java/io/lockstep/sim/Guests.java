@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /** The guests of a run, with the latch and the period that they use at present. */
 final class Guests {
   private static final int FIRST_INDEX = 2_000;
-  private static final int PLACE_GUESTS = 3;
+  private static final int LOCK_GUESTS = 3;
   private static final int GATE_GUESTS = 3;
   private static final int TOGETHER_GUESTS = 3;
 
@@ -22,19 +22,19 @@ final class Guests {
   Guests(SystemWorkload workload, Consumer<Offer> tally) {
     this.tally = tally;
     Set<Offer> offers = Offer.of(workload.cluster().settings().seed());
-    EnumSet<Offer> forPlaceGuests = Offer.forPlaceGuests(offers);
+    EnumSet<Offer> forLockGuests = Offer.forLockGuests(offers);
     EnumSet<Offer> forGateGuests = Offer.forGateGuests(offers);
     EnumSet<Offer> forTogetherGuests = Offer.forTogetherGuests(offers);
-    for (int i = 0; i < PLACE_GUESTS && !forPlaceGuests.isEmpty(); i++) {
-      guests.add(new PlaceGuest(workload, FIRST_INDEX + i, forPlaceGuests));
+    for (int i = 0; i < LOCK_GUESTS && !forLockGuests.isEmpty(); i++) {
+      guests.add(new LockGuest(workload, FIRST_INDEX + i, forLockGuests));
     }
     for (int i = 0; i < GATE_GUESTS && !forGateGuests.isEmpty(); i++) {
-      guests.add(new GateGuest(workload, FIRST_INDEX + PLACE_GUESTS + i, forGateGuests));
+      guests.add(new GateGuest(workload, FIRST_INDEX + LOCK_GUESTS + i, forGateGuests));
     }
     for (int i = 0; i < TOGETHER_GUESTS && !forTogetherGuests.isEmpty(); i++) {
       guests.add(
           new TogetherGuest(
-              workload, FIRST_INDEX + PLACE_GUESTS + GATE_GUESTS + i, forTogetherGuests));
+              workload, FIRST_INDEX + LOCK_GUESTS + GATE_GUESTS + i, forTogetherGuests));
     }
   }
 
@@ -68,6 +68,6 @@ final class Guests {
 
   /** Returns a guest to which an election may be transferred. */
   static String candidate(int number) {
-    return "g" + (FIRST_INDEX + number % PLACE_GUESTS);
+    return "g" + (FIRST_INDEX + number % LOCK_GUESTS);
   }
 }

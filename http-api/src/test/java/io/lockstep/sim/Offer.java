@@ -21,7 +21,7 @@ enum Offer {
   TOGETHER,
   DELAYS;
 
-  private static final EnumSet<Offer> PLACE_OFFERS = EnumSet.range(SHARED_LOCKS, ELECTIONS);
+  private static final EnumSet<Offer> LOCK_OFFERS = EnumSet.range(SHARED_LOCKS, ELECTIONS);
   private static final EnumSet<Offer> GATE_OFFERS = EnumSet.range(LATCHES, FENCES);
 
   /** Returns the offers of a run. Half of all runs have none. */
@@ -38,9 +38,9 @@ enum Offer {
     return selected;
   }
 
-  /** Returns the offers for {@link PlaceGuest}: locks, tickets, semaphores and elections. */
-  static EnumSet<Offer> forPlaceGuests(Set<Offer> selected) {
-    return common(PLACE_OFFERS, selected);
+  /** Returns the offers for {@link LockGuest}: locks, tickets, semaphores and elections. */
+  static EnumSet<Offer> forLockGuests(Set<Offer> selected) {
+    return common(LOCK_OFFERS, selected);
   }
 
   /** Returns the offers for {@link GateGuest}: latches, periods, worker ids and fences. */

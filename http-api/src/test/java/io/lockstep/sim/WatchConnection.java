@@ -152,7 +152,7 @@ final class WatchConnection implements WatchOutput {
   }
 
   @Override
-  public void cut() {
+  public void abort() {
     end();
   }
 

@@ -35,7 +35,7 @@ public record StateAgreement(
   }
 
   /** Whether the node may answer requests from its state. */
-  public boolean serves() {
+  public boolean mayServe() {
     return verdict == Verdict.AGREED;
   }
 }

@@ -230,7 +230,7 @@ public final class KvView {
       int scannedMax,
       @Nullable Authorization reader) {
     List<LeaseView> items = new ArrayList<>();
-    MapCursor<LeaseId, Lease> cursor = state.leases().running(after);
+    MapCursor<LeaseId, Lease> cursor = state.leases().live(after);
     Lease lease = cursor.nextValue();
     LeaseId last = after;
     for (int scanned = 0; lease != null; scanned++) {
@@ -270,7 +270,7 @@ public final class KvView {
    * Returns the failure for a lease that is not alive: {@link Failure.LeaseEnded}, or {@link
    * Failure.LeaseNotFound} if it never existed.
    */
-  public Failure leaseAbsence(LeaseId lease) {
+  public Failure missingLeaseFailure(LeaseId lease) {
     return LockResults.of(state, latestMillis).missingLeaseFailure(lease, state.appliedIndex());
   }
 

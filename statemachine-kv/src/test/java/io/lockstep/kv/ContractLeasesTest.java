@@ -140,7 +140,7 @@ class ContractLeasesTest {
   void lastEndedLeasesAreRememberedIfManyEndTogether() {
     LeaseId early = cluster.lease(1_000);
     cluster.after(1_001).tick();
-    assertEquals(new LeaseEnded(early, 1), cluster.view().leaseAbsence(early));
+    assertEquals(new LeaseEnded(early, 1), cluster.view().missingLeaseFailure(early));
     List<LeaseId> leases = new ArrayList<>();
     for (int i = 0; i < 10_003; i++) {
       LeaseId lease = cluster.lease(5_000);
@@ -150,11 +150,11 @@ class ContractLeasesTest {
     long before = cluster.revision();
     cluster.after(5_001).tick();
     assertEquals(before + 10_003, cluster.revision());
-    assertEquals(new LeaseEnded(early, 0), cluster.view().leaseAbsence(early));
+    assertEquals(new LeaseEnded(early, 0), cluster.view().missingLeaseFailure(early));
     for (int i = 0; i < leases.size(); i++) {
       long revision = i < 3 ? 0 : before + 1 + i;
       LeaseId lease = leases.get(i);
-      assertEquals(new LeaseEnded(lease, revision), cluster.view().leaseAbsence(lease));
+      assertEquals(new LeaseEnded(lease, revision), cluster.view().missingLeaseFailure(lease));
     }
   }
 
@@ -170,8 +170,8 @@ class ContractLeasesTest {
     assertEquals(new LeaseEnded(lease, 1), cluster.apply(new LeaseRevoke(lease)));
     LeaseId unknown = new LeaseId(cluster.nextIndex() + 5, 3);
     assertEquals(new Refused(new LeaseNotFound(unknown)), cluster.renewLease(unknown));
-    assertEquals(new LeaseNotFound(unknown), cluster.view().leaseAbsence(unknown));
-    assertEquals(new LeaseEnded(lease, 1), cluster.view().leaseAbsence(lease));
+    assertEquals(new LeaseNotFound(unknown), cluster.view().missingLeaseFailure(unknown));
+    assertEquals(new LeaseEnded(lease, 1), cluster.view().missingLeaseFailure(lease));
   }
 
   @Test

@@ -118,7 +118,7 @@ class ContractLocksTest {
     assertEquals(own, granted.lease());
     cluster.apply(put("k", "v", own));
     cluster.apply(release("l", granted.token()));
-    assertInstanceOf(LeaseEnded.class, cluster.view().leaseAbsence(own));
+    assertInstanceOf(LeaseEnded.class, cluster.view().missingLeaseFailure(own));
     assertNull(cluster.value("k"), "the key on the lease ended with it");
   }
 

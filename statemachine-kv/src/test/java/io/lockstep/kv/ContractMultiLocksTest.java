@@ -305,7 +305,7 @@ class ContractMultiLocksTest {
     assertEquals(5_000, granted.expiresInMillis());
     cluster.after(5_001).tick();
     assertEquals(List.of(0L, 0L), holderTokens("xy"));
-    assertInstanceOf(LeaseEnded.class, cluster.view().leaseAbsence(granted.lease()));
+    assertInstanceOf(LeaseEnded.class, cluster.view().missingLeaseFailure(granted.lease()));
   }
 
   @Test

@@ -214,7 +214,7 @@ class ContractRestoreTest {
     TestMachine cluster = oldCluster.restored(0);
     assertEquals(
         new LeaseEnded(withoutKeys.lease(), cluster.revision()),
-        cluster.view().leaseAbsence(withoutKeys.lease()));
+        cluster.view().missingLeaseFailure(withoutKeys.lease()));
     assertNull(cluster.view().lease(withoutKeys.lease(), 0));
     assertEquals("v", cluster.value("k"));
     cluster.after(9_000).tick();
@@ -246,14 +246,14 @@ class ContractRestoreTest {
     assertEquals("v", cluster.value("k"));
     cluster.after(1).tick();
     assertNull(cluster.value("k"));
-    assertInstanceOf(LeaseEnded.class, cluster.view().leaseAbsence(lease));
+    assertInstanceOf(LeaseEnded.class, cluster.view().missingLeaseFailure(lease));
   }
 
   @Test
   void leaseGrantedAfterTheBackupIsReportedAsEnded() {
     TestMachine cluster = oldCluster.restored(0);
     LeaseId later = oldCluster.lease(10_000);
-    assertInstanceOf(LeaseEnded.class, cluster.view().leaseAbsence(later));
+    assertInstanceOf(LeaseEnded.class, cluster.view().missingLeaseFailure(later));
   }
 
   @Test

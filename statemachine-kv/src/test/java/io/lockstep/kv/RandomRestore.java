@@ -81,7 +81,7 @@ final class RandomRestore {
       long delayEnd = after.locks().require(lock.name()).delayEndMillis();
       assertTrue(delayEnd >= lock.delayEndMillis(), "no delay is shortened");
     }
-    var leases = before.leases().running();
+    var leases = before.leases().live();
     for (Lease lease = leases.nextValue(); lease != null; lease = leases.nextValue()) {
       Lease restored = after.leases().get(lease.id());
       if (restored == null) {

@@ -87,7 +87,7 @@ public final class Backups {
     protected void run() {
       AppliedSnapshot snapshot = capture;
       RequestRefusal refusal = snapshot == null ? RequestRefusal.SHUTTING_DOWN : null;
-      if (!coordinator.serves()) {
+      if (!coordinator.mayServe()) {
         refusal = RequestRefusal.DIVERGED;
       }
       if (refusal != null || snapshot == null || exchange.isOver()) {

@@ -89,7 +89,7 @@ public final class HealthResource implements Resource {
             "a leader has confirmed that this node's state is current",
             "no leader has confirmed yet that this node's state is current"),
         new Check("applied", lag <= LAG_MAX, lag + " committed entries not applied yet"),
-        new Check("state", coordinator.serves(), agreementDetail(status.state())),
+        new Check("state", coordinator.mayServe(), agreementDetail(status.state())),
         Check.of(
             "disk",
             coordinator.hasRoom(),

@@ -128,7 +128,7 @@ final class ElectionObserver implements WatchCallback {
   }
 
   @Override
-  public void cut() {
+  public void abort() {
     call.exchange().cut();
   }
 

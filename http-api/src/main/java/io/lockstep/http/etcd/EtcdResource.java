@@ -121,7 +121,7 @@ public final class EtcdResource implements Resource {
     String query = exchange.target().rawQuery();
     boolean local = query != null && List.of(query.split("&")).contains("serializable=true");
     String reason = "";
-    if (!node.coordinator().serves()) {
+    if (!node.coordinator().mayServe()) {
       reason = "ALARM CORRUPT";
     } else if (!local && node.coordinator().status().leader() == null) {
       reason = "RAFT NO LEADER";

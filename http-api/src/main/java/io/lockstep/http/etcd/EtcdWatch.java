@@ -138,7 +138,7 @@ final class EtcdWatch implements WatchCallback {
   }
 
   @Override
-  public void cut() {
+  public void abort() {
     stream.call().exchange().cut();
   }
 }

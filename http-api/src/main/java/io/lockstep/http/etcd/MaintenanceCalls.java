@@ -69,7 +69,7 @@ final class MaintenanceCalls {
     if (!coordinator.hasRoom()) {
       alarms.add(NO_SPACE);
     }
-    if (!coordinator.serves()) {
+    if (!coordinator.mayServe()) {
       alarms.add(CORRUPT);
     }
     alarms.removeIf(alarm -> !wanted.equals(NONE) && !wanted.equals(alarm));

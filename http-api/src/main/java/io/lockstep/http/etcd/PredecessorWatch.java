@@ -143,7 +143,7 @@ final class PredecessorWatch implements WatchCallback {
   }
 
   @Override
-  public void cut() {
+  public void abort() {
     cancel();
     call.exchange().cut();
   }

@@ -244,7 +244,7 @@ public final class LeasesResource implements Resource {
   private static void show(Exchange exchange, KvView view, LeaseId id, boolean attached) {
     LeaseView lease = view.lease(id, attached ? ATTACHED_MAX : 0, exchange.access().reader(view));
     if (lease == null) {
-      exchange.problem(Problems.of(view.leaseAbsence(id), null));
+      exchange.problem(Problems.of(view.missingLeaseFailure(id), null));
       return;
     }
     JsonWriter json = LeaseLabels.write(exchange.json().begin(), lease);

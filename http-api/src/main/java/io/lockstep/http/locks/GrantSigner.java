@@ -150,7 +150,7 @@ public final class GrantSigner {
 
     @Override
     protected void answered(@Nullable RequestRefusal refusal) {
-      boolean usable = refusal == null && coordinator.serves();
+      boolean usable = refusal == null && coordinator.mayServe();
       then.accept(usable ? signNow(names, lease) : SignedGrants.NOT_CONFIRMED);
     }
   }

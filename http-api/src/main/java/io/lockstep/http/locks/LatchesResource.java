@@ -166,7 +166,7 @@ public final class LatchesResource implements Resource {
 
     @Override
     protected void answered(@Nullable RequestRefusal refusal) {
-      RequestRefusal reason = coordinator.serves() ? refusal : RequestRefusal.DIVERGED;
+      RequestRefusal reason = coordinator.mayServe() ? refusal : RequestRefusal.DIVERGED;
       if (reason != null && reason != RequestRefusal.NOT_REACHED) {
         // The arrival is committed: only the wait failed.
         exchange().problem(Problems.of(reason).withOutcome(RequestOutcome.APPLIED));

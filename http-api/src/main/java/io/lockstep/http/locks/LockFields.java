@@ -84,7 +84,7 @@ final class LockFields {
 
   /** Writes a waiter for permits. */
   static void writePermitsWaiter(JsonWriter json, SemaphoreView.PermitWaiter waiter) {
-    writeWaiter(json.begin().field("permits", waiter.permits()), waiter.place());
+    writeWaiter(json.begin().field("permits", waiter.permits()), waiter.details());
   }
 
   private static void writeWaiter(JsonWriter json, LockView.WaiterView waiter) {

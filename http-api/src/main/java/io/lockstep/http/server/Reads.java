@@ -114,7 +114,7 @@ public final class Reads {
 
   private void readChecked(
       Exchange exchange, Consistency wanted, long atRevision, Reading reading) {
-    if (!coordinator.serves()) {
+    if (!coordinator.mayServe()) {
       throw new ProblemException(Problems.of(RequestRefusal.DIVERGED));
     }
     switch (wanted) {
@@ -229,7 +229,7 @@ public final class Reads {
     @Override
     protected void answered(@Nullable RequestRefusal refusal) {
       RequestRefusal reason =
-          refusal == null && !coordinator.serves() ? RequestRefusal.DIVERGED : refusal;
+          refusal == null && !coordinator.mayServe() ? RequestRefusal.DIVERGED : refusal;
       if (reason == null) {
         reading.run();
       } else {

@@ -93,7 +93,7 @@ final class ConfirmationReplies {
    * about to be released.
    */
   void confirmEarly(LeaseId lease, TicketId ticket) {
-    for (LockWait wait : waiting.serves() ? waiting.all(lease) : List.<LockWait>of()) {
+    for (LockWait wait : waiting.mayServe() ? waiting.all(lease) : List.<LockWait>of()) {
       if (ticket.equals(wait.ticket) && !wait.isAnswered() && !wait.reportInFlight) {
         report(wait, ticket, true, EARLY_REPORT_NANOS);
       }

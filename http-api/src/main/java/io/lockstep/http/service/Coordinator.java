@@ -103,7 +103,7 @@ public final class Coordinator {
    * the deadline, its outcome is unknown.
    */
   public void submit(Request request, long deadlineNanos, SubmissionCallback callback) {
-    if (serves()) {
+    if (mayServe()) {
       router.submit(request, deadlineNanos, callback);
     } else {
       callback.answer(new SubmissionResult.NotApplied(RequestRefusal.DIVERGED));
@@ -146,7 +146,7 @@ public final class Coordinator {
   public void read(long deadlineNanos, ReadCallback callback) {
     if (admission.isShuttingDown()) {
       callback.refused(RequestRefusal.SHUTTING_DOWN);
-    } else if (!serves()) {
+    } else if (!mayServe()) {
       callback.refused(RequestRefusal.DIVERGED);
     } else {
       reads.read(deadlineNanos, callback);
@@ -250,8 +250,8 @@ public final class Coordinator {
   }
 
   /** Whether this node may answer requests from its state: see {@link StateAgreement}. */
-  public boolean serves() {
-    return status().state().serves();
+  public boolean mayServe() {
+    return status().state().mayServe();
   }
 
   /** Whether this node is the leader but cannot commit its pending entries. */

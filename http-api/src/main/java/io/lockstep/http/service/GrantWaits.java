@@ -50,13 +50,13 @@ final class GrantWaits<W> {
   }
 
   /** Whether this node may answer requests from its state; false if the state has diverged. */
-  boolean serves() {
-    return parts.raft().status().state().serves();
+  boolean mayServe() {
+    return parts.raft().status().state().mayServe();
   }
 
   /** Admits and counts a client. Returns null on success, otherwise the reason for the refusal. */
   @Nullable RequestRefusal admit() {
-    if (!serves()) {
+    if (!mayServe()) {
       return RequestRefusal.DIVERGED;
     }
     if (count.incrementAndGet() > waitsMax) {

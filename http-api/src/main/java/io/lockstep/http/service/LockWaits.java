@@ -203,7 +203,7 @@ final class LockWaits implements Sweeper.Task {
   /** Compares a wait with the published state of its ticket. */
   private void check(LockWait wait, KvView view) {
     TicketId ticket = wait.ticket;
-    if (wait.phase != LockWait.Phase.WAITING || ticket == null || !waiting.serves()) {
+    if (wait.phase != LockWait.Phase.WAITING || ticket == null || !waiting.mayServe()) {
       return;
     }
     if (view.appliedIndex() < wait.queuedIndex) {
@@ -261,7 +261,7 @@ final class LockWaits implements Sweeper.Task {
     Timing timing = wait.timing;
     if (wait.acquire.leaseSource() instanceof LeaseSource.ExistingLease(LeaseId lease)
         && view.lease(lease, 0) == null) {
-      answer(wait, view.appliedIndex(), view.revision(), view.leaseAbsence(lease));
+      answer(wait, view.appliedIndex(), view.revision(), view.missingLeaseFailure(lease));
     } else if (timing != null) {
       Failure.LastBusyLock blocking = view.blockingHolder(wait.acquire);
       wait.answer(
@@ -385,7 +385,7 @@ final class LockWaits implements Sweeper.Task {
 
   @Override
   public boolean sweep(long nowNanos) {
-    if (!waiting.serves()) {
+    if (!waiting.mayServe()) {
       endAll(RequestRefusal.DIVERGED);
     }
     for (LockWait wait : waiting.all()) {

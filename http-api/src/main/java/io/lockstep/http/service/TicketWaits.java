@@ -178,7 +178,7 @@ final class TicketWaits implements Sweeper.Task {
 
   /** Ends the wait if its ticket is no longer queued. Ignores a state older than the last poll. */
   private void check(TicketWait wait, KvView view) {
-    if (waiting.serves() && view.appliedIndex() >= wait.polledIndex) {
+    if (waiting.mayServe() && view.appliedIndex() >= wait.polledIndex) {
       Result state = view.ticket(wait.ticket);
       if (!(state instanceof LockQueued)) {
         finish(wait, view.appliedIndex(), view.revision(), state);
@@ -204,7 +204,7 @@ final class TicketWaits implements Sweeper.Task {
 
   @Override
   public boolean sweep(long nowNanos) {
-    if (!waiting.serves()) {
+    if (!waiting.mayServe()) {
       endAll(RequestRefusal.DIVERGED);
     }
     KvView view = parts.views().get();

@@ -132,10 +132,10 @@ public final class CallbackWatch implements Watcher {
   }
 
   @Override
-  public void cut() {
+  public void abort() {
     if (phase != Phase.ENDED) {
       cancel();
-      callback.cut();
+      callback.abort();
     }
   }
 }

@@ -59,7 +59,7 @@ final class HttpWatchOutput implements WatchOutput {
   }
 
   @Override
-  public void cut() {
+  public void abort() {
     exchange.cut();
   }
 

@@ -138,7 +138,7 @@ public final class LongPoll implements Watcher {
   }
 
   @Override
-  public void cut() {
+  public void abort() {
     if (!ended) {
       end();
       exchange.cut();

@@ -74,7 +74,7 @@ public final class MultiWatchResource implements Resource {
     exchange.route("POST /v1/watch");
     exchange.query().finish();
     WatchFormat format = WatchResource.formatOf(exchange);
-    if (!coordinator.serves()) {
+    if (!coordinator.mayServe()) {
       throw new ProblemException(Problems.of(RequestRefusal.DIVERGED));
     }
     exchange.body(

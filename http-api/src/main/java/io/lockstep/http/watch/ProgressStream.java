@@ -11,5 +11,5 @@ sealed interface ProgressStream permits WatchStream, WatchGroup {
   boolean sendProgress(long nowNanos, long hubPosition, long progressNanos);
 
   /** Aborts the stream after an error. The client gets no closing message. */
-  void cut();
+  void abort();
 }

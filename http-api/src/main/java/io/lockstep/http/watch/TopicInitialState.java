@@ -50,7 +50,7 @@ final class TopicInitialState implements WatchInitialState {
     items++;
     switch (item) {
       case InitialStateItem.AsEvent(var event) -> WatchFrameWriter.write(out, event);
-      case InitialStateItem.Running(var lease) ->
+      case InitialStateItem.LiveLease(var lease) ->
           out.begin().field("type", "running").field("lease", lease.toString()).end();
     }
   }

@@ -32,5 +32,5 @@ public interface WatchCallback {
    * Aborts the response after an error in the watch. The callback must not send a closing message.
    * The watch is over.
    */
-  void cut();
+  void abort();
 }

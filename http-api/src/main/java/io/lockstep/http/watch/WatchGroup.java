@@ -81,10 +81,10 @@ final class WatchGroup implements ProgressStream {
   }
 
   @Override
-  public void cut() {
+  public void abort() {
     if (!over) {
       disconnected();
-      out.cut();
+      out.abort();
     }
   }
 
@@ -170,10 +170,10 @@ final class WatchGroup implements ProgressStream {
     }
 
     @Override
-    public void cut() {
+    public void abort() {
       if (!over) {
         over = true;
-        out.cut();
+        out.abort();
       }
     }
 

@@ -209,7 +209,7 @@ public final class WatchHub {
       forEachWatcher(watcher -> watcher.stopping(position));
       return;
     }
-    if (!coordinator.serves()) {
+    if (!coordinator.mayServe()) {
       forEachWatcher(Watcher::diverged);
       return;
     }
@@ -233,7 +233,7 @@ public final class WatchHub {
       return watcher.serve(view);
     } catch (RuntimeException e) {
       loop.failed(e);
-      watcher.cut();
+      watcher.abort();
       return 0;
     }
   }
@@ -259,12 +259,12 @@ public final class WatchHub {
   }
 
   private void sweep(long nowNanos) {
-    boolean serves = coordinator.serves();
-    if (hasWatchers && !serves) {
+    boolean mayServe = coordinator.mayServe();
+    if (hasWatchers && !mayServe) {
       wake();
     }
     long progressNanos =
-        hasWatchers && serves && isCurrent()
+        hasWatchers && mayServe && isCurrent()
             ? TimeUnit.MILLISECONDS.toNanos(progressMillis)
             : Long.MAX_VALUE;
     long compacted = coordinator.view().compactedRevision();
@@ -277,7 +277,7 @@ public final class WatchHub {
       return stream.sendProgress(nowNanos, position, progressNanos);
     } catch (RuntimeException e) {
       loop.failed(e);
-      stream.cut();
+      stream.abort();
       return false;
     }
   }
@@ -303,7 +303,7 @@ public final class WatchHub {
         action.accept(watcher);
       } catch (RuntimeException e) {
         loop.failed(e);
-        watcher.cut();
+        watcher.abort();
       }
     }
   }

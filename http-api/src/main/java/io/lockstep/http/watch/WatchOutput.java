@@ -43,7 +43,7 @@ public interface WatchOutput {
    * Closes the connection without ending the stream, so that the client sees that the stream is
    * incomplete.
    */
-  void cut();
+  void abort();
 
   /**
    * The current time. It is compared with the time that {@link WatchLoop} passes to {@code sweep},

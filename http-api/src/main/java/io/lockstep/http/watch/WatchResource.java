@@ -54,7 +54,7 @@ public final class WatchResource implements Resource {
       return;
     }
     exchange.refuseBody();
-    if (!coordinator.serves()) {
+    if (!coordinator.mayServe()) {
       throw new ProblemException(Problems.of(RequestRefusal.DIVERGED));
     }
     Bytes name = Keys.of(exchange, PREFIX);

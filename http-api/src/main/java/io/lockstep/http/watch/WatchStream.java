@@ -240,17 +240,17 @@ public final class WatchStream implements Watcher, ProgressStream {
    */
   private boolean cutOpenFrame() {
     if (openFrame != null) {
-      cut();
+      abort();
     }
     return phase == Phase.ENDED;
   }
 
   @Override
-  public void cut() {
+  public void abort() {
     if (phase != Phase.ENDED) {
       phase = Phase.ENDED;
       hub.remove(this);
-      out.cut();
+      out.abort();
     }
   }
 

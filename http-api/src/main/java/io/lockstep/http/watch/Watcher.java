@@ -37,5 +37,5 @@ sealed interface Watcher permits WatchStream, LongPoll, CallbackWatch {
   void stopping(long hubPosition);
 
   /** Aborts the watcher after an error. The client gets no closing message. */
-  void cut();
+  void abort();
 }

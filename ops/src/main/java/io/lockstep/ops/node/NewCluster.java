@@ -110,7 +110,7 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
     SnapshotMeta meta =
         new SnapshotMeta(last, state.clusterTimeMillis(), new Membership(List.of(id)));
     try (DataDirectory directory =
-        DataDirectory.open(root, id, () -> StorageId.draw(random), Disk.LOCAL)) {
+        DataDirectory.open(root, id, () -> StorageId.generate(random), Disk.LOCAL)) {
       createLog(directory, journal, last);
       try (SnapshotFiles snapshots =
           SnapshotFiles.open(

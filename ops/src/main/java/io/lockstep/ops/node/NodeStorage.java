@@ -51,7 +51,7 @@ final class NodeStorage {
         read(
             () ->
                 DataDirectory.open(
-                    config.data(), config.id(), () -> StorageId.draw(random), Disk.LOCAL));
+                    config.data(), config.id(), () -> StorageId.generate(random), Disk.LOCAL));
     Optional<DivergenceFile.Found> diverged =
         read(() -> Optional.ofNullable(directory.divergence().load()));
     if (diverged.isPresent()) {

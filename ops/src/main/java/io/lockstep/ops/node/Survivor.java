@@ -48,7 +48,7 @@ public record Survivor(RecoveredState origin, EntryId snapshot, EntryId last) {
       throw new StartupException(ExitCode.USAGE, root + " is not a data directory");
     }
     try (DataDirectory directory =
-        DataDirectory.open(root, id, () -> StorageId.draw(new SecureRandom()), Disk.LOCAL)) {
+        DataDirectory.open(root, id, () -> StorageId.generate(new SecureRandom()), Disk.LOCAL)) {
       requireValidState(root, directory);
       return read(directory, journal);
     } catch (IOException refused) {

@@ -25,7 +25,7 @@ class ClusterMarkerFileTest {
   @TempDir private Path parent;
 
   private static Identity member(int seed) {
-    StorageId storage = StorageId.draw(new Random(seed));
+    StorageId storage = StorageId.generate(new Random(seed));
     TreeMap<NodeId, StorageId> members = new TreeMap<>();
     members.put(N1, storage);
     return Identity.empty(N1, storage).join(ClusterId.formedBy(List.of(storage)), members);

@@ -78,7 +78,7 @@ class NewClusterTest {
   }
 
   private static DataDirectory reopened(Path data) throws Exception {
-    return DataDirectory.open(data, N1, () -> StorageId.draw(new SecureRandom()), Disk.LOCAL);
+    return DataDirectory.open(data, N1, () -> StorageId.generate(new SecureRandom()), Disk.LOCAL);
   }
 
   @Test
@@ -116,7 +116,7 @@ class NewClusterTest {
     make(data, 0);
     TreeSet<NodeId> three = new TreeSet<>(List.of(N1, new NodeId("n2"), new NodeId("n3")));
     NodeId n2 = new NodeId("n2");
-    Identity empty = Identity.empty(n2, StorageId.draw(new SecureRandom()));
+    Identity empty = Identity.empty(n2, StorageId.generate(new SecureRandom()));
     try (DataDirectory directory = reopened(data)) {
       TreeMap<NodeId, Introduction> heard = new TreeMap<>();
       heard.put(N1, Introduction.of(directory.identity()));

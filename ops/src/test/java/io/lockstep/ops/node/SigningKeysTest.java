@@ -36,7 +36,7 @@ class SigningKeysTest {
 
   private SigningKeys open(Disk disk) throws IOException {
     try (DataDirectory directory =
-        DataDirectory.open(root, N1, () -> StorageId.draw(new SecureRandom()), disk)) {
+        DataDirectory.open(root, N1, () -> StorageId.generate(new SecureRandom()), disk)) {
       return SigningKeys.open(directory.secret(), N1);
     }
   }

@@ -80,11 +80,11 @@ class SurvivorTest {
   /** Creates the data directory of a member, with the content that {@code filling} writes. */
   private void member(Filling filling) throws Exception {
     try (DataDirectory directory =
-        DataDirectory.open(data, N2, () -> StorageId.draw(RANDOM), Disk.LOCAL)) {
+        DataDirectory.open(data, N2, () -> StorageId.generate(RANDOM), Disk.LOCAL)) {
       TreeMap<NodeId, StorageId> members = new TreeMap<>();
-      members.put(new NodeId("n1"), StorageId.draw(RANDOM));
+      members.put(new NodeId("n1"), StorageId.generate(RANDOM));
       members.put(N2, directory.identity().storage());
-      members.put(new NodeId("n3"), StorageId.draw(RANDOM));
+      members.put(new NodeId("n3"), StorageId.generate(RANDOM));
       directory.join(directory.identity().join(ClusterId.formedBy(members.values()), members));
       try (SegmentedJournal log =
               SegmentedJournal.open(
@@ -191,7 +191,7 @@ class SurvivorTest {
 
   @Test
   void aDirectoryThatNeverBelongedToAClusterIsRefused() throws Exception {
-    DataDirectory.open(data, N2, () -> StorageId.draw(RANDOM), Disk.LOCAL).close();
+    DataDirectory.open(data, N2, () -> StorageId.generate(RANDOM), Disk.LOCAL).close();
     refused("belongs to no cluster");
   }
 
@@ -215,7 +215,7 @@ class SurvivorTest {
 
   private void member2() throws Exception {
     try (DataDirectory directory =
-            DataDirectory.open(data, N2, () -> StorageId.draw(RANDOM), Disk.LOCAL);
+            DataDirectory.open(data, N2, () -> StorageId.generate(RANDOM), Disk.LOCAL);
         SegmentedJournal log =
             SegmentedJournal.open(
                 new FileSegmentStore(directory.log(), Disk.LOCAL),

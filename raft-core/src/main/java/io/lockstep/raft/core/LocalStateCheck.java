@@ -43,7 +43,7 @@ final class LocalStateCheck {
   }
 
   boolean isTrusted() {
-    return agreement.serves();
+    return agreement.mayServe();
   }
 
   boolean diverged() {

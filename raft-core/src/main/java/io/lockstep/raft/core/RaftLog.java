@@ -21,7 +21,7 @@ class RaftLog {
    * {@link #evictUpTo} leaves this many bytes of entries in memory, so that a new leader seldom has
    * to read from its disk.
    */
-  static final int UNNEEDED_BYTES_KEPT = 512 << 10;
+  static final int TAIL_BYTES_RETAINED = 512 << 10;
 
   private final int tailBytesMax;
   private final TermStarts terms;
@@ -250,7 +250,7 @@ class RaftLog {
    * memory is full, the garbage collector would have to copy each of them.
    */
   void evictUpTo(long index) {
-    evict(index, UNNEEDED_BYTES_KEPT);
+    evict(index, TAIL_BYTES_RETAINED);
   }
 
   private void evict() {

@@ -22,7 +22,7 @@ public record StorageId(String text) implements Comparable<StorageId> {
   /**
    * Generates a random id. {@code source} must be a {@code SecureRandom}, except in simulations.
    */
-  public static StorageId draw(RandomGenerator source) {
+  public static StorageId generate(RandomGenerator source) {
     byte[] bits = new byte[BYTES];
     source.nextBytes(bits);
     return new StorageId(HexFormat.of().formatHex(bits));

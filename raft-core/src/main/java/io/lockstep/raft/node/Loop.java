@@ -2,7 +2,7 @@ package io.lockstep.raft.node;
 
 /**
  * Runs tasks one after the other on one thread, or in the simulator. Tasks must not block, except
- * on the log loop and the bulk loop.
+ * on the log loop and the snapshot loop.
  */
 public interface Loop {
   /** Runs {@code task} after all earlier ones. Callable from any thread. */

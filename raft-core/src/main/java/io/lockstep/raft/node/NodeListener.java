@@ -26,12 +26,12 @@ public interface NodeListener {
   /** The membership changed; the change may not be committed yet. On the raft loop. */
   default void membershipChanged(Membership membership) {}
 
-  /** A snapshot of this node's state is durable. On the bulk loop. */
+  /** A snapshot of this node's state is durable. On the snapshot loop. */
   default void snapshotTaken(SnapshotMeta meta, long bytes, long nanos) {}
 
   /**
    * A snapshot could not be written, received or read. The node will try again or take another one.
-   * On the bulk loop or the transport's file thread.
+   * On the snapshot loop or the transport's file thread.
    */
   default void snapshotFailed(IOException reason) {}
 

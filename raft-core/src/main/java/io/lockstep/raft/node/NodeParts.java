@@ -49,7 +49,7 @@ public record NodeParts<R>(
    * @param raft runs the core; never blocks
    * @param log writes the log and the hard state; waits for the disk
    * @param apply runs the state machine
-   * @param bulk writes and reads snapshots; may wait for the disk for seconds
+   * @param snapshots writes and reads snapshots; may wait for the disk for seconds
    */
-  public record Loops(Loop raft, Loop log, Loop apply, Loop bulk) {}
+  public record Loops(Loop raft, Loop log, Loop apply, Loop snapshots) {}
 }

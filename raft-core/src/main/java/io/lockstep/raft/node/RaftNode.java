@@ -480,7 +480,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
       case Effect.EndRepair _ -> log.add(new LogOperation.EndRepair());
       case Effect.RestoreSnapshot restore -> restore(restore.meta(), restore.keepsLog());
       case Effect.SendSnapshot send ->
-          parts.loops().bulk().execute(() -> transfers.send(send.to(), send.term()));
+          parts.loops().snapshots().execute(() -> transfers.send(send.to(), send.term()));
       case Effect.Send send -> parts.transport().send(send.to(), send.message());
       case Effect.Apply apply ->
           applier.add(
@@ -528,7 +528,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
     if (now.term() != before.term()) {
       completions.clearFlushTimes();
     }
-    applier.trust(now.state().serves());
+    applier.trust(now.state().mayServe());
     proposalsOpen = completions.openProposals() + completions.committedProposals();
     boolean changed =
         now.role() != before.role()

@@ -103,7 +103,8 @@ record Recovery(HardState hardState, RecoveredLog log) {
               + " in term "
               + term
               + "; this node could vote twice in one term, so it does not start. If the other"
-              + " members are a majority, replace this member by one with an empty data directory");
+              + " members are a majority, replace this member with a new one that has an empty"
+              + " data directory");
     }
   }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes snapshots of the state (thesis 5.1), one at a time. The apply loop decides when one is due;
- * the bulk loop writes it while further entries are applied.
+ * the snapshot loop writes it while further entries are applied.
  *
  * <h2>When a snapshot is due</h2>
  *
@@ -51,7 +51,7 @@ final class SnapshotTaker {
   private final StateMachine<?> stateMachine;
   private final SnapshotStore store;
   private final Loop apply;
-  private final Loop bulk;
+  private final Loop snapshotLoop;
   private final NodeClock clock;
   private final NodeListener listener;
   private final NodeFailure failure;
@@ -70,7 +70,7 @@ final class SnapshotTaker {
   /** The size of the last snapshot. */
   private volatile long stateBytes;
 
-  /** Attempts in a row that found the disk full; used by the bulk loop only. */
+  /** Attempts in a row that found the disk full; used by the snapshot loop only. */
   private int failures;
 
   private volatile boolean saving;
@@ -81,7 +81,7 @@ final class SnapshotTaker {
     this.stateMachine = parts.stateMachine();
     this.store = parts.snapshots();
     this.apply = parts.loops().apply();
-    this.bulk = parts.loops().bulk();
+    this.snapshotLoop = parts.loops().snapshots();
     this.clock = parts.clock();
     this.listener = parts.listener();
     this.membership = parts.founders();
@@ -145,7 +145,7 @@ final class SnapshotTaker {
     entryBytes = 0;
     log.add(
         new LogOperation.AfterHardStates(
-            () -> bulk.execute(() -> save(snapshot, tooManySegments))));
+            () -> snapshotLoop.execute(() -> save(snapshot, tooManySegments))));
     log.wakeUp();
   }
 
@@ -178,7 +178,7 @@ final class SnapshotTaker {
       counters.failed();
       listener.snapshotFailed(full);
       long pauseMillis = options.retryMillis() << Math.min(failures++, DOUBLINGS_MAX);
-      bulk.executeAfter(TimeUnit.MILLISECONDS.toNanos(pauseMillis), this::tryAgain);
+      snapshotLoop.executeAfter(TimeUnit.MILLISECONDS.toNanos(pauseMillis), this::tryAgain);
     } catch (Throwable cause) {
       failure.fail("snapshot", cause);
     }

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives snapshots. The bulk loop starts a transfer. The transport's file thread reads
- * and writes the chunks, because writing a snapshot can keep the bulk loop busy for seconds.
+ * Sends and receives snapshots. The snapshot loop starts a transfer. The transport's file thread
+ * reads and writes the chunks, because writing a snapshot can keep that loop busy for seconds.
  */
 final class SnapshotTransfers {
   private final SnapshotStore store;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hashes the state at checkpoints, so that replicas can compare their states. The apply loop picks
- * the checkpoints; the bulk loop computes the hashes.
+ * the checkpoints; the snapshot loop computes the hashes.
  *
  * <p>All replicas must pick the same indices: the first entry in each second of cluster time. When
  * no entry was applied for a second, the last entry is a checkpoint too. A replica that is behind
@@ -22,7 +22,7 @@ final class StateHasher {
 
   private final StateMachine<?> stateMachine;
   private final Loop apply;
-  private final Loop bulk;
+  private final Loop snapshotLoop;
   private final NodeFailure failure;
   private final Consumer<Input> report;
 
@@ -40,7 +40,7 @@ final class StateHasher {
     NodeParts<?> parts = node.parts();
     this.stateMachine = parts.stateMachine();
     this.apply = parts.loops().apply();
-    this.bulk = parts.loops().bulk();
+    this.snapshotLoop = parts.loops().snapshots();
     this.failure = node.failure();
     this.report = node.report();
   }
@@ -83,7 +83,7 @@ final class StateHasher {
     }
   }
 
-  /** Takes a checkpoint. It replaces one that still waits for the bulk loop. */
+  /** Takes a checkpoint. It replaces one that still waits for the snapshot loop. */
   private void take() {
     checkpoint = applied;
     next = new Taken(applied, stateMachine.hash());
@@ -95,7 +95,7 @@ final class StateHasher {
     if (taken != null && !hashing) {
       hashing = true;
       next = null;
-      bulk.execute(() -> hash(taken));
+      snapshotLoop.execute(() -> hash(taken));
     }
   }
 

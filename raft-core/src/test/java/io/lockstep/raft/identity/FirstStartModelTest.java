@@ -222,7 +222,7 @@ class FirstStartModelTest {
     Node(NodeId id, SortedSet<NodeId> ids, Random random) {
       this.ids = ids;
       this.random = random;
-      this.identity = Identity.empty(id, StorageId.draw(random));
+      this.identity = Identity.empty(id, StorageId.generate(random));
     }
 
     void start() {
@@ -239,7 +239,7 @@ class FirstStartModelTest {
     }
 
     void wipe() {
-      identity = Identity.empty(identity.node(), StorageId.draw(random));
+      identity = Identity.empty(identity.node(), StorageId.generate(random));
       refused = null;
     }
 

@@ -22,9 +22,9 @@ class IdentityTest {
   @Test
   void aDrawnStorageIdHas32HexDigitsAndDiffersFromTheNext() {
     Random source = new Random(7);
-    StorageId first = StorageId.draw(source);
+    StorageId first = StorageId.generate(source);
     assertEquals(32, first.text().length());
-    assertNotEquals(first, StorageId.draw(source));
+    assertNotEquals(first, StorageId.generate(source));
   }
 
   @Test

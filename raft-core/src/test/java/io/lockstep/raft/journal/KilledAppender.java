@@ -59,6 +59,6 @@ final class KilledAppender {
 
   static DataDirectory openData(Path path) throws IOException {
     return DataDirectory.open(
-        path, new NodeId("n1"), () -> StorageId.draw(new Random(1)), Disk.LOCAL);
+        path, new NodeId("n1"), () -> StorageId.generate(new Random(1)), Disk.LOCAL);
   }
 }

@@ -214,7 +214,7 @@ final class ThreadedCluster {
       int member, MemoryLog log, HardState hardState, MemorySnapshots snapshots, long number) {
     NodeId self = ids.get(member);
     List<ThreadLoop> loops = new ArrayList<>();
-    for (String part : List.of("raft", "log", "apply", "bulk")) {
+    for (String part : List.of("raft", "log", "apply", "snapshots")) {
       loops.add(new ThreadLoop(self + "-" + part, System::nanoTime, this::failed));
     }
     MemoryHardState hard = MemoryHardState.of(hardState, new ArrayList<>());

@@ -126,7 +126,7 @@ public final class SimNode<R> {
       VirtualLoop raft,
       VirtualLoop log,
       VirtualLoop apply,
-      VirtualLoop bulk,
+      VirtualLoop snapshots,
       VirtualLoop service) {}
 
   public NodeId id() {
@@ -227,7 +227,7 @@ public final class SimNode<R> {
         cluster.network().attach(index, process, settings.losesDisks() ? directory.door() : null);
     String joinedAs = settings.losesDisks() ? directory.joinedAs() : null;
     Loops loops = loops(process);
-    end.bulk(loops.bulk);
+    end.snapshotLoop(loops.snapshots);
     dying = process;
     SegmentStore segments = cluster.bug().segments(disk.segments(process));
     RepairStore repairs = cluster.bug().repairs(disk.repairs(process));
@@ -273,7 +273,7 @@ public final class SimNode<R> {
                 cluster.invariants(),
                 index,
                 cluster.bug().statesObserved()),
-            new NodeParts.Loops(loops.raft, loops.log, loops.apply, loops.bulk),
+            new NodeParts.Loops(loops.raft, loops.log, loops.apply, loops.snapshots),
             clock,
             lives,
             Chance.of(settings.seed(), id + "/" + lives).nextLong(),

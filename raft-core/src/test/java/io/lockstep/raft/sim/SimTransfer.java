@@ -122,12 +122,12 @@ final class SimTransfer {
   private void onTarget(Step step) {
     SimTransport end = target;
     if (end != null) {
-      end.bulk().execute(() -> run(step));
+      end.snapshotLoop().execute(() -> run(step));
     }
   }
 
   private void onSender(Step step) {
-    sender.bulk().execute(() -> run(step));
+    sender.snapshotLoop().execute(() -> run(step));
   }
 
   private void run(Step step) {
@@ -163,14 +163,14 @@ final class SimTransfer {
     SimTransport end = target;
     SnapshotSink open = sink;
     if (end != null) {
-      end.bulk()
+      end.snapshotLoop()
           .execute(
               () -> {
                 end.ends(this);
                 abort(open);
               });
     }
-    sender.bulk().execute(() -> finish(false));
+    sender.snapshotLoop().execute(() -> finish(false));
   }
 
   private static void abort(@Nullable SnapshotSink open) {

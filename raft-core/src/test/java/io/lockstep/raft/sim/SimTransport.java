@@ -20,7 +20,7 @@ final class SimTransport implements Transport {
   private final Simulation simulation;
   private final @Nullable Door door;
   private @Nullable Receiver receiver;
-  private @Nullable VirtualLoop bulk;
+  private @Nullable VirtualLoop snapshotLoop;
   private @Nullable SimTransfer incoming;
 
   SimTransport(
@@ -37,12 +37,12 @@ final class SimTransport implements Transport {
   }
 
   /** The loop that owns this process's snapshot files. */
-  void bulk(VirtualLoop loop) {
-    bulk = loop;
+  void snapshotLoop(VirtualLoop loop) {
+    snapshotLoop = loop;
   }
 
-  VirtualLoop bulk() {
-    return Objects.requireNonNull(bulk);
+  VirtualLoop snapshotLoop() {
+    return Objects.requireNonNull(snapshotLoop);
   }
 
   /** Decides which peers it communicates with; null for all. */

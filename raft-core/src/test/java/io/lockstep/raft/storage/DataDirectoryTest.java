@@ -45,7 +45,7 @@ class DataDirectoryTest {
   private int drawn;
 
   private DataDirectory open(Path root, NodeId node) throws IOException {
-    return DataDirectory.open(root, node, () -> StorageId.draw(new Random(++drawn)), Disk.LOCAL);
+    return DataDirectory.open(root, node, () -> StorageId.generate(new Random(++drawn)), Disk.LOCAL);
   }
 
   private Path data() {
@@ -66,7 +66,7 @@ class DataDirectoryTest {
     JoinedCluster joined;
     try (DataDirectory directory = open(data(), N2)) {
       assertNull(directory.joined());
-      StorageId founder = StorageId.draw(new Random(77));
+      StorageId founder = StorageId.generate(new Random(77));
       own = new MemberInfo(N2, directory.identity().storage().text(), "127.0.0.1:2", "");
       MemberInfo other = new MemberInfo(N1, founder.text(), "127.0.0.1:1", "http://127.0.0.1:3");
       joined = new JoinedCluster(List.of(N1), List.of(other, own));
@@ -94,9 +94,9 @@ class DataDirectoryTest {
   void aFounderDeletesAnEarlierAttemptToJoin() throws IOException {
     try (DataDirectory directory = open(data(), N1)) {
       MemberInfo other =
-          new MemberInfo(N2, StorageId.draw(new Random(5)).text(), "127.0.0.1:2", "");
+          new MemberInfo(N2, StorageId.generate(new Random(5)).text(), "127.0.0.1:2", "");
       JoinedCluster joined = new JoinedCluster(List.of(N2), List.of(other));
-      Identity foreign = Identity.empty(N1, StorageId.draw(new Random(6)));
+      Identity foreign = Identity.empty(N1, StorageId.generate(new Random(6)));
       assertThrows(IllegalArgumentException.class, () -> directory.join(foreign, joined));
       TreeMap<NodeId, StorageId> members = new TreeMap<>();
       members.put(N1, directory.identity().storage());
@@ -128,7 +128,7 @@ class DataDirectoryTest {
     try (DataDirectory directory = open(data(), N1)) {
       SortedMap<NodeId, StorageId> members = new TreeMap<>();
       members.put(N1, directory.identity().storage());
-      members.put(N2, StorageId.draw(new Random(99)));
+      members.put(N2, StorageId.generate(new Random(99)));
       joined = directory.identity().join(ClusterId.formedBy(members.values()), members);
       directory.join(joined);
       directory.hardState().save(new HardState(7, N2));

@@ -129,7 +129,7 @@ public final class Authorization {
     if (owner != null) {
       return owner.equals(user());
     }
-    if (lease.keys().isEmpty() && !lease.isInLocks()) {
+    if (lease.keys().isEmpty() && !lease.holdsOrAwaitsLock()) {
       return user().equals(Principal.ANONYMOUS.user()) || allowsLeases(Verb.WRITE);
     }
     return allowsAllOf(lease);

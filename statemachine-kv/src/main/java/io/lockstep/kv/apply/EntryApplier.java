@@ -136,7 +136,7 @@ public final class EntryApplier {
       case Proclaim proclaim -> ElectionCommands.proclaim(draft, proclaim);
       case Transfer transfer -> ElectionCommands.transfer(draft, transfer);
       case ServerAlive alive -> {
-        draft.tickets = draft.tickets.lastContacts(alive.server(), draft.now);
+        draft.tickets = draft.tickets.withLastContact(alive.server(), draft.now);
         yield new Done();
       }
       case ServerGone gone -> {

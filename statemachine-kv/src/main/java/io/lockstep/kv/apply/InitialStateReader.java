@@ -82,7 +82,7 @@ public final class InitialStateReader {
       case ELECTION -> locks(LockKind.ELECTION, prefix);
       case SEMAPHORE -> locks(LockKind.SEMAPHORE, prefix);
       case LEASE -> {
-        MapCursor<LeaseId, Lease> leases = state.leases().running();
+        MapCursor<LeaseId, Lease> leases = state.leases().live();
         yield concat(
             leases::nextValue,
             lease -> isNamed(lease.id(), prefix) ? liveLease(lease) : InitialStateCursor.NONE);
@@ -147,7 +147,7 @@ public final class InitialStateReader {
   private InitialStateCursor liveLease(Lease lease) {
     boolean reported =
         lease.holdsSomething() || state.latchesAndPeriods().workOf(lease.id()) != null;
-    return reported ? item(new InitialStateItem.Running(lease.id())) : InitialStateCursor.NONE;
+    return reported ? item(new InitialStateItem.LiveLease(lease.id())) : InitialStateCursor.NONE;
   }
 
   private static boolean isNamed(LeaseId id, Bytes prefix) {

@@ -125,7 +125,7 @@ final class LeaseCommands {
    * the locks to their next waiters.
    */
   static void end(Draft draft, Lease lease, LeaseEnd leaseEnd) {
-    if (lease.isInLocks()) {
+    if (lease.holdsOrAwaitsLock()) {
       GrantEnd grantEnd =
           switch (leaseEnd) {
             case EXPIRED -> GrantEnd.EXPIRED;

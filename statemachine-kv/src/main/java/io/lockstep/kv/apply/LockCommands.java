@@ -263,7 +263,7 @@ final class LockCommands {
     if (again.ticketWaitMillis() > 0) {
       Waiter after = before.refreshed(again, draft.now);
       draft.replace(lock, before, after);
-      draft.tickets = draft.tickets.lastContacts(after.requests().getLast().server(), draft.now);
+      draft.tickets = draft.tickets.withLastContact(after.requests().getLast().server(), draft.now);
     }
   }
 

@@ -45,7 +45,7 @@ final class LockGrants {
     LeaseId lease = waiter.lease();
     if (lease != null) {
       draft.leases =
-          draft.leases.with(draft.leases.require(lease).withPlace(lock.name(), waiter.ticket()));
+          draft.leases.with(draft.leases.require(lease).withWaiter(lock.name(), waiter.ticket()));
     }
     Lock longer = lock.withWaiter(waiter);
     draft.locks = draft.locks.with(longer);
@@ -227,7 +227,7 @@ final class LockGrants {
   private static void removeWaiter(Draft draft, Lock lock, TicketId ticket) {
     LeaseId lease = lock.queue().require(ticket).lease();
     if (lease != null) {
-      draft.leases = draft.leases.with(draft.leases.require(lease).withoutPlace(lock.name()));
+      draft.leases = draft.leases.with(draft.leases.require(lease).withoutWaiter(lock.name()));
     }
     removeFromQueue(draft, lock, ticket);
   }
@@ -374,7 +374,7 @@ final class LockGrants {
     TicketId ticket = waiter.ticket();
     Lease lease =
         switch (waiter.holder()) {
-          case ExistingLease(LeaseId id) -> draft.leases.require(id).withoutPlace(lock.name());
+          case ExistingLease(LeaseId id) -> draft.leases.require(id).withoutWaiter(lock.name());
           case OwnLease(long ttlMillis) -> {
             LeaseId id = new LeaseId(ticket.index(), ticket.nonce());
             Lease started = draft.leases.get(id);

@@ -204,7 +204,7 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
     Waiter waiter = name == null ? null : locks.require(name).queue().get(ticket);
     return waiter != null && waiter.lease() == null
         ? new LeaseNotFound(id)
-        : leases.absence(id, appliedIndex);
+        : leases.missingLeaseFailure(id, appliedIndex);
   }
 
   /** Returns the failure for a {@code reference} that matches no current grant of the lock. */

@@ -80,7 +80,7 @@ final class Transactions {
       }
 
       @Override
-      public boolean runs(LeaseId lease) {
+      public boolean isAlive(LeaseId lease) {
         return leases.get(lease) != null;
       }
 

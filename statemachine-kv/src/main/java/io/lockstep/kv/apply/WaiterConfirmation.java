@@ -44,7 +44,7 @@ final class WaiterConfirmation {
     if (refusal != null) {
       return refusal;
     }
-    draft.tickets = draft.tickets.lastContacts(answer.server(), draft.now);
+    draft.tickets = draft.tickets.withLastContact(answer.server(), draft.now);
     Waiter waiter = draft.locks.require(answer.name()).queue().get(ticket);
     if (waiter != null && answer.connected()) {
       change(draft, waiter, new WaiterStatus.Connected());

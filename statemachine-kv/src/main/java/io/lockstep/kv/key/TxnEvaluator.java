@@ -34,7 +34,7 @@ public final class TxnEvaluator {
     boolean holds(LockGuard guard);
 
     /** Whether the lease is alive. */
-    boolean runs(LeaseId lease);
+    boolean isAlive(LeaseId lease);
 
     /** The greatest token that the fence has accepted. */
     long fence(Bytes name);
@@ -73,7 +73,7 @@ public final class TxnEvaluator {
         case Compare.LockHeld(LockGuard guard) -> holds = facts.holds(guard);
         case Compare.FenceAt(Bytes fence, long token, Operator operator) ->
             holds = operator.holds(Long.compare(facts.fence(fence), token));
-        case Compare.LeaseAlive(LeaseId lease, boolean alive) -> holds = facts.runs(lease) == alive;
+        case Compare.LeaseAlive(LeaseId lease, boolean alive) -> holds = facts.isAlive(lease) == alive;
       }
       if (!holds) {
         return new Verdict.False(i);

@@ -86,11 +86,11 @@ public record Lease(
 
   /** Whether the lease has keys, grants or waiters. Watches report the end of such a lease. */
   public boolean holdsSomething() {
-    return !keys.isEmpty() || isInLocks();
+    return !keys.isEmpty() || holdsOrAwaitsLock();
   }
 
   /** Whether the lease holds a lock or waits for one. */
-  public boolean isInLocks() {
+  public boolean holdsOrAwaitsLock() {
     return !locks.isEmpty() || !waitingFor.isEmpty();
   }
 
@@ -124,12 +124,12 @@ public record Lease(
   }
 
   /** Returns this lease after it has joined the queue of a lock. */
-  public Lease withPlace(LockName name, TicketId ticket) {
+  public Lease withWaiter(LockName name, TicketId ticket) {
     return with(deadlineMillis, keys, locks, shared, waitingFor.put(name, ticket));
   }
 
   /** Returns this lease after it has left the queue of a lock. */
-  public Lease withoutPlace(LockName name) {
+  public Lease withoutWaiter(LockName name) {
     return with(deadlineMillis, keys, locks, shared, waitingFor.remove(name));
   }
 

@@ -162,7 +162,7 @@ public final class LeaseTable {
   }
 
   /** A cursor over the live leases, in the order of their ids. */
-  public MapCursor<LeaseId, Lease> running() {
+  public MapCursor<LeaseId, Lease> live() {
     return live.cursor();
   }
 
@@ -170,7 +170,7 @@ public final class LeaseTable {
    * A cursor over the live leases with a greater id than {@code after}, or over all live leases if
    * {@code after} is null.
    */
-  public MapCursor<LeaseId, Lease> running(@Nullable LeaseId after) {
+  public MapCursor<LeaseId, Lease> live(@Nullable LeaseId after) {
     if (after == null) {
       return live.cursor();
     }
@@ -213,7 +213,7 @@ public final class LeaseTable {
    * @param createdUpTo the last log index that can have created a lease. An id with a greater index
    *     is reported as not found
    */
-  public Failure absence(LeaseId id, long createdUpTo) {
+  public Failure missingLeaseFailure(LeaseId id, long createdUpTo) {
     if (id.index() == 0 || id.index() > createdUpTo) {
       return new LeaseNotFound(id);
     }

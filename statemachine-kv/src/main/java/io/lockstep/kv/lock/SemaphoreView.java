@@ -36,8 +36,8 @@ public record SemaphoreView(
   /**
    * A waiter.
    *
-   * @param place the details that it has in common with a waiter for a lock
+   * @param details what it has in common with a waiter for a lock
    * @param permits the number of permits that it waits for
    */
-  public record PermitWaiter(LockView.WaiterView place, long permits) {}
+  public record PermitWaiter(LockView.WaiterView details, long permits) {}
 }

@@ -277,7 +277,7 @@ public final class TicketIndex {
    * Stores the time of a contact with {@code server}. Removes the other nodes that have no waiting
    * clients and whose last contact was more than {@code IDLE_NODE_MILLIS} ago.
    */
-  public TicketIndex lastContacts(Server server, long clusterTimeMillis) {
+  public TicketIndex withLastContact(Server server, long clusterTimeMillis) {
     OrderedMap<Server, WaitingNode> known = withContact(servers, server, clusterTimeMillis);
     MapCursor<Server, WaitingNode> cursor = servers.cursor();
     for (var next = cursor.next(); next != null; next = cursor.next()) {
@@ -319,7 +319,7 @@ public final class TicketIndex {
   public TicketIndex with(Waiter waiter, long clusterTimeMillis) {
     return withTicket(waiter.ticket(), waiter.lock())
         .replace(null, waiter)
-        .lastContacts(waiter.requests().getLast().server(), clusterTimeMillis);
+        .withLastContact(waiter.requests().getLast().server(), clusterTimeMillis);
   }
 
   /**

@@ -24,7 +24,7 @@ import java.io.IOException;
 final class LeasesSection {
   static void write(State state, ItemWriter out) throws IOException {
     Fields.writeCount(out, state.leases().size());
-    MapCursor<?, Lease> live = state.leases().running();
+    MapCursor<?, Lease> live = state.leases().live();
     for (Lease lease = live.nextValue(); lease != null; lease = live.nextValue()) {
       ByteWriter item = out.begin();
       FieldCodec.write(item, lease.id());

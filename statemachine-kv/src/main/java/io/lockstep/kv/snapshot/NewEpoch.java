@@ -182,7 +182,7 @@ public final class NewEpoch {
   private LeaseTable leases() {
     List<Lease> live = new ArrayList<>();
     List<Lease> ending = new ArrayList<>();
-    MapCursor<LeaseId, Lease> cursor = before.leases().running();
+    MapCursor<LeaseId, Lease> cursor = before.leases().live();
     for (Lease lease = cursor.nextValue(); lease != null; lease = cursor.nextValue()) {
       Lease after = restarted(lease);
       live.add(after);

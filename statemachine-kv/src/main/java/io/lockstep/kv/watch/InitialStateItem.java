@@ -14,5 +14,5 @@ public sealed interface InitialStateItem {
    * A live lease whose end the watch will report. It needs its own item type, because there is no
    * event for the start of a lease.
    */
-  record Running(LeaseId lease) implements InitialStateItem {}
+  record LiveLease(LeaseId lease) implements InitialStateItem {}
 }

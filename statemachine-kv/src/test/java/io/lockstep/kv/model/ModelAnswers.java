@@ -247,16 +247,16 @@ public final class ModelAnswers {
       case LeaseGranted granted -> leaseGranted(granted);
       case PeriodClaimed claimed ->
           model.leases.get(claimed.lease()) == null
-              ? model.leases.absence(claimed.lease())
+              ? model.leases.missingLeaseFailure(claimed.lease())
               : claimed.expiringIn(model.leases.expiresIn(claimed.lease()));
       case WorkerLeased worker ->
           model.leases.get(worker.lease()) == null
-              ? model.leases.absence(worker.lease())
+              ? model.leases.missingLeaseFailure(worker.lease())
               : worker.expiringIn(model.leases.expiresIn(worker.lease()));
       case Renewed renewed -> new Renewed(renewed.results().stream().map(this::updated).toList());
       case TtlKeyPut put -> {
         yield model.leases.get(put.meta().lease()) == null
-            ? model.leases.absence(put.meta().lease())
+            ? model.leases.missingLeaseFailure(put.meta().lease())
             : withExpiry(put, model.leases.expiresIn(put.meta().lease()));
       }
       case TxnDone done ->
@@ -293,7 +293,7 @@ public final class ModelAnswers {
   private Result leaseGranted(LeaseGranted granted) {
     LeaseId id = granted.lease();
     return model.leases.get(id) == null
-        ? model.leases.absence(id)
+        ? model.leases.missingLeaseFailure(id)
         : new LeaseGranted(id, model.leases.get(id).ttl, model.leases.expiresIn(id));
   }
 
@@ -315,7 +315,7 @@ public final class ModelAnswers {
       return model.locks.results.ticket(granted.ticket());
     }
     return model.leases.get(granted.lease()) == null
-        ? model.leases.absence(granted.lease())
+        ? model.leases.missingLeaseFailure(granted.lease())
         : new TicketEnded(granted.ticket());
   }
 
@@ -341,7 +341,7 @@ public final class ModelAnswers {
       }
       case Alive alive ->
           model.leases.get(alive.lease()) == null
-              ? new Refused(model.leases.absence(alive.lease()))
+              ? new Refused(model.leases.missingLeaseFailure(alive.lease()))
               : new Alive(alive.lease(), alive.ttlMillis(), model.leases.expiresIn(alive.lease()));
     };
   }

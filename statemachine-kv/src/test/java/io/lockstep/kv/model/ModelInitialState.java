@@ -108,7 +108,7 @@ public final class ModelInitialState {
   private static Bytes name(InitialStateItem item) {
     return switch (item) {
       case InitialStateItem.AsEvent(Event event) -> Topic.name(event);
-      case InitialStateItem.Running(LeaseId lease) -> Bytes.utf8(lease.toString());
+      case InitialStateItem.LiveLease(LeaseId lease) -> Bytes.utf8(lease.toString());
     };
   }
 
@@ -170,7 +170,7 @@ public final class ModelInitialState {
                 LeaseView shown = view.lease(id, 0);
                 long held = shown.keyCount() + shown.locks().size() + shown.waitingFor().size();
                 if (held > 0 || model.latchesAndPeriods.isClaim(id)) {
-                  all.add(new InitialStateItem.Running(id));
+                  all.add(new InitialStateItem.LiveLease(id));
                 }
               });
       case FENCE -> addNumbers(all, NumberKind.FENCE);

@@ -73,7 +73,7 @@ public final class ModelKeys {
     }
     if (put.lease() instanceof Attach(LeaseId existing)) {
       if (!model.leases.running.containsKey(existing)) {
-        return model.leases.absence(existing);
+        return model.leases.missingLeaseFailure(existing);
       }
       List<Bytes> attached = keysOn(existing);
       boolean isNew = !attached.contains(put.key());

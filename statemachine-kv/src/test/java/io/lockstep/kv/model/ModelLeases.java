@@ -163,7 +163,7 @@ public final class ModelLeases {
             case OfLease of ->
                 running.containsKey(of.lease())
                     ? renewRunning(of.lease())
-                    : new Refused(absence(of.lease()));
+                    : new Refused(missingLeaseFailure(of.lease()));
             case OfGrant of -> renewGrant(of.lock(), of.grant());
             case OfKey of -> renewKey(of.key());
             case OfTicket of ->
@@ -210,7 +210,7 @@ public final class ModelLeases {
     Failure failure = model.locks.results.lost(name, claim);
     boolean ended = claim instanceof ByLease by && !isRunning(by.lease());
     return new Refused(
-        ended && !(failure instanceof GrantLost) ? absence(((ByLease) claim).lease()) : failure);
+        ended && !(failure instanceof GrantLost) ? missingLeaseFailure(((ByLease) claim).lease()) : failure);
   }
 
   private boolean isRunning(LeaseId lease) {
@@ -219,7 +219,7 @@ public final class ModelLeases {
 
   Result revoke(LeaseRevoke revoke) {
     if (!running.containsKey(revoke.lease())) {
-      return absence(revoke.lease());
+      return missingLeaseFailure(revoke.lease());
     }
     long keys = model.keys.keysOn(revoke.lease()).size();
     end(revoke.lease(), LeaseEnd.REVOKED);
@@ -324,7 +324,7 @@ public final class ModelLeases {
    * The failure for a lease that is not running. The index in its id shows whether it has ended or
    * was never granted.
    */
-  public Failure absence(LeaseId id) {
+  public Failure missingLeaseFailure(LeaseId id) {
     boolean isFuture = model.waiters.willCreateLease(new TicketId(id.index(), id.nonce()));
     if (isFuture || id.index() == 0 || id.index() >= model.index) {
       return new LeaseNotFound(id);

@@ -201,7 +201,7 @@ public final class ModelLocks {
       }
       case ExistingLease(LeaseId lease) -> {
         if (model.leases.get(lease) == null) {
-          return model.leases.absence(lease);
+          return model.leases.missingLeaseFailure(lease);
         }
         Grant held = lock == null ? null : lock.find(grant -> grant.lease().equals(lease));
         if (held != null) {

@@ -39,7 +39,7 @@ final class ModelMultiLocks {
       }
       case ExistingLease(LeaseId lease) -> {
         if (model.leases.get(lease) == null) {
-          return model.leases.absence(lease);
+          return model.leases.missingLeaseFailure(lease);
         }
         Result existing = existing(acquire, lease);
         if (existing != null) {

@@ -462,7 +462,7 @@ public final class RaftInvariants {
       elected(node, status, durable);
     }
     check(
-        status.state().serves(),
+        status.state().mayServe(),
         "no replica differs from the majority",
         name(node) + ": " + status.state());
     leading[node] = leads;

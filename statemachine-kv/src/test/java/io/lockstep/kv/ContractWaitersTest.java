@@ -32,7 +32,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Contract (Locks): how a waiter leaves the queue of a lock. */
-class ContractPlacesTest {
+class ContractWaitersTest {
   private final TestMachine cluster = new TestMachine();
   private final LeaseId leaseA = cluster.lease(60_000);
   private final LeaseId leaseB = cluster.lease(60_000);

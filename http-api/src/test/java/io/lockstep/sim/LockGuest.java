@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A client that acquires locks in both modes, permits, and elections. It waits for them, or polls a
  * ticket for some time. Sometimes it releases a lock by force.
  */
-final class PlaceGuest extends Guest {
+final class LockGuest extends Guest {
   /** The other clients use the first of these locks, too. */
   private static final int LOCKS = 3;
 
@@ -52,7 +52,7 @@ final class PlaceGuest extends Guest {
       long began,
       List<Long> nonces) {}
 
-  PlaceGuest(SystemWorkload workload, int index, Set<Offer> offers) {
+  LockGuest(SystemWorkload workload, int index, Set<Offer> offers) {
     super(workload, index);
     this.offers = offers;
     Set<Offer> ofLocks = EnumSet.of(Offer.SHARED_LOCKS, Offer.TICKETS, Offer.FORCE);
