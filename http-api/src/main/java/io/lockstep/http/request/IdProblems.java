@@ -26,7 +26,7 @@ final class IdProblems {
       case Failure.PoolExhausted(long limit, long retryAfter) ->
           Problem.of(
                   ProblemCode.POOL_EXHAUSTED,
-                  "all " + limit + " numbers of the pool are leased or cooling down: retry later")
+                  "all " + limit + " numbers of the pool are leased or in quarantine: retry later")
               .with("limit", limit)
               .retryAfter(retryAfter == 0 ? Problems.jittered() : retryAfter);
       case Failure.LatchNotFound none ->
@@ -67,7 +67,7 @@ final class IdProblems {
         Problem.of(
                 ProblemCode.NAME_IN_USE,
                 retryAfterMillis > 0
-                    ? count + " numbers are cooling down after lost leases: retry later"
+                    ? count + " numbers are in quarantine after lost leases: retry later"
                     : count
                         + " numbers or periods are still in use: finish the work or revoke the"
                         + " leases, then retry")

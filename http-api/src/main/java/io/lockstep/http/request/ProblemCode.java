@@ -131,8 +131,8 @@ public enum ProblemCode {
   NAME_IN_USE(
       409,
       "Name in use",
-      "A period of this name is still claimed, or worker ids of this pool are leased or cooling"
-          + " down. Finish the work or revoke the leases, or retry later."),
+      "A period of this name is still claimed, or worker ids of this pool are leased or in"
+          + " quarantine. Finish the work or revoke the leases, or retry later."),
   PERIOD_DONE(409, "Period done", "The work of this period is already done."),
   KEY_WITHOUT_LEASE(
       409, "Key without a lease", "The key has no lease to renew: it stays until it is deleted."),
@@ -235,7 +235,7 @@ public enum ProblemCode {
   POOL_EXHAUSTED(
       429,
       "Pool exhausted",
-      "Every number of the pool is leased, or cooling down after a lost lease."),
+      "Every number of the pool is leased, or in quarantine after a lost lease."),
   QUEUE_FULL(429, "Queue full", "The maximum number of requests are waiting for this lock."),
   ANSWERS_FULL(
       429,

@@ -20,8 +20,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * One part of the state in a snapshot. A new part gets the next id and comes last. If the encoding
- * of a part changes, its format number increases.
+ * One part of the state in a snapshot. A new part gets the next id and comes last. The encoding and
+ * the format number of a released part must not change: they are written at every level, and a
+ * release reads no other format.
  *
  * @param title the name of the part in error messages
  * @param format the format number of the part; this release reads and writes no other
