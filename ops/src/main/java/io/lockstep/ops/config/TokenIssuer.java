@@ -1,5 +1,7 @@
 package io.lockstep.ops.config;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.regex.Pattern;
 
 /**
@@ -13,8 +15,10 @@ import java.util.regex.Pattern;
  * @param claim the claim with the name of the user
  */
 public record TokenIssuer(String issuer, String audience, String keys, String claim) {
-  private static final Pattern LOOPBACK =
-      Pattern.compile("^http://(localhost|127\\.[0-9.]+|\\[::1])(:|/|$)");
+  private static final Pattern URL = Pattern.compile("https?://", Pattern.CASE_INSENSITIVE);
+  private static final Pattern LOOPBACK_HOST =
+      Pattern.compile("localhost|127(\\.[0-9]{1,3}){3}|\\[::1]", Pattern.CASE_INSENSITIVE);
+  private static final int PORT_MAX = 65_535;
 
   public TokenIssuer {
     if (audience.isBlank()) {
@@ -26,20 +30,32 @@ public record TokenIssuer(String issuer, String audience, String keys, String cl
       throw new IllegalArgumentException(
           "--jwt-issuer is not a URL, so set --jwt-keys to the file with its public keys");
     }
-    if (!isSecure(keys.isBlank() ? issuer : keys)) {
+    String source = keys.isBlank() ? issuer : keys;
+    if (isUrl(source) && !isSecureUrl(source)) {
       throw new IllegalArgumentException(
-          "the node must read the issuer's keys from a file or from an https:// URL, because an"
-              + " attacker who replaces the keys can act as any user");
+          "the node must read the issuer's keys from a file or from a valid https:// URL, because"
+              + " an attacker who replaces the keys can act as any user");
     }
   }
 
-  /** Whether the source is safe from tampering in transit: a file, HTTPS, or HTTP on loopback. */
-  public static boolean isSecure(String urlOrFile) {
-    return !urlOrFile.startsWith("http://") || LOOPBACK.matcher(urlOrFile).find();
+  /** Whether a text is a valid URL that is safe from tampering: HTTPS, or HTTP on loopback. */
+  public static boolean isSecureUrl(String text) {
+    URI url;
+    try {
+      url = new URI(text);
+    } catch (URISyntaxException malformed) {
+      return false;
+    }
+    String host = url.getHost();
+    if (host == null || url.getPort() > PORT_MAX) {
+      return false;
+    }
+    return "https".equalsIgnoreCase(url.getScheme())
+        || ("http".equalsIgnoreCase(url.getScheme()) && LOOPBACK_HOST.matcher(host).matches());
   }
 
   /** Whether a text is a URL, and not a file. */
   public static boolean isUrl(String text) {
-    return text.startsWith("https://") || text.startsWith("http://");
+    return URL.matcher(text).lookingAt();
   }
 }

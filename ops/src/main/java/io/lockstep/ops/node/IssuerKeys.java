@@ -42,7 +42,7 @@ final class IssuerKeys {
   }
 
   private static String get(String url) throws IOException, InterruptedException {
-    if (!TokenIssuer.isSecure(url)) {
+    if (!TokenIssuer.isSecureUrl(url)) {
       throw new IOException(url + " does not begin with https://");
     }
     try (HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build()) {
