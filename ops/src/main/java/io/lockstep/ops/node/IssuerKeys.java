@@ -31,6 +31,14 @@ final class IssuerKeys {
         if (keys == null) {
           throw new IOException(url + " has no jwks_uri");
         }
+        if (!TokenIssuer.isSecureUrl(keys)) {
+          throw new IOException(
+              "the jwks_uri in "
+                  + url
+                  + " is not a valid https:// URL: "
+                  + keys
+                  + ". Correct it at the issuer, or set --jwt-keys");
+        }
       }
       return JWKSet.parse(
           TokenIssuer.isUrl(keys)
@@ -42,9 +50,6 @@ final class IssuerKeys {
   }
 
   private static String get(String url) throws IOException, InterruptedException {
-    if (!TokenIssuer.isSecureUrl(url)) {
-      throw new IOException(url + " does not begin with https://");
-    }
     try (HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build()) {
       HttpResponse<String> response =
           client.send(
