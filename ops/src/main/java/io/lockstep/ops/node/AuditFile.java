@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -27,9 +28,14 @@ final class AuditFile implements AuditLog {
   private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
   private static final int LINES_MAX = 20_000;
 
+  /** Ends the wait of the thread for a line. It is not written. */
+  private static final String WAKE_UP = "";
+
   private final Path file;
   private final BlockingQueue<String> lines = new ArrayBlockingQueue<>(LINES_MAX);
   private final LongAdder dropped = new LongAdder();
+  private final Thread writer = Thread.ofPlatform().daemon().name("audit").unstarted(this::run);
+  private volatile boolean closing;
 
   private AuditFile(Path file) {
     this.file = file;
@@ -50,7 +56,7 @@ final class AuditFile implements AuditLog {
               + ". Choose another file with --audit",
           e);
     }
-    Thread.ofPlatform().daemon().name("audit").start(log::run);
+    log.writer.start();
     return log;
   }
 
@@ -61,30 +67,52 @@ final class AuditFile implements AuditLog {
     }
   }
 
-  private void run() {
-    boolean interrupted = false;
-    while (!interrupted) {
-      try {
-        List<String> batch = new ArrayList<>();
-        batch.add(lines.take());
-        lines.drainTo(batch);
-        writeBatch(batch);
-      } catch (InterruptedException e) {
-        interrupted = true;
+  /**
+   * Writes the queued lines and ends the thread. Waits at most {@code timeout} for the disk. Later
+   * lines are not written.
+   */
+  void close(Duration timeout) {
+    closing = true;
+    // If the queue is full, the thread does not wait for a line and needs no wake-up.
+    boolean _ = lines.offer(WAKE_UP);
+    try {
+      if (!writer.join(timeout)) {
+        LOG.warn("the last lines of the audit log {} may be missing: check its disk", file);
       }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
-  private void writeBatch(List<String> batch) {
+  private void run() {
+    try {
+      while (!closing) {
+        writeBatch(List.of(lines.take()));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    writeBatch(List.of());
+  }
+
+  /** Writes {@code first}, then the queued lines, and then the number of dropped lines, if any. */
+  void writeBatch(List<String> first) {
+    List<String> batch = new ArrayList<>(first);
+    lines.drainTo(batch);
+    batch.removeIf(WAKE_UP::equals);
+    int records = batch.size();
     long missing = dropped.sumThenReset();
     if (missing > 0) {
       batch.add("{\"dropped_lines\":" + missing + "}");
     }
+    if (batch.isEmpty()) {
+      return;
+    }
     try {
       append(batch);
     } catch (IOException e) {
-      dropped.add(batch.size() + missing);
-      LOG.error("cannot write {} lines to the audit log {}", batch.size(), file, e);
+      dropped.add(records + missing);
+      LOG.error("cannot write {} lines to the audit log {}", records, file, e);
     }
   }
 

@@ -89,6 +89,9 @@ final class NodeAssembly {
   /** Supplies the text that {@code /readyz} shows while the node is starting. */
   private volatile Supplier<String> waiting = () -> "reads its data";
 
+  /** The audit log; null without {@code --audit}, and until the node serves clients. */
+  private @Nullable AuditFile audit;
+
   private NodeAssembly(NodeConfig config) throws StartupException {
     this.config = config;
     TlsFolders tls = config.tls();
@@ -175,7 +178,7 @@ final class NodeAssembly {
     checks.log(LogQueue.ofProcess());
     checks.limits(transport, machine, config, raftOptions());
     checks.signingKeys(keys, machine, config);
-    return new RunningNode(vertx, directory, transport, threads, raft, http, priority);
+    return new RunningNode(vertx, directory, transport, threads, raft, http, audit, priority);
   }
 
   private static NodeMetrics metrics(DataDirectory directory, NodeThreads threads) {
@@ -376,13 +379,14 @@ final class NodeAssembly {
   }
 
   private AccessOptions access(PeriodicChecks checks) throws StartupException {
-    Path audit = config.audit();
+    Path auditPath = config.audit();
     TokenIssuer issuer = config.issuer();
     JwtVerifier tokens = issuer == null ? null : JwtVerifier.open(issuer);
     if (tokens != null) {
       checks.tokenIssuer(tokens);
     }
-    return new AccessOptions(audit == null ? null : AuditFile.open(audit), tokens);
+    audit = auditPath == null ? null : AuditFile.open(auditPath);
+    return new AccessOptions(audit, tokens);
   }
 
   /** Opens the admin socket. A failure, for example a path that is too long, is only logged. */

@@ -7,6 +7,7 @@ import io.lockstep.ops.config.StartupException;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.peer.RejectionReason;
+import java.time.Duration;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,7 @@ public final class NodeProcess {
   private static final long POLL_MILLIS = 10;
   private static final long TRANSFER_MILLIS_MAX = 1_500;
   private static final long CLOSE_MILLIS_MAX = 1_500;
+  private static final Duration AUDIT_WAIT_MAX = Duration.ofMillis(500);
 
   private final NodeConfig config;
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -120,7 +122,7 @@ public final class NodeProcess {
 
   /**
    * Transfers leadership, ends open requests, and closes the log. The time limits of these steps
-   * add up to six seconds.
+   * add up to six seconds. Then waits up to half a second until the audit log is written.
    */
   public void stop() {
     stopping = true;
@@ -152,6 +154,10 @@ public final class NodeProcess {
       LOG.warn("cannot close the data directory: {}", ErrorMessage.of(failed));
     } finally {
       parts.vertx().close();
+      AuditFile audit = parts.audit();
+      if (audit != null) {
+        audit.close(AUDIT_WAIT_MAX);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.lockstep.raft.node.RaftNode;
 import io.lockstep.raft.peer.PeerTransport;
 import io.lockstep.raft.storage.DataDirectory;
 import io.vertx.core.Vertx;
+import org.jspecify.annotations.Nullable;
 
 /** The parts of a running node that {@link NodeProcess} uses. */
 record RunningNode(
@@ -15,4 +16,5 @@ record RunningNode(
     NodeThreads loops,
     RaftNode<AppliedResult> raft,
     HttpService http,
+    @Nullable AuditFile audit,
     StartupPriority priority) {}

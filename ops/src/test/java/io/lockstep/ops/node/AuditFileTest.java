@@ -1,0 +1,44 @@
+package io.lockstep.ops.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockstep.ops.config.StartupException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The audit log when a write fails and when the node stops. */
+class AuditFileTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  @TempDir private Path directory;
+
+  @Test
+  void closeWritesAllQueuedLines() throws IOException, StartupException {
+    Path file = directory.resolve("audit.log");
+    List<String> lines = IntStream.range(0, 10_000).mapToObj(i -> "{\"n\":" + i + "}").toList();
+    AuditFile log = AuditFile.open(file);
+    lines.forEach(log::write);
+    log.close(PATIENCE);
+    assertEquals(lines, Files.readAllLines(file));
+  }
+
+  @Test
+  void repeatedFailuresCountOnlyTheLostLines() throws IOException, StartupException {
+    Path file = directory.resolve("audit.log");
+    AuditFile log = AuditFile.open(file);
+    log.close(PATIENCE); // From here on, only the test writes batches.
+    Files.delete(file);
+    Files.createDirectory(file);
+    log.writeBatch(List.of("{}"));
+    log.writeBatch(List.of("{}"));
+    Files.delete(file);
+    log.writeBatch(List.of("{}"));
+    assertEquals(List.of("{}", "{\"dropped_lines\":2}"), Files.readAllLines(file));
+  }
+}
