@@ -220,6 +220,23 @@ class AccessTest {
   }
 
   @Test
+  void auditLineOfARefusedRequestNamesTheRefusedObjectFirst() throws Exception {
+    String app = users.user("app", keys("app/"));
+    users.mode(AuthMode.ENFORCE);
+    node.audit.clear();
+    assertEquals(403, http.get("/v1/kv/other", app).status());
+    assertEquals(403, http.put("/v1/kv/other", "1", app).status());
+    String steps = "{\"put\":\"app/x\",\"value\":\"1\"},{\"put\":\"other\",\"value\":\"1\"}";
+    assertEquals(403, http.post("/v1/txn", "{\"then\":[" + steps + "]}", app).status());
+    Waiting.until("three lines", () -> node.audit.size() == 3);
+    for (int objects : new int[] {1, 1, 2}) {
+      JsonNode line = new ObjectMapper().readTree(node.audit.remove());
+      assertEquals("other", line.at("/objects/0/name").asText(), line::toString);
+      assertEquals(objects, line.get("objects").size(), line::toString);
+    }
+  }
+
+  @Test
   void auditLogNamesLoginsAndBackups() throws Exception {
     users.mode(AuthMode.ENFORCE);
     http.put("/v1/users/app", "{\"roles\":[],\"password\":\"right\"}", administrator);

@@ -166,6 +166,7 @@ public final class AccessControl {
     Need missing = missing(exchange, view, check);
     if (missing != null && isEnforced(view, check)) {
       count(exchange, missing);
+      exchange.access().refused(check, missing);
       throw new ProblemException(outcomeOfRetry(exchange, view, problem(exchange, missing)));
     }
     admit(exchange, check, missing);
@@ -262,7 +263,11 @@ public final class AccessControl {
       return unauthenticated(exchange);
     }
     Need missing = missing(exchange, view, check);
-    return missing == null ? null : problem(exchange, missing);
+    if (missing == null) {
+      return null;
+    }
+    exchange.access().refused(check, missing);
+    return problem(exchange, missing);
   }
 
   private static Problem problem(Exchange exchange, Need missing) {

@@ -23,6 +23,7 @@ public final class RequestAccess {
   private final List<AccessCheck> checks = new ArrayList<>(1);
   private @Nullable Caller caller;
   private @Nullable String login;
+  private @Nullable Need lacking;
   private boolean needsToken;
   private boolean allowed;
 
@@ -161,7 +162,18 @@ public final class RequestAccess {
     checks.add(check);
   }
 
-  /** All permissions that the request has needed so far. */
+  /** Records for the audit log that {@code check} ends the request for lack of {@code missing}. */
+  void refused(AccessCheck check, Need missing) {
+    lacking = missing;
+    if (!checks.contains(check)) {
+      checks.add(check);
+    }
+  }
+
+  /**
+   * All permissions that the request has needed so far. A refused one comes first, because an audit
+   * line lists only the first few.
+   */
   List<Need> needs() {
     List<Need> needs = new ArrayList<>();
     for (AccessCheck check : checks) {
@@ -169,6 +181,10 @@ public final class RequestAccess {
         case AccessCheck.ForNeed(Need need) -> needs.add(need);
         case AccessCheck.ForCommand(Command command) -> Needs.of(command, needs::add);
       }
+    }
+    if (lacking != null) {
+      needs.remove(lacking);
+      needs.addFirst(lacking);
     }
     return needs;
   }
