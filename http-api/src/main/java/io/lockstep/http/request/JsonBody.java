@@ -104,7 +104,7 @@ public final class JsonBody {
       return null;
     }
     if (!value.isBoolean()) {
-      throw bad(name, "must be true or false");
+      throw refuse(name, "must be true or false");
     }
     return value.booleanValue();
   }
@@ -128,8 +128,11 @@ public final class JsonBody {
    */
   private static @Nullable Long exact(JsonNode value) {
     if (value.isIntegralNumber()) {
-      boolean exact = value.canConvertToLong() && Math.abs(value.longValue()) <= EXACT_MAX;
-      return exact ? value.longValue() : null;
+      long integer = value.longValue();
+      // Version 0.1.0 accepts -2^63 as a number and reads it correctly, so clients may send it.
+      boolean inRange =
+          (integer >= -EXACT_MAX && integer <= EXACT_MAX) || integer == Long.MIN_VALUE;
+      return value.canConvertToLong() && inRange ? integer : null;
     }
     double number = value.isNumber() ? value.doubleValue() : Double.NaN;
     return Math.abs(number) <= FRACTIONS_MAX && number == Math.rint(number) ? (long) number : null;

@@ -2,6 +2,7 @@ package io.lockstep.http.request;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -98,6 +99,24 @@ class JsonBodyTest {
     for (String other : others) {
       rejected(ProblemCode.BAD_FIELD, "{\"a\":\"" + other + "\"}", body -> body.integer("a"));
     }
+  }
+
+  @Test
+  void smallestLongAsANumberIsStillAccepted() {
+    String smallest = "{\"a\":" + Long.MIN_VALUE + "}";
+    assertEquals(Long.MIN_VALUE, json(smallest).integer("a"));
+    rejected(ProblemCode.BAD_FIELD, smallest, body -> body.number("a", 0));
+    for (String other : List.of("-9223372036854775807", "9223372036854775808")) {
+      rejected(ProblemCode.BAD_FIELD, "{\"a\":" + other + "}", body -> body.integer("a"));
+    }
+  }
+
+  @Test
+  void wrongFlagInANestedObjectIsReportedWithItsPath() {
+    List<JsonBody> steps = json("{\"steps\":[{\"a\":1}]}").objects("steps", 1);
+    assertNotNull(steps);
+    ProblemException wrong = assertThrows(ProblemException.class, () -> steps.getFirst().flag("a"));
+    assertEquals("field 'steps[0].a' must be true or false", wrong.getMessage());
   }
 
   @Test
