@@ -200,12 +200,6 @@ public final class JsonWriter {
     return this;
   }
 
-  /** Removes everything after {@code earlierSize}. The next value gets a comma. */
-  public void cutTo(int earlierSize) {
-    size = earlierSize;
-    comma = true;
-  }
-
   @Override
   public String toString() {
     return new String(array, 0, size, StandardCharsets.UTF_8);
