@@ -38,8 +38,8 @@ public final class PasswordCheck {
   }
 
   /**
-   * Whether {@code hash} was made from this password. May take some tenths of a second, so call it
-   * on a worker thread.
+   * Whether {@code hash} was made from this password. Hashing is slow by design, so call it on a
+   * worker thread.
    */
   public boolean matches(Bytes hash, String password) {
     Bytes digest = digest(hash, password);

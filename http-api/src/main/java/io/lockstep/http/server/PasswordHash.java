@@ -11,7 +11,7 @@ import javax.crypto.spec.PBEKeySpec;
 
 /**
  * Computes and checks the salted hashes of passwords. A hash contains its algorithm's number, the
- * number of iterations, the salt and the derived key. Takes some tens of milliseconds, so call the
+ * number of iterations, the salt and the derived key. Hashing is slow by design, so call the
  * methods on a worker thread.
  */
 public final class PasswordHash {
