@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.MessageFormatter;
 
 /**
  * Writes the log lines of peer connections. Each reason for a rejection is logged at most every ten
@@ -58,7 +59,15 @@ final class PeerLogger {
   }
 
   void info(String text, Object... values) {
-    LOGGER.info(text, values);
+    LOGGER.info("{}", format(text, values));
+  }
+
+  /**
+   * Replaces each {@code {}} with a value. A logger would take a final {@link Throwable} for a
+   * stack trace, and leave its placeholder unfilled.
+   */
+  static String format(String text, Object... values) {
+    return MessageFormatter.basicArrayFormat(text, values);
   }
 
   void unreachable(NodeId peer, List<PeerAddress> addresses, String why) {
