@@ -169,8 +169,8 @@ public final class CertificateAuthority {
   /** Writes this CA into a directory. Replaces its predecessor if there is one. */
   public void saveIn(Path directory) throws IOException {
     Files.createDirectories(directory);
-    // Write ca.crt first, so that it contains the certificate for ca.key even if the second write
-    // does not happen.
+    // Write ca.crt first, so that it contains the certificate for ca.key even after a power cut.
+    // Each write is durable before the next one begins.
     PemFile.write(directory.resolve(TlsIdentity.AUTHORITIES_FILE), PemFile.pem(trusted));
     PemFile.writeSecret(directory.resolve(KEY_FILE), PrivateKeyFile.pem(key));
   }

@@ -1,6 +1,8 @@
 package io.lockstep.raft.tls;
 
+import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.storage.Disk;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,7 +13,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateException;
@@ -155,9 +156,9 @@ final class PemFile {
         + "-----\n";
   }
 
-  /** Writes a file that everybody may read. The file is replaced atomically. */
+  /** Writes a file that everybody may read. The file is replaced atomically and durably. */
   static void write(Path path, String pem) throws IOException {
-    write(path, pem, "rw-r--r--");
+    write(path, pem, "rw-r--r--", Disk.LOCAL);
   }
 
   /**
@@ -165,10 +166,11 @@ final class PemFile {
    * written.
    */
   static void writeSecret(Path path, String pem) throws IOException {
-    write(path, pem, "rw-------");
+    write(path, pem, "rw-------", Disk.LOCAL);
   }
 
-  private static void write(Path path, String pem, String permissions) throws IOException {
+  /** Writes a file with these permissions. {@code disk} renames it and forces its directory. */
+  static void write(Path path, String pem, String permissions, Disk disk) throws IOException {
     Path unfinished = path.resolveSibling(path.getFileName() + ".new");
     Files.deleteIfExists(unfinished);
     Set<StandardOpenOption> create =
@@ -184,7 +186,8 @@ final class PemFile {
       }
       file.force(true);
     }
-    Files.move(
-        unfinished, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    disk.rename(unfinished, path);
+    disk.forceDirectory(
+        Invariant.present(path.toAbsolutePath().getParent(), "a file is in a directory"));
   }
 }
