@@ -198,9 +198,9 @@ public final class HttpService {
   /**
    * Stops within a few seconds. It first refuses new connections: a browser retries a refused
    * connection, but never a request that got a response such as 503. Then it ends watches with a
-   * goodbye message, ends the waits for locks, refuses new requests on open connections, and
-   * gives the running ones up to three seconds to complete. A node process waits only 1.5 seconds
-   * for the result before it stops its other parts, so there a request gets less time.
+   * goodbye message, ends the waits for locks, refuses new requests on open connections, and gives
+   * the running ones up to three seconds to complete. A node process waits only 1.5 seconds for the
+   * result before it stops its other parts, so there a request gets less time.
    */
   public Future<Void> close() {
     return Future.join(verticles.stream().map(HttpServerVerticle::refuseConnections).toList())

@@ -65,7 +65,10 @@ class ClusterJoinerTest {
     listen(HttpServer.create());
     directory =
         DataDirectory.open(
-            place.resolve("n4"), new NodeId("n4"), () -> StorageId.generate(new Random(4)), Disk.LOCAL);
+            place.resolve("n4"),
+            new NodeId("n4"),
+            () -> StorageId.generate(new Random(4)),
+            Disk.LOCAL);
   }
 
   private void listen(HttpServer created) throws IOException {

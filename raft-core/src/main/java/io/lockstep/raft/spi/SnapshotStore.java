@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * leaves the old snapshot or the new one.
  *
  * <p>The node's snapshot loop calls {@link #save} and {@link #open}. The transport's file thread
- * calls {@link #receive}, and the log thread calls {@link #install}. Any thread may call
- * {@link #newest}.
+ * calls {@link #receive}, and the log thread calls {@link #install}. Any thread may call {@link
+ * #newest}.
  *
  * <p>After a {@link NoSpaceException} the existing snapshot is still there, and the operation may
  * be tried again. After any other {@link IOException} of {@link #save}, {@link #install} or a

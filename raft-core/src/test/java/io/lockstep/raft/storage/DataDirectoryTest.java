@@ -45,7 +45,8 @@ class DataDirectoryTest {
   private int drawn;
 
   private DataDirectory open(Path root, NodeId node) throws IOException {
-    return DataDirectory.open(root, node, () -> StorageId.generate(new Random(++drawn)), Disk.LOCAL);
+    return DataDirectory.open(
+        root, node, () -> StorageId.generate(new Random(++drawn)), Disk.LOCAL);
   }
 
   private Path data() {

@@ -73,7 +73,8 @@ public final class TxnEvaluator {
         case Compare.LockHeld(LockGuard guard) -> holds = facts.holds(guard);
         case Compare.FenceAt(Bytes fence, long token, Operator operator) ->
             holds = operator.holds(Long.compare(facts.fence(fence), token));
-        case Compare.LeaseAlive(LeaseId lease, boolean alive) -> holds = facts.isAlive(lease) == alive;
+        case Compare.LeaseAlive(LeaseId lease, boolean alive) ->
+            holds = facts.isAlive(lease) == alive;
       }
       if (!holds) {
         return new Verdict.False(i);

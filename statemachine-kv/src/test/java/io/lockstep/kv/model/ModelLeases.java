@@ -210,7 +210,9 @@ public final class ModelLeases {
     Failure failure = model.locks.results.lost(name, claim);
     boolean ended = claim instanceof ByLease by && !isRunning(by.lease());
     return new Refused(
-        ended && !(failure instanceof GrantLost) ? missingLeaseFailure(((ByLease) claim).lease()) : failure);
+        ended && !(failure instanceof GrantLost)
+            ? missingLeaseFailure(((ByLease) claim).lease())
+            : failure);
   }
 
   private boolean isRunning(LeaseId lease) {
