@@ -37,12 +37,18 @@ final class ForwardedProposals {
   }
 
   /**
-   * Returns the request if the router inspects its command; otherwise null. The commands that it
-   * inspects have the priority {@code RENEW} or {@code IDS}, so requests of other priorities are
-   * not decoded.
+   * Returns the request if the router inspects its command; otherwise null. To save time, it does
+   * not decode requests whose priority excludes such a command. Requests for locks matter only
+   * while there are waiters.
    */
-  private static @Nullable Request decodeIfNeeded(ServiceMessage.Forward message) {
-    if (message.priority() != RequestPriority.RENEW && message.priority() != RequestPriority.IDS) {
+  private @Nullable Request decodeIfNeeded(ServiceMessage.Forward message) {
+    boolean needed =
+        switch (message.priority()) {
+          case RENEW, IDS -> true;
+          case ACQUIRE -> parts.views().get().hasWaiters();
+          case REMOVE, WRITE, SERVICE -> false;
+        };
+    if (!needed) {
       return null;
     }
     try {

@@ -14,7 +14,7 @@ abstract class Proposal implements ProposalCompletion<AppliedResult> {
 
   final RequestPriority priority;
 
-  /** The request if {@link ProposalRouter#inspects} its command; otherwise null. */
+  /** The request if {@link ProposalRouter#inspects} its command; null if that is not needed. */
   final @Nullable Request decoded;
 
   Proposal(Bytes payload, RequestPriority priority, @Nullable Request decoded) {

@@ -7,6 +7,7 @@ import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.LeaseRevoke;
 import io.lockstep.kv.command.Command.LeaseWorkerId;
+import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Command.LockRelease;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.TakeIds;
@@ -85,12 +86,13 @@ final class ProposalRouter {
 
   /**
    * Whether the leader inspects this command before proposing it. The leader batches renewals,
-   * allocates ids from memory, and combines a release with the confirmation of the next waiter. It
-   * also adds its wall clock time to commands that concern worker ids.
+   * allocates ids from memory, and lets the commands that pass on a lock share a commit. It also
+   * adds its wall clock time to commands that concern worker ids.
    */
   static boolean inspects(Command command) {
     return command instanceof Renew
         || command instanceof LeaseRevoke
+        || command instanceof LockAcquire
         || command instanceof LockRelease
         || command instanceof ConfirmWaiter
         || command instanceof TakeIds
@@ -133,6 +135,8 @@ final class ProposalRouter {
       renewals.add(proposal, renew);
     } else if (request != null && request.command() instanceof TakeIds take) {
       ids.allocate(proposal, request, take);
+    } else if (request != null && request.command() instanceof LockAcquire acquire) {
+      releases.acquire(proposal, acquire);
     } else if (request != null && request.command() instanceof LockRelease release) {
       releases.release(proposal, release);
     } else if (request != null && request.command() instanceof ConfirmWaiter confirmation) {

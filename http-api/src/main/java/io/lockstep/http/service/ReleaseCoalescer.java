@@ -2,6 +2,7 @@ package io.lockstep.http.service;
 
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
+import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Command.LockRelease;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lock.Waiter;
@@ -21,6 +22,10 @@ import java.util.function.Consumer;
  * confirm that its client is connected. The confirmation is proposed directly after the release. If
  * the holder's lease outlives the grant, the release is not held back. The holder could request the
  * lock again, and that request must not overtake the release.
+ *
+ * <p>The previous holder often requests the lock again at about the same time. A commit of its own
+ * for that request would delay the release. So a request that has to queue behind other waiters is
+ * deferrable, and shares the next commit.
  *
  * <p>Thread-safe. A confirmation is proposed at once, on the calling thread. Otherwise a later
  * message from the same node could overtake it. For example, a client's retry could overtake the
@@ -63,8 +68,20 @@ final class ReleaseCoalescer {
 
   /** Proposes the confirmation of a waiter, after the release that is held back for it. */
   void confirm(Proposal confirmation, ConfirmWaiter command) {
-    proposeHeld(command.ticket());
+    HeldRelease release = held.remove(command.ticket());
+    if (release != null) {
+      // Deferrable, or the raft loop could take the release before the confirmation is queued.
+      propose(release, true);
+    }
     propose(confirmation, confirmation);
+  }
+
+  /** Proposes a request for a lock. */
+  void acquire(Proposal acquisition, LockAcquire command) {
+    boolean queues =
+        command.request().waitMillis() > 0
+            && parts.views().get().hasWaiters(command.names().getFirst());
+    propose(acquisition, queues ? new DelayedCompletion(acquisition, 0, true) : acquisition);
   }
 
   private void hold(HeldRelease release, Waiter next) {
@@ -94,21 +111,21 @@ final class ReleaseCoalescer {
 
   private void proposeHeld(TicketId next, HeldRelease release) {
     if (held.remove(next, release)) {
-      propose(release);
+      propose(release, false);
     }
   }
 
   private void proposeHeld(TicketId next) {
     HeldRelease release = held.remove(next);
     if (release != null) {
-      propose(release);
+      propose(release, false);
     }
   }
 
-  private void propose(HeldRelease heldRelease) {
+  private void propose(HeldRelease heldRelease, boolean isDeferrable) {
     long heldNanos = parts.clock().nanoTime() - heldRelease.sinceNanos();
     Proposal release = heldRelease.release();
-    propose(release, new DelayedCompletion(release, heldNanos));
+    propose(release, new DelayedCompletion(release, heldNanos, isDeferrable));
   }
 
   private void propose(Proposal proposal, ProposalCompletion<AppliedResult> completion) {
@@ -117,17 +134,17 @@ final class ReleaseCoalescer {
     }
   }
 
-  /** Adds the time for which a release was held back to its queue time. */
-  private record DelayedCompletion(Proposal release, long heldNanos)
+  /** Adds the time for which a proposal was held back to its queue time. */
+  private record DelayedCompletion(Proposal proposal, long heldNanos, boolean isDeferrable)
       implements ProposalCompletion<AppliedResult> {
     @Override
     public void applied(long index, AppliedResult result, Timing timing) {
-      release.applied(index, result, timing.afterWaiting(heldNanos));
+      proposal.applied(index, result, timing.afterWaiting(heldNanos));
     }
 
     @Override
     public void failed(Outcome outcome) {
-      release.failed(outcome);
+      proposal.failed(outcome);
     }
   }
 }

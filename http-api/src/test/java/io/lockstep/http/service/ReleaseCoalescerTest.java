@@ -116,6 +116,38 @@ class ReleaseCoalescerTest {
   }
 
   @Test
+  void requestBehindOtherWaitersAndTheReleaseWaitForTheConfirmation() {
+    TicketId next = enqueueElsewhere();
+    forward(acquire("previous holder", 30_000));
+    enqueueHere(new Answers());
+    release(token, 5_000);
+    receiveConfirmation(next);
+    assertEquals(
+        List.of(LockAcquire.class, LockAcquire.class, LockRelease.class, ConfirmWaiter.class),
+        proposed());
+    assertEquals(List.of(true, true, true, false), deferrable());
+  }
+
+  @Test
+  void requestThatCanBeAnsweredSoonIsNotDeferrable() {
+    enqueueHere(new Answers());
+    assertEquals(List.of(false), deferrable(), "it is the first waiter");
+    node.commit();
+    forward(acquire("tries once", 0));
+    forward(node.acquire("other", 30_000, false));
+    assertEquals(List.of(false, false), deferrable());
+  }
+
+  private void forward(LockAcquire acquire) {
+    Bytes payload = RequestCodec.encode(new Request("t", null, acquire));
+    node.arrive(OTHER, new ServiceMessage.Forward(3, 2, RequestPriority.ACQUIRE, payload));
+  }
+
+  private List<Boolean> deferrable() {
+    return node.proposed.stream().map(one -> one.completion().isDeferrable()).toList();
+  }
+
+  @Test
   void releaseIsProposedAfterTwoMillisecondsWithoutAConfirmation() {
     TicketId next = enqueueElsewhere();
     Answers released = release(token, 5_000);

@@ -29,6 +29,10 @@ final class OpenProposal<R> {
     return offeredNanos;
   }
 
+  boolean isDeferrable() {
+    return completion.isDeferrable();
+  }
+
   /** Records when the proposal was passed to the core. */
   void proposed(long nowNanos) {
     proposedNanos = offeredNanos + span(offeredNanos, nowNanos);

@@ -17,4 +17,12 @@ public interface ProposalCompletion<R> {
    * still take effect. With any other outcome it never does.
    */
   void failed(Outcome outcome);
+
+  /**
+   * Whether the proposal may wait up to 2 ms for a later one, so that they share a commit.
+   * Proposals keep their order either way.
+   */
+  default boolean isDeferrable() {
+    return false;
+  }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Proposals that wait for the core, in order of arrival. The queue is full when it has too many
@@ -22,10 +23,14 @@ import java.util.function.LongConsumer;
  * <p>Under load, clients send their next request soon after they get a result. So the queue counts
  * the proposals in flight or queued when a batch commits, and the next batch waits until it reaches
  * that size. This wait ends at the latest {@link #GATHER_NANOS} after the previous batch began.
+ *
+ * <p>If all queued proposals are {@linkplain ProposalCompletion#isDeferrable deferrable}, they wait
+ * for one that is not, until the oldest has waited {@link #DEFER_NANOS}.
  */
 final class ProposalQueue<R> {
   private static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long DEFER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /** With fewer open proposals than this, a batch does not wait for more. */
   static final int GATHER_PROPOSALS_MIN = 8;
@@ -49,6 +54,9 @@ final class ProposalQueue<R> {
 
   /** An offer must wake the raft loop if the queue has at least this size. */
   private volatile int wakeUpSize;
+
+  /** The deferred proposal for which a timer is set. */
+  private @Nullable OpenProposal<R> deferred;
 
   /**
    * Creates an empty queue.
@@ -117,7 +125,24 @@ final class ProposalQueue<R> {
     }
     expected = 0;
     wakeUpSize = 0;
-    return poll(limit);
+    return defers() ? List.of() : poll(limit);
+  }
+
+  /** Whether the queued proposals wait for one that is not deferrable. Sets the timer if so. */
+  private boolean defers() {
+    OpenProposal<R> oldest = queue.peek();
+    if (oldest == null || !oldest.isDeferrable()) {
+      return false;
+    }
+    long remaining = DEFER_NANOS - (clock.nanoTime() - oldest.offeredNanos());
+    if (remaining <= 0 || !queue.stream().allMatch(OpenProposal::isDeferrable)) {
+      return false;
+    }
+    if (!oldest.equals(deferred)) {
+      deferred = oldest;
+      wakeUpAfter.accept(remaining);
+    }
+    return true;
   }
 
   private void onCommitted(long elapsedNanos) {

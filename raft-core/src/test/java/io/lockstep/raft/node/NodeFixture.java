@@ -216,7 +216,16 @@ final class NodeFixture {
   }
 
   ProposalCompletion<String> caller(String name) {
+    return caller(name, false);
+  }
+
+  ProposalCompletion<String> caller(String name, boolean deferrable) {
     return new ProposalCompletion<>() {
+      @Override
+      public boolean isDeferrable() {
+        return deferrable;
+      }
+
       @Override
       public void applied(long index, String result, Timing timing) {
         timings.add(timing);

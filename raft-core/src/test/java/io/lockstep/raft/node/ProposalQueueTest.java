@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.raft.Input;
 import io.lockstep.raft.Outcome;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,29 @@ class ProposalQueueTest {
     assertEquals(List.of(1, ProposalQueue.GATHER_PROPOSALS_MIN - 1), batches());
   }
 
+  @Test
+  void deferrableProposalsShareTheBatchOfTheNextOtherProposalInTheirOrder() {
+    propose("a", true);
+    propose("b", true);
+    assertEquals(List.of(), batches());
+    propose("c");
+    assertEquals(
+        List.of(Bytes.utf8("a"), Bytes.utf8("b"), Bytes.utf8("c")),
+        node.core.inputs(Input.Propose.class).getFirst().proposals().stream()
+            .map(Input.Proposal::command)
+            .toList());
+  }
+
+  @Test
+  void deferrableProposalsWaitUntilTheOldestHasWaitedTwoMilliseconds() {
+    propose("a", true);
+    node.time.passMillis(1);
+    propose("b", true);
+    assertEquals(List.of(), batches());
+    node.time.passMillis(1);
+    assertEquals(List.of(2), batches());
+  }
+
   private void commitOneWhileWaiting(int waiting) {
     for (int i = 0; i <= waiting; i++) {
       propose("p" + i);
@@ -108,9 +132,13 @@ class ProposalQueueTest {
   }
 
   private void propose(String command) {
+    propose(command, false);
+  }
+
+  private void propose(String command, boolean deferrable) {
     node.core.script =
         input -> input instanceof Input.Propose ? List.of(append(1, 1, 1)) : List.of();
-    node.propose(command);
+    node.node.propose(Bytes.utf8(command), node.caller(command, deferrable));
     node.time.passMillis(0);
     node.core.script = input -> List.of();
   }
