@@ -49,7 +49,7 @@ enum SystemBug implements PlantedBug {
   /** The watch hub loses a wake-up. */
   HUB_LOSES_A_WAKEUP(3, "all nodes come to the same state"),
   /** The service is not notified of every publish. */
-  PUBLISH_NOT_REPORTED(45, "all nodes come to the same state"),
+  PUBLISH_NOT_REPORTED(51, "all nodes come to the same state"),
   /** A full stream drops messages, and never sends them again. */
   FULL_STREAM_LOSES_FRAMES(3, "watches are complete and in order"),
   /** A replayed grant reports the whole time to live as the remaining time. */
@@ -62,7 +62,7 @@ enum SystemBug implements PlantedBug {
   /** A full queue refuses renewals like all other commands. */
   RENEWALS_REFUSED_UNDER_OVERLOAD(467, "renewals succeed under overload"),
   /** A leader returns ids of its block without confirming that it still leads. */
-  IDS_NOT_CONFIRMED(358, "an id is greater than those of calls that ended before"),
+  IDS_NOT_CONFIRMED(519, "an id is greater than those of calls that ended before"),
   /** A node uses a block of ids although another node has reserved ids since. */
   OUTDATED_BLOCK_GIVEN(30, "an id is greater than those of calls that ended before"),
   /** A lock that is requested in exclusive mode is granted in shared mode. */
@@ -71,7 +71,7 @@ enum SystemBug implements PlantedBug {
   PERMITS_OVERCOMMITTED(9, "no part of a node throws"),
   /** A request for two permits counts as one permit. */
   PERMITS_COUNTED_AS_ONE(9, "never more permits than there are"),
-  FORCED_TOKEN_STILL_GUARDS(95, "a guarded write needs the present token"),
+  FORCED_TOKEN_STILL_GUARDS(127, "a guarded write needs the present token"),
   /** A ticket expires much later than its client requested. */
   TICKET_OUTLIVES_ITS_POLLS(3, "no disconnected waiter gets a lock"),
   /** A node mixes up the values of two candidates. */
@@ -79,7 +79,7 @@ enum SystemBug implements PlantedBug {
   /** A latch opens when one party is still missing. */
   LATCH_OPENS_EARLY(3, "a latch opens only when all have arrived"),
   /** Each leader has its own record of the work that is done. */
-  PERIOD_OF_EACH_LEADER(297, "work of a period is done once|one holder at a time"),
+  PERIOD_OF_EACH_LEADER(998, "work of a period is done once|one holder at a time"),
   WORKER_POOL_OF_EACH_LEADER(34, "one holder at a time|" + WorkerTimes.PROPERTY),
   LOST_WORKER_ID_NOT_RESTED(3, "a lost worker id is not reused at once"),
   /**
@@ -101,7 +101,7 @@ enum SystemBug implements PlantedBug {
    * serve reads.
    */
   LEASE_READS_DESPITE_HINTS(
-      402,
+      145,
       "histories are linearizable|an id is greater than those of calls that ended before"
           + "|a fence never falls");
 

@@ -61,8 +61,7 @@ final class ReleaseCoalescer {
       propose(release, release);
     } else {
       release.queued();
-      HeldRelease heldRelease = new HeldRelease(release, parts.clock().nanoTime());
-      parts.service().execute(() -> hold(heldRelease, next));
+      hold(new HeldRelease(release, parts.clock().nanoTime()), next);
     }
   }
 
@@ -86,9 +85,11 @@ final class ReleaseCoalescer {
 
   private void hold(HeldRelease release, Waiter next) {
     TicketId ticket = next.ticket();
-    proposeHeld(ticket);
     // Store the release before requesting the confirmation, which may arrive on another thread.
-    held.put(ticket, release);
+    HeldRelease earlier = held.put(ticket, release);
+    if (earlier != null) {
+      propose(earlier, false);
+    }
     if (requestConfirmation(next)) {
       parts.service().executeAfter(HOLD_NANOS, () -> proposeHeld(ticket, release));
     } else {
@@ -111,13 +112,6 @@ final class ReleaseCoalescer {
 
   private void proposeHeld(TicketId next, HeldRelease release) {
     if (held.remove(next, release)) {
-      propose(release, false);
-    }
-  }
-
-  private void proposeHeld(TicketId next) {
-    HeldRelease release = held.remove(next);
-    if (release != null) {
       propose(release, false);
     }
   }
