@@ -62,12 +62,10 @@ final class Expiry {
 
   private static void removeIdleLocks(Draft draft) {
     for (int i = 0; i < REMOVALS_MAX; i++) {
-      Lock idle = draft.locks.longestIdle();
+      boolean old = draft.now - draft.locks.firstIdleSinceMillis() > draft.limits.idleLockMillis();
+      boolean tooMany = draft.locks.idle() > draft.limits.idleLocksMax();
+      Lock idle = old || tooMany ? draft.locks.longestIdle() : null;
       if (idle == null) {
-        return;
-      }
-      boolean old = draft.now - idle.idleSinceMillis() > draft.limits.idleLockMillis();
-      if (!old && draft.locks.idle() <= draft.limits.idleLocksMax()) {
         return;
       }
       draft.locks = draft.locks.without(idle);

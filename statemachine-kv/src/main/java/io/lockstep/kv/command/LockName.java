@@ -2,7 +2,6 @@ package io.lockstep.kv.command;
 
 import io.lockstep.kv.map.Digest;
 import io.lockstep.raft.bytes.Bytes;
-import java.util.Comparator;
 
 /**
  * The name of a lock, an election or a semaphore. Ordered by kind, then by text.
@@ -12,9 +11,6 @@ import java.util.Comparator;
 public record LockName(LockKind kind, Bytes text) implements Comparable<LockName> {
   /** The maximum number of locks that one request can acquire together. */
   public static final int TOGETHER_MAX = 32;
-
-  private static final Comparator<LockName> ORDER =
-      Comparator.comparing(LockName::kind).thenComparing(LockName::text);
 
   /** The name of a lock. */
   public static LockName lock(Bytes text) {
@@ -38,6 +34,6 @@ public record LockName(LockKind kind, Bytes text) implements Comparable<LockName
 
   @Override
   public int compareTo(LockName other) {
-    return ORDER.compare(this, other);
+    return kind == other.kind ? text.compareTo(other.text) : kind.compareTo(other.kind);
   }
 }

@@ -59,12 +59,10 @@ public final class LeaseTable {
       return new Due(lease.deadlineMillis(), lease.id());
     }
 
-    private static final Comparator<Due> ORDER =
-        Comparator.comparingLong(Due::deadlineMillis).thenComparing(Due::id);
-
     @Override
     public int compareTo(Due other) {
-      return ORDER.compare(this, other);
+      int order = Long.compare(deadlineMillis, other.deadlineMillis);
+      return order != 0 ? order : id.compareTo(other.id);
     }
   }
 

@@ -6,7 +6,6 @@ import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.raft.Invariant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,16 +27,14 @@ public final class Grants {
 
   /** The order of grants by token. Grants with the same token are ordered by ticket. */
   private record TokenKey(long token, TicketId ticket) implements Comparable<TokenKey> {
-    private static final Comparator<TokenKey> ORDER =
-        Comparator.comparingLong(TokenKey::token).thenComparing(TokenKey::ticket);
-
     static TokenKey of(Grant grant) {
       return new TokenKey(grant.token(), grant.ticket());
     }
 
     @Override
     public int compareTo(TokenKey other) {
-      return ORDER.compare(this, other);
+      int order = Long.compare(token, other.token);
+      return order != 0 ? order : ticket.compareTo(other.ticket);
     }
   }
 

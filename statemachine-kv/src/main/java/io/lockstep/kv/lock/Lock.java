@@ -102,9 +102,9 @@ public record Lock(
 
   /** The latest past grant that {@code claim} refers to; null if none is remembered. */
   public @Nullable PastGrant past(GrantReference claim) {
-    for (PastGrant grant : past.reversed()) {
-      if (grant.matches(claim)) {
-        return grant;
+    for (int i = past.size() - 1; i >= 0; i--) {
+      if (past.get(i).matches(claim)) {
+        return past.get(i);
       }
     }
     return null;

@@ -3,7 +3,6 @@ package io.lockstep.kv.lock;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
-import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +24,6 @@ public final class LockTable {
 
   /** A sort key that orders locks by a cluster time, then by name. */
   private record TimeKey(long millis, LockName name) implements Comparable<TimeKey> {
-    private static final Comparator<TimeKey> ORDER =
-        Comparator.comparingLong(TimeKey::millis).thenComparing(TimeKey::name);
-
     static TimeKey idleSince(Lock lock) {
       return new TimeKey(lock.idleSinceMillis(), lock.name());
     }
@@ -38,7 +34,8 @@ public final class LockTable {
 
     @Override
     public int compareTo(TimeKey other) {
-      return ORDER.compare(this, other);
+      int order = Long.compare(millis, other.millis);
+      return order != 0 ? order : name.compareTo(other.name);
     }
   }
 
@@ -114,6 +111,12 @@ public final class LockTable {
   public @Nullable Lock longestIdle() {
     TimeKey first = idle.firstKey();
     return first == null ? null : locks.require(first.name());
+  }
+
+  /** When the {@link #longestIdle} lock became idle; {@link Long#MAX_VALUE} if none is idle. */
+  public long firstIdleSinceMillis() {
+    TimeKey first = idle.firstKey();
+    return first == null ? Long.MAX_VALUE : first.millis();
   }
 
   /** The lock whose delay ends first; null if none has a delay. */

@@ -57,12 +57,10 @@ public final class TicketIndex {
 
   /** A sort key that orders waiters by deadline, then by ticket. */
   private record Due(long deadlineMillis, TicketId ticket) implements Comparable<Due> {
-    private static final Comparator<Due> ORDER =
-        Comparator.comparingLong(Due::deadlineMillis).thenComparing(Due::ticket);
-
     @Override
     public int compareTo(Due other) {
-      return ORDER.compare(this, other);
+      int order = Long.compare(deadlineMillis, other.deadlineMillis);
+      return order != 0 ? order : ticket.compareTo(other.ticket);
     }
   }
 

@@ -31,16 +31,14 @@ public final class WaitQueue {
 
   /** The position of a waiter in the order of the queue. */
   public record Position(int priority, TicketId ticket) implements Comparable<Position> {
-    private static final Comparator<Position> ORDER =
-        Comparator.comparingInt(Position::priority).reversed().thenComparing(Position::ticket);
-
     static Position of(Waiter waiter) {
       return new Position(waiter.request().priority(), waiter.ticket());
     }
 
     @Override
     public int compareTo(Position other) {
-      return ORDER.compare(this, other);
+      int order = Integer.compare(other.priority, priority);
+      return order != 0 ? order : ticket.compareTo(other.ticket);
     }
   }
 
