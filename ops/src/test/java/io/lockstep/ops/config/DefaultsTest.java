@@ -117,7 +117,10 @@ class DefaultsTest {
     }
   }
 
-  /** The first release read paths in this way, so such folders hold data. */
+  /**
+   * The first release kept trailing spaces, comments and quotes as part of a path, so folders with
+   * such names may hold data.
+   */
   @Test
   void aFolderWithDataMayContainACommentInItsName() throws IOException {
     for (String after : List.of(" ", " # disk", "\"")) {

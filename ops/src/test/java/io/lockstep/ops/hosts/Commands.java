@@ -13,7 +13,7 @@ final class Commands {
     return runWithInput("", command);
   }
 
-  /** The same for a command that reads {@code input}. */
+  /** Like {@link #run}, but passes {@code input} to the standard input of the command. */
   static String runWithInput(String input, String... command) {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A host that also has a host name and files of its own: what it writes to {@code /etc}, {@code
- * /opt}, {@code /var} and {@code /root} is invisible outside. The programs in a directory come
- * first on its {@code PATH}, in place of those that cannot run here.
+ * A host with its own host name and files: its writes to {@code /etc}, {@code /opt}, {@code /var}
+ * and {@code /root} are invisible outside. A directory of stubs comes first on its {@code PATH};
+ * they replace programs that cannot run here.
  */
 final class Machine {
   private static final String START =
@@ -40,10 +40,10 @@ final class Machine {
   private final Process first;
 
   /**
-   * Starts it.
+   * Starts the machine.
    *
    * @param files an empty directory, not on an overlay file system
-   * @param programs a directory of programs
+   * @param programs the directory of stubs
    */
   Machine(NetworkHost host, Path files, Path programs) throws IOException {
     this.host = host;
@@ -74,7 +74,7 @@ final class Machine {
     return first.pid();
   }
 
-  /** Runs a shell script in {@code /root} that must succeed; returns all that it says. */
+  /** Runs a shell script in {@code /root} that must succeed; returns all its output. */
   String run(String script) {
     return Commands.run(
         "nsenter",
@@ -91,7 +91,7 @@ final class Machine {
         programs.toString());
   }
 
-  /** Puts a program on the path of all machines that have this directory. */
+  /** Writes a stub into {@code programs}. All machines that use this directory can run it. */
   static void program(Path programs, String name, String script) {
     try {
       Path file = programs.resolve(name);

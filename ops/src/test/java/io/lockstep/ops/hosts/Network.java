@@ -36,7 +36,7 @@ public final class Network implements AutoCloseable {
   private final List<NetworkHost> hosts = new CopyOnWriteArrayList<>();
   private List<NetworkHost> distantHosts = List.of();
 
-  /** The programs that delay what the distant hosts and the others send each other. */
+  /** The process that delays packets between the distant hosts and the others. */
   private @Nullable Process line;
 
   private Network(String subnet) {
@@ -153,7 +153,7 @@ public final class Network implements AutoCloseable {
     }
   }
 
-  /** Drops everything that {@code from} sends to {@code to}. The other direction stays. */
+  /** Drops everything that {@code from} sends to {@code to}. The other direction still works. */
   public void silence(NetworkHost from, NetworkHost to) {
     filter("add element bridge cuts pairs { " + pair(from, to) + " }");
   }
@@ -171,7 +171,7 @@ public final class Network implements AutoCloseable {
         "delete element bridge cuts pairs { " + pair(one, other) + ", " + pair(other, one) + " }");
   }
 
-  /** Loses so many percent of the packets between hosts, until {@link #healAll}. */
+  /** Drops {@code percent} of the packets between hosts, until {@link #healAll}. */
   public void lose(int percent) {
     filter("add rule bridge cuts loss numgen random mod 100 < " + percent + " drop");
   }
@@ -272,7 +272,7 @@ public final class Network implements AutoCloseable {
     remove(name + "-");
   }
 
-  /** Removes what killed test runs left. The name of a namespace holds the id of its creator. */
+  /** Removes the namespaces of killed test runs. Each name contains the pid of its creator. */
   private static void removeLeftovers() {
     for (String namespace : namespaces(PREFIX)) {
       String creator = namespace.substring(PREFIX.length()).replaceFirst("-.*", "");
@@ -317,7 +317,7 @@ public final class Network implements AutoCloseable {
     return found;
   }
 
-  /** One of those for benchmarks of networks (RFC 2544) that this machine does not use. */
+  /** Returns an unused subnet from the range reserved for benchmarks (RFC 2544). */
   private static String freeSubnet() {
     String used = Commands.run("ip", "-4", "-o", "addr");
     for (int i = 0; i < 256; i++) {

@@ -44,8 +44,8 @@ public final class NetworkHost {
   }
 
   /**
-   * The command line that runs {@code command} on this host. The process that it starts becomes the
-   * command, so signals to its id reach the command.
+   * Returns the command line that runs {@code command} on this host. The wrapper execs the command,
+   * so signals to its pid reach the command.
    */
   public List<String> command(List<String> command) {
     List<String> all = new ArrayList<>(List.of("ip", "netns", "exec", namespace()));

@@ -138,9 +138,7 @@ class NetworkTest {
     assertFalse(Commands.run("ip", "netns").contains(left));
   }
 
-  /**
-   * Lets both learn the other's hardware address: until then, packets wait instead of being lost.
-   */
+  /** Fills the ARP caches of both hosts. Until then, packets are queued instead of lost. */
   private static void introduce(NetworkHost one, Program atOne, NetworkHost other, Program atOther)
       throws IOException {
     send(one, other, "hello");
@@ -165,7 +163,7 @@ class NetworkTest {
     return fastest;
   }
 
-  /** A Perl program on a host, which has said that it is ready. */
+  /** A Perl program that runs on a host and has reported that it is ready. */
   private static final class Program implements AutoCloseable {
     final Process process;
     private final BufferedReader output;

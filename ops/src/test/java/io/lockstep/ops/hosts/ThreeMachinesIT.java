@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs every command of the pages "How to run a cluster on three machines" and "How to replace a
- * machine" as it stands there, each on the machine that its first line names. {@code
- * -Dpages.all=true} adds the part of the second that the build leaves out.
+ * machine" verbatim. The first line of each block names the machine that runs it. {@code
+ * -Dpages.all=true} also runs the section "Same name" of the second page, which the build skips.
  */
 class ThreeMachinesIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -30,7 +30,7 @@ class ThreeMachinesIT {
   /** The first line of a block names the machine. */
   private static final String PLACE = "# on ";
 
-  /** On each host: the beginning of the names of the node's log and of the file with its id. */
+  /** The path prefix of the node's log file and pid file on each host. */
   private static final String NODE = "/var/lockstep";
 
   private static final List<String> HOSTS = List.of("n1", "n2", "n3");
@@ -40,8 +40,8 @@ class ThreeMachinesIT {
   /**
    * A block of commands.
    *
-   * @param places the machines on which a user pastes them
-   * @param answers what they answer, among other things
+   * @param places the machines on which a user pastes the commands
+   * @param answers fragments that the output must contain
    */
   private record Block(List<String> places, String script, List<String> answers) {
     static Block of(List<String> lines) {
@@ -155,7 +155,7 @@ class ThreeMachinesIT {
     }
   }
 
-  /** The commands of a page below a heading; of the whole page if that is empty. */
+  /** Returns the blocks below {@code heading}, or all blocks of the page if it is empty. */
   private static List<Block> blocks(String page, String heading) throws IOException {
     String text = Files.readString(ROOT.resolve("docs/how-to").resolve(page));
     if (!heading.isEmpty()) {

@@ -82,7 +82,7 @@ class BackgroundPriorityTest {
     }
   }
 
-  /** Field 19 of proc_pid_stat(5); the second, a name in parentheses, may have spaces. */
+  /** Returns field 19 of proc_pid_stat(5). Field 2, a name in parentheses, may have spaces. */
   private static int nice(String stat) {
     String afterName = stat.substring(stat.lastIndexOf(')') + 2);
     return Integer.parseInt(List.of(afterName.split(" ")).get(16));

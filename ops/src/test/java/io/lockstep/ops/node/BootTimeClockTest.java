@@ -27,7 +27,7 @@ class BootTimeClockTest {
     }
   }
 
-  /** A time namespace separates the two clocks, like a suspend. */
+  /** A time namespace simulates a suspend: it puts the boot clock ahead of the monotonic one. */
   @Test
   void theClockCountsTheTimeThatTheMachineWasSuspended() throws Exception {
     assumeTrue(

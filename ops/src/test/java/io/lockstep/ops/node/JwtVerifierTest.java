@@ -113,7 +113,7 @@ class JwtVerifierTest {
     assertNull(verifier.verify("nonsense"));
   }
 
-  /** The public key is no secret, so a token that is signed with it as a secret is forged. */
+  /** Anyone knows the public key, so a token that uses it as a shared secret is forged. */
   @Test
   void tokenWithASharedSecretIsRefused() throws Exception {
     byte[] secret = key.toPublicJWK().toJSONString().getBytes(StandardCharsets.UTF_8);

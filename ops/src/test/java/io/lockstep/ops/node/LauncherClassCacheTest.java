@@ -114,7 +114,7 @@ class LauncherClassCacheTest {
       Run second = checkout.launchAsNobody(environment, "node");
       assertFalse(second.output().contains("Preparing a fast start"), second.output());
       assertTrue(second.last("-XX:AOTCache=").contains(folder + "/"), second.output());
-      // A package of another build may have files of the same time and size.
+      // The jar of another build may have the same modification time and size.
       Files.writeString(jar, variable.toLowerCase(Locale.ROOT));
       Run other = checkout.launchAsNobody(environment, "node");
       assertTrue(other.output().contains("Preparing a fast start"), other.output());

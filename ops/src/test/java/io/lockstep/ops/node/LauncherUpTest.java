@@ -45,7 +45,7 @@ class LauncherUpTest {
 
   @Test
   void upWaitsAsLongAsTheNodesMakeProgress() throws Exception {
-    // One such line every 10 s, so 13 of them take longer than the timeout of 120 s.
+    // The launcher prints this line every 10 s, so 13 lines exceed the timeout of 120 s.
     String waited = "$(grep -c '^Waiting for n1: ' " + directory.resolve("data.out") + ")";
     Run up = up("[ " + waited + " -lt 13 ]", "replays entry $calls");
     assertTrue(up.output().contains("Lockstep is up"), up.output());
@@ -65,8 +65,8 @@ class LauncherUpTest {
   /**
    * Runs {@code up} with a fast clock until it ends or prints its greeting.
    *
-   * @param notReady while this holds a node answers 503
-   * @param detail the reason that the node gives
+   * @param notReady a shell condition; nodes answer 503 while it is true
+   * @param detail the reason that a node gives for the 503
    */
   private Run up(String notReady, String detail) throws Exception {
     Path library =

@@ -97,7 +97,7 @@ class NewClusterTest {
     assertTrue(Files.notExists(place.resolve("c")));
   }
 
-  /** Only a crash during a restore leaves a term without a cluster. */
+  /** A directory has a term but no cluster only after a crash during a restore. */
   @Test
   void aNodeDoesNotStartAfterAnIncompleteRestore() throws Exception {
     Path data = place.resolve("n1");

@@ -78,7 +78,7 @@ class PeerLoopTest {
     assertEquals(1, failures.size());
   }
 
-  /** A plain task of Netty that adds itself again runs for a second before the next read. */
+  /** A plain Netty task that keeps resubmitting itself would delay the next read by a second. */
   @Test
   void endlessTasksLetTheEventLoopRead() throws Exception {
     AtomicInteger rounds = new AtomicInteger();

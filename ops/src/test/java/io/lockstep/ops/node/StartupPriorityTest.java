@@ -76,7 +76,7 @@ class StartupPriorityTest {
     assertNotNull(threads);
     for (String thread : threads) {
       int of = policy.of(Integer.parseInt(thread));
-      if (of >= 0) { // it has not ended meanwhile
+      if (of >= 0) { // the thread still exists
         found.add(of);
       }
     }

@@ -30,7 +30,7 @@ final class AckedWriters implements AutoCloseable {
   /**
    * Creates writers that pause, to leave processor time to the test.
    *
-   * @param pauseMillis of each writer between two writes
+   * @param pauseMillis how long each writer pauses between two writes
    */
   AckedWriters(LocalCluster cluster, int writers, long pauseMillis) {
     this.cluster = cluster;

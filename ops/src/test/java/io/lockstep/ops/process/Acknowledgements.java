@@ -37,8 +37,8 @@ final class Acknowledgements {
   }
 
   /**
-   * The 99th percentile of the times of all writes that were in progress during a span. The length
-   * of the span if there were none.
+   * The 99th percentile latency of the writes that were in progress during a span. Returns the
+   * length of the span if there were none.
    */
   Duration p99(long fromNanos, long toNanos) {
     List<Long> times =

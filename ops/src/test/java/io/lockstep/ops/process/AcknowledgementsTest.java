@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A span without acknowledgements is found, wherever it is. */
+/** Checks that a gap in the acknowledgements is found anywhere in the measured span. */
 class AcknowledgementsTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final long FROM = System.nanoTime() - 1_000 * SECOND;

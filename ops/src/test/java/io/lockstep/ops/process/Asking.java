@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The common part of all clients of a run: random nodes, a deadline, and a pace. */
+/** What all clients of a run share: the random choice of a node, a deadline, and pauses. */
 final class Asking {
   /** The deadline of a request. */
   static final Duration DEADLINE = Duration.ofSeconds(2);
@@ -25,7 +25,7 @@ final class Asking {
   /**
    * Creates the state of one client.
    *
-   * @param nodes those that are there when it asks, as a list that stays as it is
+   * @param nodes supplies the current nodes for each request; a returned list must not change
    */
   Asking(
       History history, Supplier<List<TestNodeProcess>> nodes, CountDownLatch stopped, long seed) {

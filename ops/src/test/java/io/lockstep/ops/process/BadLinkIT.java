@@ -25,12 +25,12 @@ class BadLinkIT {
   private static final Duration PHASE = Duration.ofSeconds(Long.getLong("stories.seconds", 4));
   private static final int WRITES_PER_SECOND = Integer.getInteger("stories.rate", 100);
 
-  /** In a shorter phase, one pause of a busy machine is a hundredth of the writes. */
+  /** In a shorter phase, one pause of a busy machine can delay 1 % of the writes. */
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(60);
 
   /**
-   * Two election timeouts, as the contract says, and half as much again for a busy machine. This is
-   * shorter than a phase, so that a phase without any write is detected.
+   * The contract's two election timeouts, plus 50 % for a busy machine. This is shorter than a
+   * phase, so that a phase without any write is detected.
    */
   private static final Duration FAILOVER = Duration.ofSeconds(3);
 

@@ -61,7 +61,7 @@ class BitRotIT {
           repairs(cluster, writers, "the log is damaged", BitRotIT::flipInAHeader);
           repairs(cluster, writers, "the log is damaged", BitRotIT::cutASegment);
         }
-        // So many that what is before a snapshot goes.
+        // Write enough entries that the log before a snapshot is compacted.
         BulkWrites.write(cluster.nodes, 3 * SNAPSHOT_ENTRIES, 16, 8);
         String said =
             repairs(cluster, writers, "is damaged before byte", BitRotIT::flipInASnapshot);

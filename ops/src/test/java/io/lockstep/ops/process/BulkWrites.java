@@ -18,8 +18,8 @@ final class BulkWrites {
   /**
    * Writes {@code count} values, and waits for all acknowledgements.
    *
-   * @param nodes those asked, in turn
-   * @param keys how many keys there are; the writes go round them
+   * @param nodes the nodes that receive the writes, in turn
+   * @param keys the number of keys that the writes cycle through
    */
   static void write(List<TestNodeProcess> nodes, int count, int keys, int valueBytes)
       throws InterruptedException {

@@ -53,7 +53,7 @@ class CausalOrderIT {
       assertTrue(before < first && first < second, first + " and " + second + " after " + before);
       before = second;
       Kv.at(phone).write("album/photo", Long.toString(second));
-      // And back, in the order in which nothing shows: for the next round.
+      // Reset for the next round. Delete the photo first, so that it is never public.
       Http.Answer deleted = Http.send("DELETE", phone.uri("/v1/kv/album/photo"), "", PATIENCE);
       assertEquals(200, deleted.status(), deleted::toString);
       Kv.at(laptop).write("album/account", "public");

@@ -47,7 +47,7 @@ class ClientConnectionsIT {
     alone = LocalCluster.of(1, directory);
     node = alone.nodes.getFirst();
     node.argument("--connections", Integer.toString(CONNECTIONS_MAX));
-    // Two event loops serve its clients, whatever the machine has.
+    // The node then has two event loops for clients, regardless of the number of cores.
     node.environment("LOCKSTEP_JAVA_OPTS", "-XX:ActiveProcessorCount=4");
     alone.startAll();
   }

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Lets the wall clock of a running node jump. Its monotonic clock is not changed. */
+/** Makes the wall clock of a running node jump. Its monotonic clock is not changed. */
 final class ClockFaults {
   private static final List<String> JUMPS = List.of("+1h", "-1h", "+24h", "-24h");
   private static final List<Path> LIBRARIES =
@@ -44,14 +44,13 @@ final class ClockFaults {
               .environment("FAKETIME_TIMESTAMP_FILE", file(node).toString())
               .environment("FAKETIME_CACHE_DURATION", "1")
               .environment("FAKETIME_DONT_FAKE_MONOTONIC", "1")
-              // Else the library takes a wait until a monotonic time for one until a wall-clock
-              // time.
+              // Otherwise libfaketime treats a monotonic deadline as a wall-clock deadline.
               .environment("FAKETIME_FORCE_MONOTONIC_FIX", "0");
         });
     return true;
   }
 
-  /** Lets all clocks jump, and restarts one node with a wrong clock. */
+  /** Makes all clocks jump, and restarts one node with a wrong clock. */
   static Fault jump(FaultyCluster cluster) throws Exception {
     for (TestNodeProcess node : cluster.nodes) {
       set(node, JUMPS.get(cluster.random.nextInt(JUMPS.size())));

@@ -27,7 +27,7 @@ class ConcurrentCasIT {
   /** The delay of replication. {@code -Dstories.late=3000} for the full length. */
   private static final long LONG_REPLICATION_MILLIS = Long.getLong("stories.late", 1_000);
 
-  /** Delays grow in steps below the election timeout, so that the leader stays. */
+  /** Delays grow in steps below the election timeout, so that the leader does not change. */
   private static final long STEP_MILLIS = 200;
 
   private static final int ROUNDS = Integer.getInteger("stories.rounds", 2);
@@ -141,7 +141,7 @@ class ConcurrentCasIT {
       pass(STEP_MILLIS / 2);
       answer = RecordedKv.at(leader, history).put(key, "1");
     } while (answer.notApplied());
-    // The negative control: they have it, and do not know yet that it counts.
+    // Negative control: the followers have the entry, but do not know yet that it is committed.
     boolean old =
         cluster.local.except(leader).stream()
             .map(node -> Kv.at(node).get(key + "?consistency=stale").text("value"))

@@ -133,7 +133,7 @@ class ConsistencyLevelsIT {
     return looks;
   }
 
-  /** Reads any earlier score, which must have an age. */
+  /** Makes stale reads. Each may return any earlier score, and must report its staleness. */
   private static int glance(TestNodeProcess late, String game, CountDownLatch over) {
     int glances = 0;
     while (over.getCount() > 0) {
@@ -186,8 +186,8 @@ class ConsistencyLevelsIT {
   }
 
   /**
-   * On the node that is behind, a stale read is faster than a linearizable one, and so is a session
-   * that has seen nothing newer.
+   * On the lagging node, a stale read is faster than a linearizable one. So is a read in a session
+   * that has seen nothing newer than that node's state.
    */
   private static void assertPrice(TestNodeProcess late, String game) {
     long seen = get(late, game, "&consistency=stale").header("Lockstep-Revision");

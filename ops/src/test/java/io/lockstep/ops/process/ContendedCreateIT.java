@@ -42,7 +42,7 @@ class ContendedCreateIT {
       buyTheLast(history, sellers, "tickets/" + round);
       cluster.healLinks();
     }
-    // For each ticket that there is one, and that there is none; besides, the beginning.
+    // Two changes per ticket (offered, then sold), plus the initial write.
     int changes = 2 * ROUNDS + 1;
     history.add(
         new Watcher(

@@ -104,7 +104,7 @@ class CrowdedNodeIT {
                 put("other", value);
                 return Figures.of(node, "lockstep_state_compacted_revision") > read;
               });
-      // The sweep that sends these marks also looks after clients that are behind.
+      // The periodic task that sends progress events also checks for lagging clients.
       try (Socket watch = ask("/v1/watch/none")) {
         BufferedReader marks = lines(watch);
         awaitLine(marks, "event: progress");
@@ -127,7 +127,7 @@ class CrowdedNodeIT {
     }
   }
 
-  /** The shortest time of several rounds in microseconds, so that a pause does not count. */
+  /** Compares the fastest of several rounds, so that a pause of the machine does not count. */
   @Test
   void aRefusedAttemptAtALockCostsTheSameWithManyHolders() {
     assertEquals(200, acquire("{\"mode\":\"shared\",\"ttl\":\"5m\"}"));
@@ -166,7 +166,7 @@ class CrowdedNodeIT {
     return Http.send("POST", node.uri("/v1/locks/crowded:acquire"), body, PATIENCE).status();
   }
 
-  /** Sets a quota that leaves the history little more space than its quarter. */
+  /** Sets a quota so low that the history gets little more than its quarter of the quota. */
   private static void limitHistory() {
     String quota = "{\"quota_bytes\":" + (26 << 20) + "}";
     assertEquals(200, Http.send("POST", node.uri("/v1/cluster/limits"), quota, PATIENCE).status());
@@ -183,7 +183,7 @@ class CrowdedNodeIT {
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.clientPort));
     socket.setSoTimeout((int) PATIENCE.toMillis());
     String accept = path.startsWith("/v1/watch/") ? "text/event-stream" : "application/x-ndjson";
-    // Version 1.0, so that the lines are not divided into chunks.
+    // Use HTTP/1.0, so that the response is not chunked.
     String request = "GET " + path + " HTTP/1.0\r\nHost: a\r\nAccept: " + accept + "\r\n\r\n";
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     return socket;

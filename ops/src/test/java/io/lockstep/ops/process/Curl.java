@@ -22,7 +22,7 @@ public final class Curl {
     return answer;
   }
 
-  /** Sends a request at the socket for administrators. Returns the response with its status. */
+  /** Sends a request to the admin socket. Returns the response with its status. */
   public static String administrate(Path data, String method, String path, String body)
       throws IOException, InterruptedException {
     String socket = data.resolve("admin.sock").toString();

@@ -88,7 +88,7 @@ final class DiskFaults {
     try {
       return !Files.readString(Path.of("/proc/" + pid + "/status")).contains(NOT_TRACED);
     } catch (IOException ended) {
-      return true; // of what was done to it
+      return true; // the injected fault has already ended the process
     }
   }
 

@@ -9,13 +9,12 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /**
- * A file system of a node's own, in a file, whose disk can lose power and can be full.
+ * A file system for one node, backed by an image file. Tests can fill it or cut its power.
  *
- * <p>A power cut is real as far as the operating system's memory goes: the file of the loop device
- * holds just what was sent to the "disk", so a copy of it, taken while nothing is sent, is what a
- * computer would find after its power came back. What was written and never forced is in the page
- * cache only, and gone. Not shown: a disk that itself forgets what it said was forced, or tears a
- * sector; the simulator does that.
+ * <p>The image file of the loop device holds only the data that was sent to the "disk". A copy
+ * taken while the device is idle is therefore what a computer would find after a power cut. Data
+ * that was written but never synced is only in the page cache, and is lost. This class does not
+ * model a disk that loses synced data or tears a sector; the simulator does.
  */
 final class DiskImage implements AutoCloseable {
   private static final int COPIES_MAX = 100;
@@ -84,7 +83,7 @@ final class DiskImage implements AutoCloseable {
     long free = Files.getFileStore(mount).getUsableSpace();
     for (long piece = free; piece >= 4096; piece /= 2) {
       Path part = filler.resolveSibling("filler." + piece);
-      // What does not fit any more is no error: the next piece is half of it.
+      // Ignore a failure: if this piece does not fit, the next one is half as large.
       new ProcessBuilder("fallocate", "-l", "" + piece, part.toString()).start().waitFor();
     }
   }

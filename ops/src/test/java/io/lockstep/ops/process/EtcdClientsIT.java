@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node with a small heap serves many clients of the etcd gateway, and slow ones. */
+/** A node with a small heap serves many clients of the etcd gateway, including slow ones. */
 class EtcdClientsIT {
   private static final int RELEASES = 40;
   private static final Duration PATIENCE = Duration.ofSeconds(90);

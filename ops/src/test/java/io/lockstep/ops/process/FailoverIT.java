@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * How long writers wait for a new leader, at a steady 200 writes/s: after {@code kill -9} of the
- * leader, whose peers see its connections refused, and after SIGSTOP, which only silence tells.
+ * Measures how long writers wait for a new leader, at a steady 200 writes/s. After {@code kill -9}
+ * of the leader, its peers see refused connections. After SIGSTOP, they can only time out.
  *
- * <p>{@code -Dfailover.trials=20} measures more often than the build does; the gaps are printed.
- * {@code -Dfailover.hosts=true} measures nodes on hosts of their own, with TLS, and also pulls the
+ * <p>{@code -Dfailover.trials=20} runs more trials than the build does; the gaps are printed.
+ * {@code -Dfailover.hosts=true} runs each node on its own host, with TLS, and also pulls the
  * leader's cable.
  */
 @Isolated("gaps are measured")
@@ -32,7 +32,7 @@ class FailoverIT {
   private static final int TRIALS = Integer.getInteger("failover.trials", 3);
   private static final int WRITES_PER_SECOND = 200;
 
-  /** Without the refused connections, each gap would be at least this long. */
+  /** If peers ignored refused connections, each gap would be at least this long. */
   private static final Duration ELECTION_TIMEOUT_MIN = Duration.ofMillis(500);
 
   /**
@@ -111,7 +111,7 @@ class FailoverIT {
     assertTrue(gaps.get(gaps.size() / 2).compareTo(TWO_TIMEOUTS) < 0, () -> "" + gaps);
   }
 
-  /** Stops or isolates the leader. The result reverts that. */
+  /** Stops or isolates the leader, and returns an action that undoes this. */
   private interface Strike {
     Return on(TestNodeProcess leader) throws Exception;
   }

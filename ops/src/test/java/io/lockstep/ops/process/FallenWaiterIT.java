@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FallenWaiterIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-  /** After this much silence, the waiters of a node are removed. */
+  /** The waiters of a node are removed after the node has been silent for this long. */
   private static final Duration SILENCE = Duration.ofSeconds(3);
 
   @Test

@@ -27,9 +27,9 @@ final class FaultClients implements AutoCloseable {
   private final List<WatchingClient> watchers = new ArrayList<>();
 
   /**
-   * Starts them.
+   * Starts the clients.
    *
-   * @param name of the run, which no other run on the cluster has
+   * @param name the name of the run, unique within the cluster
    */
   FaultClients(Supplier<List<TestNodeProcess>> nodes, String name, long seed) {
     this.nodes = nodes;

@@ -46,7 +46,7 @@ enum FaultKind {
   ADD_MEMBER,
   /** A voter is removed, keeps running, and joins again with an empty directory. */
   REMOVE_MEMBER,
-  /** A voter is lost for good, and a new node replaces it in one step. */
+  /** A voter is lost permanently, and a new node replaces it in one step. */
   REPLACE_MEMBER;
 
   /** A fault that lasts until it is healed. */
@@ -55,7 +55,7 @@ enum FaultKind {
     void heal() throws Exception;
   }
 
-  /** The name on the command line, as {@code kill-leader}. */
+  /** The name on the command line, such as {@code kill-leader}. */
   String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -81,7 +81,7 @@ enum FaultKind {
     return this == ADD_MEMBER || this == REMOVE_MEMBER || this == REPLACE_MEMBER;
   }
 
-  /** Whether this fault is possible with a network namespace for each node, or without. */
+  /** Whether this fault is possible; {@code onHosts} means a network namespace per node. */
   boolean isPossible(boolean onHosts) {
     return switch (this) {
       case MOVE_MEMBER -> onHosts;

@@ -8,14 +8,14 @@ import java.util.stream.Collectors;
 /**
  * The result of a run.
  *
- * @param strikes how often the fault came and went
- * @param begun requests that were made
- * @param answered requests that were answered, refused conditions among them
- * @param unknown changes of which their clients never heard what became
- * @param longestGap the longest time without any answer since the first strike
- * @param perSecondBefore answers a second before the first strike
- * @param perSecondAfter answers a second after the last
- * @param verdict {@link #HELD}, or what was violated
+ * @param strikes how often the fault was injected and healed
+ * @param begun the number of requests sent
+ * @param answered the number of requests answered, including those whose condition failed
+ * @param unknown the number of mutations whose outcome the client never learned
+ * @param longestGap the longest time without any response since the first fault
+ * @param perSecondBefore responses per second before the first fault
+ * @param perSecondAfter responses per second after the last fault
+ * @param verdict {@link #HELD}, or a description of the violation
  */
 record FaultReport(
     List<FaultKind> kinds,

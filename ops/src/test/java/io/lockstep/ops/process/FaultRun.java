@@ -37,8 +37,8 @@ final class FaultRun {
   /**
    * Creates a run.
    *
-   * @param cluster started, and prepared for these kinds
-   * @param length how long the fault comes and goes
+   * @param cluster a running cluster that was prepared for {@code kinds}
+   * @param length how long to keep injecting and healing the faults
    */
   FaultRun(FaultyCluster cluster, List<FaultKind> kinds, Duration length, long seed) {
     this.cluster = cluster;

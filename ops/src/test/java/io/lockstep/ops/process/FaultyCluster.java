@@ -55,7 +55,7 @@ final class FaultyCluster implements AutoCloseable {
   /**
    * Creates {@code size} nodes on loopback and starts their proxies. The nodes are not started.
    *
-   * @param seed what is left to chance follows from it
+   * @param seed the seed for all random choices
    */
   static FaultyCluster of(int size, Path directory, long seed) throws IOException {
     return of(size, directory, new ProxyLinks(), seed);

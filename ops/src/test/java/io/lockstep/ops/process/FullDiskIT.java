@@ -39,7 +39,7 @@ class FullDiskIT {
   static void start(@TempDir Path directory) throws Exception {
     cluster = FaultyCluster.of(3, directory, 13);
     cluster.useDiskImages();
-    // More than comes in a minute: what one lacks of that is still in the others' logs.
+    // More than a minute of writes, so that a stopped node can catch up from the others' logs.
     cluster.prepareEach(node -> node.argument("--snapshot-entries", "200000"));
     cluster.start();
     // On a busy machine, nodes whose code is not compiled yet cannot keep up with a fixed rate.

@@ -10,13 +10,13 @@ import java.time.Duration;
  * The highest revision, id, token and fence that a cluster has returned. A cluster that is restored
  * or recovered from it must begin above them.
  *
- * @param id of a sequence that was there early
- * @param otherId of one that was made late
+ * @param id the last id of the sequence that was created first
+ * @param otherId the last id of the sequence that was created later
  */
 record GivenOut(String cluster, long revision, long id, long otherId, long token) {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** The sequence and the fence that exist since the first draw. */
+  /** The name of the sequence and the fence that the first {@code draw} creates. */
   private static final String EARLY = "early";
 
   /** Draws ids from a sequence, and advances a fence with the token of a lock. */

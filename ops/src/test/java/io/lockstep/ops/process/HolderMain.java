@@ -14,8 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A separate process that holds a lock by the rules for holders. It executes the commands that it
- * reads: {@code acquire}, {@code check}, {@code put URL GUARD VALUE}. It needs only the JDK.
+ * A separate process that holds a lock and follows the rules for lock holders. It executes the
+ * commands that it reads: {@code acquire}, {@code check}, {@code put URL GUARD VALUE}. It needs
+ * only the JDK.
  */
 final class HolderMain {
   private final HttpClient client = HttpClient.newHttpClient();

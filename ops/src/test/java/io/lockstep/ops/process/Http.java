@@ -29,18 +29,18 @@ final class Http {
   /**
    * A response.
    *
-   * @param status 0 when none came
-   * @param failure why none came; null when one did
+   * @param status the HTTP status, or 0 if no response arrived
+   * @param failure why no response arrived, or null if one did
    */
   record Answer(
       int status, String body, @Nullable HttpResponse<String> raw, @Nullable IOException failure) {
-    /** The first number field of this name in the body; -1 if there is none. */
+    /** The first numeric field with this name in the body; -1 if there is none. */
     long number(String name) {
       Matcher matcher = Pattern.compile("\"" + name + "\" *: *(-?[0-9]+)").matcher(body);
       return matcher.find() ? Long.parseLong(matcher.group(1)) : -1;
     }
 
-    /** The first text field of this name in the body; empty if there is none. */
+    /** The first string field with this name in the body; empty if there is none. */
     String text(String name) {
       Matcher matcher = Pattern.compile("\"" + name + "\" *: *\"([^\"]*)\"").matcher(body);
       return matcher.find() ? matcher.group(1) : "";
@@ -64,8 +64,8 @@ final class Http {
   }
 
   /**
-   * Like {@link #send}, but retries for up to {@code timeout} while the service is overloaded,
-   * after the time that it names.
+   * Like {@link #send}, but retries for up to {@code timeout} while the service is overloaded.
+   * Before each retry, it waits for as long as the response asks.
    */
   static Answer comeAgain(
       String method, URI uri, String body, Duration timeout, String... headers) {

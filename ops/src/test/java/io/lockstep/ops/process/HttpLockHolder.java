@@ -7,8 +7,8 @@ import io.lockstep.raft.sim.check.LockSafety;
 import java.time.Duration;
 
 /**
- * A client that holds a lock by the rules for holders: the lease is valid until the time at which
- * the last successful request was sent, plus the remaining time in its response.
+ * A client that holds a lock and follows the rules for lock holders. It computes the end of its
+ * lease as the send time of the last successful request plus the remaining time in the response.
  */
 final class HttpLockHolder {
   private static final Duration PATIENCE = Duration.ofSeconds(40);
@@ -45,7 +45,9 @@ final class HttpLockHolder {
     return new HttpLockHolder(lock, owner, answer, asked);
   }
 
-  /** Returns a holder whose lease is still valid. A slow test acquires the lock again. */
+  /**
+   * Returns a holder whose lease is still valid. If the test was too slow, acquires the lock again.
+   */
   static HttpLockHolder safe(TestNodeProcess node, String lock, String owner, String ttl) {
     HttpLockHolder holder = of(node, lock, owner, ttl);
     for (int tries = 1; !holder.isSafe() && tries < 20; tries++) {

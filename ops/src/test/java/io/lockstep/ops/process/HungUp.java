@@ -25,7 +25,7 @@ final class HungUp {
       socket.getOutputStream().write(text.toString().getBytes(StandardCharsets.US_ASCII));
       socket.getOutputStream().write(content);
     } catch (IOException nobodyThere) {
-      // A request that did not arrive is as good as one that did: nobody waits for its answer.
+      // It does not matter whether the request arrived: nobody waits for its response.
     }
   }
 }

@@ -43,7 +43,7 @@ final class JoinDoor implements AutoCloseable {
   /**
    * Starts the server.
    *
-   * @param ways the port to name for each node, the joining one included
+   * @param ways the port to put into responses for each node, including the joining one
    */
   static JoinDoor open(Supplier<List<TestNodeProcess>> nodes, SortedMap<String, Integer> ways)
       throws IOException {
@@ -86,7 +86,7 @@ final class JoinDoor implements AutoCloseable {
     }
   }
 
-  /** Replaces the addresses. Other text than JSON stays the same. */
+  /** Replaces the addresses. Text that is not JSON stays the same. */
   private String renamed(String text) {
     try {
       JsonNode tree = MAPPER.readTree(text);

@@ -36,7 +36,10 @@ class LateFollowerIT {
   private static final int ROUNDS = Integer.getInteger("stories.rounds", 2);
   private static final int SNAPSHOT_ENTRIES = 200;
 
-  /** The entries that a leader keeps before a snapshot, and up to the next one. */
+  /**
+   * The most entries in a leader's log: those kept before a snapshot, plus those up to the next
+   * one.
+   */
   private static final int KEPT_ENTRIES = 3 * SNAPSHOT_ENTRIES;
 
   private static final int KEYS = 166;
@@ -44,8 +47,8 @@ class LateFollowerIT {
   private static final int SEGMENT_MEBIBYTES = 12;
 
   /**
-   * History may use a quarter of the quota. A snapshot is due when the log since the last one is
-   * larger.
+   * History may use a quarter of the quota. A snapshot is due when the log since the last snapshot
+   * is larger than the state.
    */
   private static final int QUOTA_MEBIBYTES = 16;
 
@@ -174,7 +177,7 @@ class LateFollowerIT {
     writeUntilCompacted(cluster.local.except(away), mayHave);
     TestNodeProcess leader = cluster.leader();
     File log = new File(leader.data.toFile(), "log");
-    // One that is written, one that is made, and one that is only half needed.
+    // Allow three more segments: the current one, the one in preparation, and a partly needed one.
     int bound = segments(KEPT_ENTRIES) + 3;
     assertTrue(2 * segments(KEPT_ENTRIES + missed) > 3 * bound, "else this shows nothing");
     Awaitility.await("what is behind the snapshot goes")
@@ -191,7 +194,7 @@ class LateFollowerIT {
     long snapshot = Figures.of(node, "lockstep_snapshot_index");
     node.kill9();
     node.start().awaitReady(PATIENCE);
-    // In this order, because the node may apply another entry in between.
+    // Read the counter first, because the node may apply another entry between the two reads.
     long replayed = Figures.of(node, "lockstep_apply_entries_total");
     long index = Http.get(node.uri("/v1/cluster"), PATIENCE).number("applied_index");
     assertTrue(snapshot > 0, "it has one");
@@ -226,7 +229,8 @@ class LateFollowerIT {
       pass(random.nextInt(2_500));
       assertTrue(victim.alive(), () -> "it starts on what it finds\n" + victim.logTail());
       victim.kill9();
-      // The disk tells, not the node: it may have installed one between an answer and its end.
+      // Check the disk: the node may have installed a snapshot between its last response and the
+      // kill.
       behind = whole(snapshots).equals(had);
       unfinished += unfinished(snapshots) ? 1 : 0;
       cluster.healLinks();
@@ -250,7 +254,7 @@ class LateFollowerIT {
             .anyMatch(name -> name.equals("receiving.new") || name.endsWith(".received.new"));
   }
 
-  /** The complete snapshots. While they stay the same, none was installed. */
+  /** Lists the complete snapshots. If the list is unchanged, no snapshot was installed. */
   private static List<String> whole(Path snapshots) {
     String[] names = snapshots.toFile().list();
     return names == null

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A learner with a slow disk answers reads as exactly as a voter, and its watches miss nothing. It
- * becomes a voter only after it has caught up.
+ * A learner with a slow disk answers reads as correctly as a voter, and its watches miss nothing.
+ * It becomes a voter only after it has caught up.
  */
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(3)
 class LearnerReadsIT {
-  /** Longer than a round of catching up. */
+  /** Longer than a catch-up round may take. */
   private static final int FORCE_MICROS = 700_000;
 
   private static final int WRITES_PER_SECOND = 50;
@@ -33,9 +33,9 @@ class LearnerReadsIT {
     TestNodeProcess leader = cluster.leader();
     List<String> voters = cluster.nodes.stream().map(node -> node.id).toList();
     TestNodeProcess learner = cluster.joiner(cluster.newName());
-    // While nothing is written, who is late has all the same.
+    // Keep writing, because even a slow learner is up to date in an idle cluster.
     try (SteadyWrites writes = new SteadyWrites(WRITES_PER_SECOND, () -> List.of(leader))) {
-      // Nothing reaches it before its disk is slow; and it starts on one that is not yet.
+      // The learner starts with a fast disk. Hold back its messages until the disk is slow.
       cluster.nodes.forEach(voter -> cluster.silence(voter, learner));
       learner.start();
       Awaitility.await("it runs")
@@ -62,7 +62,7 @@ class LearnerReadsIT {
     int behind = 0;
     long from = Kv.at(leader).write("learner/begin", "x");
     try (HttpWatchReader watch = new HttpWatchReader(learner, "learner/", from, SILENCE_MILLIS)) {
-      // On a busy machine a write may take longer than the learner's disk.
+      // On a busy machine, a write may take longer than the learner's sync. Repeat until it lags.
       for (int round = 0; round < ROUNDS || behind == 0 && round < ROUNDS_MAX; round++) {
         long revision = Kv.at(leader).write("learner/" + round, "v" + round);
         behind += Kv.at(learner).appliedRevision() < revision ? 1 : 0;

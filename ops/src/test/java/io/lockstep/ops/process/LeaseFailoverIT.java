@@ -110,7 +110,7 @@ class LeaseFailoverIT {
           });
     }
 
-    /** Waits without renewals until only this much time is left. */
+    /** Waits without renewals until the lease has only {@code millis} left. */
     void waitUntilLeft(long millis) {
       Awaitility.await("little is left")
           .atMost(PATIENCE)
@@ -170,7 +170,7 @@ class LeaseFailoverIT {
     do {
       owner.renew(cluster.nodes);
       owner.waitUntilLeft(LITTLE_MILLIS);
-      // A test that was held up itself would kill the leader too late.
+      // Repeat if the test itself was delayed, because it would kill the leader too late.
     } while (owner.holder.left().toMillis() < LITTLE_MILLIS / 2);
     leader.kill9();
     long fell = System.nanoTime();
@@ -185,7 +185,7 @@ class LeaseFailoverIT {
     life.end();
   }
 
-  /** After all nodes return, the remaining time continues. */
+  /** After all nodes have restarted, the lease continues with the time that it had left. */
   private static void allFallForLongerThanWhatIsLeft(FaultyCluster cluster, Owner owner)
       throws Exception {
     owner.renew(cluster.nodes);
@@ -245,7 +245,7 @@ class LeaseFailoverIT {
         assertTrue(
             lasted >= TimeUnit.MILLISECONDS.toNanos(owner.holder.ttlMillis),
             () -> "ended after " + Duration.ofNanos(lasted));
-        // A late read finds the end late.
+        // Only the first watch measures the time of the expiry; the others start after it.
         assertTrue(
             revision > 0 || lasted < LATE.plusMillis(owner.holder.ttlMillis).toNanos(),
             () -> "ended only after " + Duration.ofNanos(lasted));

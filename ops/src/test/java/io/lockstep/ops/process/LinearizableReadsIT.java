@@ -72,7 +72,7 @@ class LinearizableReadsIT {
     }
   }
 
-  /** Returns 1 for an earlier score, which must have an age, and 0 for the final one. */
+  /** Returns 1 for an earlier score and 0 for the final one. Both must report their staleness. */
   private static int ongoingWithItsAge(Http.Answer answer, long revision) {
     assertEquals(200, answer.status(), answer::toString);
     boolean ongoing = answer.text("value").equals("ongoing");
@@ -81,7 +81,7 @@ class LinearizableReadsIT {
     return ongoing ? 1 : 0;
   }
 
-  /** Returns 1 for the final score, and 0 for an error that guarantees no result. */
+  /** Returns 1 for the final score, and 0 for status 503 or 504. */
   private static int finalOrNone(Http.Answer answer) {
     if (answer.status() == 503 || answer.status() == 504) {
       return 0;

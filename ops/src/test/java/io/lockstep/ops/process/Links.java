@@ -12,16 +12,16 @@ interface Links extends AutoCloseable {
   /**
    * Call before the start of a joining node. Connects it with all nodes.
    *
-   * @param present the nodes that reach it
-   * @param voters those that it can ask to take it in
+   * @param present the nodes that must be able to reach the joining node
+   * @param voters the nodes to which it can send its join request
    */
   void connect(
       TestNodeProcess joiner, List<TestNodeProcess> present, Supplier<List<TestNodeProcess>> voters)
       throws IOException;
 
   /**
-   * Drops the messages from {@code from} to {@code to}. Only unanswered pings show that, after
-   * seconds.
+   * Drops the messages from {@code from} to {@code to}. The nodes notice this only after seconds,
+   * when their pings go unanswered.
    */
   void silence(TestNodeProcess from, TestNodeProcess to);
 

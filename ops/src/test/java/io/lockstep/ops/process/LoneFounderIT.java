@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster that began with one node, whose disk is lost later, and whose members change their
+ * A cluster begins with one node. Later that node loses its disk, and members change their
  * addresses.
  */
 class LoneFounderIT {
@@ -48,7 +48,7 @@ class LoneFounderIT {
     return Http.comeAgain("PUT", node.uri("/v1/kv/" + key), "x", ANSWER).status();
   }
 
-  /** All other members are paused at the moment at which the founder joins again. */
+  /** All other members are paused when the founder rejoins. */
   @Test
   void theFounderThatRejoinsUnderItsNameDoesNotLeadAlone() throws Exception {
     TestNodeProcess founder = cluster.nodes.getFirst();

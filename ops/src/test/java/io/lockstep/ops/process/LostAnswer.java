@@ -17,8 +17,8 @@ import org.awaitility.Awaitility;
 /**
  * A mutation with a request id whose response is lost. The client repeats it.
  *
- * @param id under which it is sent each time
- * @param headers names and values in turn
+ * @param id the request id, which is the same for every attempt
+ * @param headers alternating names and values
  */
 record LostAnswer(String id, String method, String path, String body, List<String> headers) {
   /** The fields of a response that change with time. */
@@ -71,7 +71,10 @@ record LostAnswer(String id, String method, String path, String body, List<Strin
     return again(node).number("expires_in_ms");
   }
 
-  /** Repeats the request until the remaining time decreases. Without a leader, no time passes. */
+  /**
+   * Repeats the request until the remaining time decreases. Cluster time stands still without a
+   * leader.
+   */
   void awaitLessLeft(TestNodeProcess node) {
     long before = left(node);
     Awaitility.await(id + " does not promise time that has passed")

@@ -109,7 +109,7 @@ class LostAnswerIT {
     told.forEach((one, first) -> assertEquals(first, one.replay(node), one + " at " + node.id));
   }
 
-  /** One mutation of each kind. Each would have another result if it ran twice. */
+  /** One mutation of each kind. Each would have a different result if it ran twice. */
   private static List<LostAnswer> everyKind(String name) {
     Kv kv = Kv.at(cluster.leader());
     long opened = kv.write(name + "cas", "before");

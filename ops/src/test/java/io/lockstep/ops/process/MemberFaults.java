@@ -13,8 +13,8 @@ final class MemberFaults {
   private MemberFaults() {}
 
   /**
-   * Adds a voter; each further strike removes one. The new node is killed and restarted while it
-   * joins.
+   * Adds a voter. If the number of voters is even, removes one first. The new node is killed and
+   * restarted while it joins.
    */
   static Fault add(FaultyCluster cluster) throws Exception {
     if (cluster.nodes.size() % 2 == 0) {

@@ -115,7 +115,7 @@ class MembersIT {
     put(cluster.leader(), "later");
   }
 
-  /** Only the log knows the later members, and reading it takes a while. */
+  /** Only the log lists the members that joined later, and reading it takes a while. */
   @Test
   void afterARestartOfAllNobodyIsTurnedAwayWhileLogsAreRead(@TempDir Path directory)
       throws Exception {
@@ -141,7 +141,7 @@ class MembersIT {
     }
   }
 
-  /** A test may end with one member less. */
+  /** Restores the shared cluster to three members, because a test may have removed one. */
   private static LocalCluster ofThree() throws IOException {
     while (shared.nodes.size() < 3) {
       TestNodeProcess joiner = shared.joiner("n" + ++names).start();

@@ -16,7 +16,10 @@ import org.awaitility.Awaitility;
 final class MixedCluster implements AutoCloseable {
   private static final int SNAPSHOT_ENTRIES = 400;
 
-  /** More than the entries that a leader keeps before a snapshot, plus those up to the next one. */
+  /**
+   * More entries than a leader's log holds: those kept before a snapshot, plus those up to the next
+   * one.
+   */
   private static final int WRITES_MISSED = 3 * SNAPSHOT_ENTRIES + 100;
 
   private static final Duration PATIENCE = Duration.ofMinutes(4);

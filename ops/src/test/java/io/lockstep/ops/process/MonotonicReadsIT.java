@@ -64,7 +64,7 @@ class MonotonicReadsIT {
     assertEquals("first!", Kv.at(sticky).get("comments/42").text("value"));
   }
 
-  /** The session reads from all nodes, which are behind by different times. */
+  /** The session reads from all nodes, which lag by different amounts. */
   @Test
   void aSessionNeverGoesBack(FaultyCluster cluster) throws Exception {
     TestNodeProcess observer = observer(cluster);

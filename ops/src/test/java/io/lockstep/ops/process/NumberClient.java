@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A client that draws numbers from a sequence through any node. With an idempotency key, it retries
- * until it gets a response. Without one, a lost response loses its numbers.
+ * until it gets a response. Without one, the numbers in a lost response are never used.
  */
 final class NumberClient implements Runnable {
   /** The sequence. */
@@ -30,9 +30,9 @@ final class NumberClient implements Runnable {
   /**
    * Creates a client.
    *
-   * @param size so many at once
-   * @param pauseMillis how long it takes to use them up
-   * @param stop lets it end after those that it has
+   * @param size how many numbers each request draws
+   * @param pauseMillis the pause after each batch, which simulates using the numbers
+   * @param stop ends the client after its current batch
    */
   NumberClient(
       List<TestNodeProcess> nodes,

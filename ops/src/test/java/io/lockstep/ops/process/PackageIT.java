@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Unpacks {@code lockstep-VERSION.tar.gz}, which {@code mvn package} makes, into a folder whose
- * name has a blank and an umlaut, and runs it as a user who can write neither there nor at home.
+ * Unpacks {@code lockstep-VERSION.tar.gz}, which {@code mvn package} builds, into a folder whose
+ * name has a space and an umlaut. Runs it as a user who can write neither to that folder nor to a
+ * home directory.
  */
 class PackageIT {
   /** The shell creates the folder, because this JVM may run in the C locale. */

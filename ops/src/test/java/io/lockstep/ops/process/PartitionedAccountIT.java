@@ -49,7 +49,7 @@ class PartitionedAccountIT {
     Account account = new Account("balance/two-parts", leader);
     cluster.split(here, there);
     CompletableFuture<Duration> election = RecordedKv.later(() -> awaitAnother(leader, there));
-    // The old leader does not know yet: what it is asked now, it must find out.
+    // The old leader does not know yet that it is cut off. It must detect that before it answers.
     assertNoAnswer(Kv.at(leader).get(account.key));
     Http.Answer lost = account.withdraw(leader, "atm-1");
     assertNoAnswer(lost);
@@ -91,7 +91,7 @@ class PartitionedAccountIT {
     }
     cluster.healLinks();
     cluster.awaitReady();
-    // Of those withdrawals any may have waited for the majority, but one alone goes through.
+    // Any of the earlier withdrawals may still be committed, but only one can succeed.
     List<Integer> statuses = new ArrayList<>();
     for (TestNodeProcess node : cluster.nodes) {
       statuses.add(account.withdraw(node, "atm-of-" + node.id).status());
@@ -182,7 +182,7 @@ class PartitionedAccountIT {
     assertEquals("too-stale", bounded.text("code"));
   }
 
-  /** Checks that the node cannot tell the result. */
+  /** Checks that the node answers 503 or 504, with no value and no claim of success. */
   private static void assertNoAnswer(Http.Answer answer) {
     assertTrue(answer.status() == 503 || answer.status() == 504, answer::toString);
     assertNotEquals("applied", answer.text("outcome"));

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Gives Patroni a user at a cluster with TLS that enforces permissions. */
+/** Creates a user for Patroni in a cluster that uses TLS and enforces permissions. */
 final class PatroniAccess {
   private static final String LOOPBACK = "127.0.0.1";
   private static final String ROLE =
@@ -43,8 +43,8 @@ final class PatroniAccess {
   }
 
   /**
-   * The settings below {@code etcd3} for two servers: one has a password, and the other has a
-   * certificate. {@code given} belongs to the user of Patroni.
+   * Returns Patroni's {@code etcd3} settings for two servers: one uses a password, and the other a
+   * certificate. The directory {@code given} must belong to the user that runs Patroni.
    */
   static List<String> settings(LocalCluster cluster, Path given, boolean useProxies)
       throws IOException, InterruptedException {

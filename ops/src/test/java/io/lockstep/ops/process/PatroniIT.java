@@ -29,15 +29,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Unmodified Patroni keeps two PostgreSQL servers available on three Lockstep nodes, by etcd's
- * gateway: through a switchover and {@code kill -9} of Lockstep's leader, of the primary and of all
- * Lockstep nodes, no acknowledged row is lost and there are never two primaries that take writes.
- * Lockstep enforces permissions: one Patroni has a password, and the other one has a certificate.
+ * Unmodified Patroni keeps two PostgreSQL servers available, using the etcd gateway of three
+ * Lockstep nodes. The test runs a switchover, and uses {@code kill -9} on Lockstep's leader, on the
+ * primary and on all Lockstep nodes. No acknowledged row may be lost, and two primaries must never
+ * accept writes at once. Lockstep enforces permissions: one Patroni has a password, and the other
+ * one has a certificate.
  *
- * <p>{@code -Dpatroni.rounds=5} does it more often, {@code -Dpatroni.ttl=30 -Dpatroni.loopWait=10
- * -Dpatroni.retryTimeout=10} with Patroni's own times, {@code -Dpatroni.useProxies=true} with the
- * nodes that Patroni was given instead of those that Lockstep names. How long a failover took is
- * printed.
+ * <p>{@code -Dpatroni.rounds=5} runs more rounds. {@code -Dpatroni.ttl=30 -Dpatroni.loopWait=10
+ * -Dpatroni.retryTimeout=10} uses Patroni's default times. With {@code -Dpatroni.useProxies=true},
+ * Patroni uses its configured nodes instead of those that Lockstep lists. The test prints how long
+ * each failover took.
  */
 @Isolated("with its shortest times, Patroni waits only one second for a response")
 class PatroniIT {
@@ -45,7 +46,7 @@ class PatroniIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String LEADER = "%2Fservice%2F" + PatroniNode.SCOPE + "%2Fleader";
 
-  /** How much earlier a lease may seem to end, because the read state is slightly old. */
+  /** How much too early a lease may seem to end, because a read returns slightly old state. */
   private static final Duration EARLY_MAX = Duration.ofMillis(500);
 
   private final PatroniTimes times = PatroniTimes.ofProperties();
@@ -105,8 +106,8 @@ class PatroniIT {
   }
 
   /**
-   * The rows on the primary. A primary that could not renew its key may step down now; then the
-   * next one is used.
+   * Reads the rows on the primary. A primary that could not renew its key may step down now; the
+   * rows are then read from the next primary.
    */
   private SortedSet<Long> rows() {
     SortedSet<Long> there = new TreeSet<>();
@@ -151,7 +152,7 @@ class PatroniIT {
     CompletableFuture<Long> end = leadersEnd(asked);
     long killed = System.nanoTime();
     fallen.kill9();
-    // The remaining time of a lease counts from the last entry, so this adds one.
+    // Append an entry, because the remaining time of a lease is computed as of the last entry.
     Kv.at(asked).write("now", "");
     long from = System.nanoTime();
     Http.Answer lease = Http.get(asked.uri("/v1/leases/" + leadersLease(asked)), PATIENCE);
@@ -185,7 +186,7 @@ class PatroniIT {
         () -> servers.stream().anyMatch(one -> one.is("primary") && other(one).is("synchronous")));
   }
 
-  /** Ends when the leader key of Patroni is gone. */
+  /** Returns a future that completes when Patroni's leader key is gone. */
   private static CompletableFuture<Long> leadersEnd(TestNodeProcess node) throws IOException {
     long from = Http.get(node.uri("/v1/kv/" + LEADER), PATIENCE).number("mod_revision") + 1;
     HttpWatchReader watch = new HttpWatchReader(node, LEADER, from, (int) PATIENCE.toMillis());

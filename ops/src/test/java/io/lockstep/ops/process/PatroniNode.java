@@ -34,7 +34,7 @@ final class PatroniNode {
   private Process patroni;
 
   /**
-   * Creates the configuration below {@code directory}, which belongs to that user.
+   * Creates the configuration below {@code directory}, which belongs to {@code postgres}.
    *
    * @param etcd how Patroni connects to Lockstep
    */
@@ -61,7 +61,7 @@ final class PatroniNode {
     }
   }
 
-  /** Gives the directory to the user of Patroni. */
+  /** Makes the user that runs Patroni the owner of the directory. */
   static Path given(Path directory) throws IOException, InterruptedException {
     Path given = Files.createDirectories(directory.resolve("postgres"));
     Tools.run("chmod", "711", directory.toString());
@@ -140,7 +140,7 @@ final class PatroniNode {
     patronictl("switchover", "--master", name, "--candidate", to.name);
   }
 
-  /** Changes the times of all servers. */
+  /** Changes the timing settings of all servers. */
   void configure(PatroniTimes times) throws IOException, InterruptedException {
     patronictl(
         "edit-config",
@@ -191,7 +191,7 @@ final class PatroniNode {
     Path pidFile = data.resolve("postmaster.pid");
     if (Files.exists(pidFile)) {
       long pid = Long.parseLong(Files.readAllLines(pidFile).getFirst().strip());
-      // The file outlives its process, whose number may be another's by now.
+      // The pid file outlives its process, and another process may have that pid by now.
       ProcessHandle.of(pid)
           .filter(one -> one.info().command().orElse("").endsWith("/postgres"))
           .ifPresent(

@@ -1,18 +1,18 @@
 package io.lockstep.ops.process;
 
 /**
- * The times of Patroni in seconds: {@code -Dpatroni.ttl} and so on.
+ * Patroni's timing settings in seconds, set by {@code -Dpatroni.ttl} and so on.
  *
- * @param ttl of the lease that the leader's key is on
- * @param loopWait between two looks at everything, and two renewals
- * @param retryTimeout after which a primary without Lockstep steps down
- * @param useProxies whether Patroni keeps to the nodes that it was given, and does not ask for them
+ * @param ttl the TTL of the lease of the leader key
+ * @param loopWait the time between two runs of Patroni's main loop, and so between two renewals
+ * @param retryTimeout how long a primary may fail to reach Lockstep before it steps down
+ * @param useProxies whether Patroni uses only its configured nodes instead of discovering them
  */
 record PatroniTimes(int ttl, int loopWait, int retryTimeout, boolean useProxies) {
   /**
-   * The times until the first primary runs. If the put of Patroni's {@code initialize} key times
-   * out and still takes effect, all servers wait for each other forever. So this put gets 20
-   * seconds, a third of the retry timeout.
+   * The settings that apply until the first primary runs. If the put of Patroni's {@code
+   * initialize} key times out and still takes effect, all servers wait for each other forever. So
+   * this put gets 20 seconds, a third of the retry timeout.
    */
   static final PatroniTimes BOOTSTRAP = new PatroniTimes(121, 1, 60, false);
 

@@ -94,7 +94,7 @@ class PausedHolderIT {
     assertEquals(200, outside.status(), outside::toString);
   }
 
-  /** The requests of the holder are delayed by the network instead. */
+  /** Here the holder keeps running, but the network delays its requests. */
   @Test
   void aDelayedRequestWritesNothing(FaultyCluster cluster) throws Exception {
     TestNodeProcess node = cluster.leader();
@@ -143,8 +143,8 @@ class PausedHolderIT {
   }
 
   /**
-   * On the old leader, the condition of the late write is true, and there is no token. Returns
-   * whether the write was in the log of that leader.
+   * Pauses the leader during a write that has no token. The condition of the write is true in the
+   * state of that leader. Returns whether the write was in its log.
    */
   private boolean sleepsWithAWrite(FaultyCluster cluster, String key) throws Exception {
     TestNodeProcess old = cluster.leader();
@@ -156,14 +156,14 @@ class PausedHolderIT {
     cluster.split(List.of(old), others);
     long had = Figures.of(old, LAST_INDEX);
     CompletableFuture<Http.Answer> write = Kv.at(old).putLater(key, "2", keyed);
-    // It notices within a second that it leads nobody: what comes later it does not take.
+    // An isolated leader steps down within a second, and appends no write that arrives later.
     boolean has = false;
     while (!has && !write.isDone()) {
       has = Figures.of(old, LAST_INDEX) > had;
     }
     old.signal("STOP");
     try {
-      // What it had sent is lost.
+      // Drop the messages that the old leader has already sent.
       others.forEach(other -> cluster.proxy(old, other).cut());
       cluster.healLinks();
       awaitOtherLeader(others, old);

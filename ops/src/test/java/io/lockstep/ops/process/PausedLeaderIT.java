@@ -46,7 +46,7 @@ class PausedLeaderIT {
     cluster.awaitEqualHashes();
   }
 
-  /** The same for reads by lease. The lease of the old leader has expired when it continues. */
+  /** Checks the same for lease reads. The old leader's lease has expired when it resumes. */
   @Test
   void aPausedLeaderServesNoOldStateByItsLease() throws Exception {
     leaseReads(true);
@@ -76,7 +76,7 @@ class PausedLeaderIT {
                     .allMatch(page -> page.contains("\"lease_reads\":" + on)));
   }
 
-  /** Waits until the leader answers reads by its lease. */
+  /** Waits until the leader serves lease reads. */
   private static void awaitReadsByLease(TestNodeProcess leader) {
     long before = Figures.of(leader, LEASE_READS);
     Awaitility.await("reads by the lease")
@@ -92,8 +92,7 @@ class PausedLeaderIT {
     TestNodeProcess old = cluster.leader();
     assertEquals(201, Http.send("PUT", old.uri(key), "old", Duration.ofSeconds(5)).status());
     old.signal("STOP");
-    // Reads that reach the old leader's sockets while it sleeps, and are the first thing it sees
-    // when it wakes.
+    // These reads wait in the sockets of the paused leader, so it sees them first when it resumes.
     List<CompletableFuture<Http.Answer>> reads = new ArrayList<>();
     try {
       URI other = awaitNewLeader(old).uri(key);

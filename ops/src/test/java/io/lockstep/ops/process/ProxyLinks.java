@@ -81,7 +81,7 @@ final class ProxyLinks implements Links {
         .argument("--peer-address", "127.0.0.1:" + entrance.port());
   }
 
-  /** Starts or finds the proxy for this direction. Returns its port. */
+  /** Registers the proxy for this direction. Returns its port. */
   private int way(TestNodeProcess from, TestNodeProcess to, LinkProxy proxy) {
     closing.add(proxy::close);
     proxies.put(new Direction(from.id, to.id), proxy);

@@ -68,7 +68,7 @@ class ReadmeTourIT {
     }
   }
 
-  /** Builds the class cache, which is not part of a start. */
+  /** Builds the class cache in advance, so that it does not count as startup time. */
   private static void prepareBuild(Path directory) throws Exception {
     Process prepare =
         new ProcessBuilder(ROOT.resolve("bin/lockstep").toString(), "prepare", "--quick")

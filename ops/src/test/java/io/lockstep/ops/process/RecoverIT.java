@@ -15,9 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two of three nodes are lost for good, after they continued for a while without the third. The
- * data of the third becomes a new cluster that begins above all revisions, ids and tokens of the
- * old one.
+ * Two of three nodes run for a while without the third, and are then lost permanently. The data of
+ * the third becomes a new cluster that begins above all revisions, ids and tokens of the old one.
  */
 class RecoverIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -34,8 +33,9 @@ class RecoverIT {
    * Values that clients know when the cluster is lost.
    *
    * @param early the revision of a key in the survivor's snapshot
-   * @param late that of one that only its log has
-   * @param token of a lock that is held, as is {@code lease}
+   * @param late the revision of a key that is only in the survivor's log
+   * @param token the token of a lock that is still held
+   * @param lease a lease that has not expired
    */
   private record Known(long early, long late, long token, String lease) {}
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that must not run prints one clear line, and ends with its own status. */
+/** A node that must not run prints one clear line, and exits with a specific status. */
 class RefusedStartIT {
   private static final Duration START = Duration.ofSeconds(30);
 

@@ -29,7 +29,7 @@ final class RegisterClient implements Runnable {
   /**
    * Creates a client.
    *
-   * @param calls of all clients together so far
+   * @param calls the number of calls so far, shared by all clients
    */
   RegisterClient(Asking asking, String name, String prefix, AtomicLong calls) {
     this.asking = asking;
@@ -114,7 +114,7 @@ final class RegisterClient implements Runnable {
     };
   }
 
-  /** The certain result of a response; null if there is none. */
+  /** Converts an answer for the checker. Returns null if it has no definite result. */
   static @Nullable Response response(Call call, Http.Answer answer) {
     return call instanceof Call.Get ? found(answer) : done(call instanceof Call.Put, answer);
   }

@@ -32,9 +32,9 @@ final class RowWriter implements AutoCloseable {
   /**
    * An acknowledged row.
    *
-   * @param timeline of the server then: each promotion begins a new one
-   * @param begin before it was sent
-   * @param end after the answer had come
+   * @param timeline the server's timeline at the insert; each promotion begins a new one
+   * @param begin the time before the insert was sent
+   * @param end the time after the response arrived
    */
   record Row(long number, String server, String timeline, long begin, long end) {}
 
@@ -87,7 +87,7 @@ final class RowWriter implements AutoCloseable {
         insert(numbers.incrementAndGet());
       }
     } catch (IOException gone) {
-      // What was sent is unknown, and counts as not acknowledged; the next insert opens a new
+      // The outcome is unknown, so the row counts as not acknowledged. The next insert opens a new
       // connection.
       end();
     }

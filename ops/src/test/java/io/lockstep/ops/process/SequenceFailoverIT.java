@@ -78,7 +78,8 @@ class SequenceFailoverIT {
     }
     cluster.local.startAll();
     NumberClient after = client(cluster, "after", BATCH, 0);
-    // Asked for once, without an answer 0, and then until there is one.
+    // The first draw is not retried, and returns 0 without a response. The second retries until it
+    // succeeds.
     long once = after.draw();
     long next = after.draw();
     long given = book.highest();
@@ -108,7 +109,7 @@ class SequenceFailoverIT {
     cluster.delayInto(late, LAG_MILLIS);
     awaitDraws(30);
     long given = countOn(leader);
-    // What is on its way to it is lost with the leader.
+    // Drop the messages in flight from the leader to the late follower.
     cluster.proxy(leader, late).cut();
     boolean lacking = countOn(late) < given;
     Fault fault = fall(cluster, leader, killed);
@@ -178,7 +179,7 @@ class SequenceFailoverIT {
     }
   }
 
-  /** Returns the applied number plus one, like a client that does not ask the service. */
+  /** Uses the node's applied revision as the next number, instead of asking the sequence. */
   private long countOn(TestNodeProcess node) {
     long invoked = System.nanoTime();
     long number = Kv.at(node).appliedRevision();
@@ -186,7 +187,7 @@ class SequenceFailoverIT {
     return number;
   }
 
-  /** Negative control: counting on from the state of one node returns a number twice. */
+  /** Negative control: numbers derived from the state of one node can repeat. */
   private void whoCountsOnFromWhatANodeHasGivesANumberTwice() {
     assertFalse(naive.violations().isEmpty(), "numbers of nodes that are behind go back");
   }

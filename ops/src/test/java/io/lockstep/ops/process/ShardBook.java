@@ -18,8 +18,8 @@ final class ShardBook {
   /**
    * Records the report of a node. Call in the order of the revisions.
    *
-   * @param assigned whose each shard is, by its number
-   * @param there the workers of that revision
+   * @param assigned the owner of each shard, by shard number
+   * @param there the workers that run at that revision
    */
   void told(
       String node, long revision, SortedMap<Integer, String> assigned, Collection<String> there) {

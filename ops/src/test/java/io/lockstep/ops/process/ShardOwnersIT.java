@@ -163,7 +163,7 @@ class ShardOwnersIT {
     assertEquals(2, router.looks, "it asked once more, as its address was dead");
   }
 
-  /** New workers get only shards that the others have in excess. */
+  /** New workers get only the shards that the others hold beyond their equal share. */
   private void twoWorkersCome(
       FaultyCluster cluster, TestNodeProcess node, ShardController controller) throws IOException {
     join("w6", cluster);
@@ -193,12 +193,12 @@ class ShardOwnersIT {
     assertEquals(412, late.status(), late::toString);
     assertEquals("stale-token", late.text("code"), late::toString);
     assertEquals(owner, Kv.at(node).get(ShardController.ASSIGNED + 7).text("value"));
-    // The control: what no token guards is whosever was the last to speak.
+    // Negative control: without a token, the late write succeeds.
     Http.Answer unguarded = Kv.at(node).put("shards/unguarded/7", worker("w3").address);
     assertEquals(201, unguarded.status(), unguarded::toString);
   }
 
-  /** Caches the owner of a shard, and reads it again if that does not answer. */
+  /** Caches the owner of a shard, and looks it up again if that worker does not answer. */
   private static final class Router {
     private final TestNodeProcess node;
     private String known = "";

@@ -77,7 +77,7 @@ final class ShardWorker {
       try (Socket client = server.accept()) {
         client.getOutputStream().write(name.getBytes(StandardCharsets.UTF_8));
       } catch (IOException closed) {
-        // The next client is served, if the worker still lives.
+        // Continue with the next client, unless the worker was killed.
       }
     }
   }

@@ -19,7 +19,7 @@ class StallingDiskIT {
   private static final int RATE = 200;
   private static final String TRANSFER = "/v1/cluster:transfer-leadership";
 
-  /** More than half of an election timeout, for which a leader waits for its disk. */
+  /** Longer than a leader waits for its disk, which is half an election timeout. */
   private static final int STALL_MICROS = 400_000;
 
   private static final int FORCES_BETWEEN_STALLS = 60;
@@ -32,7 +32,7 @@ class StallingDiskIT {
   void noWriteFailsWhenLeadersMakeWayForTheirStallingDisks(FaultyCluster cluster) throws Exception {
     Tools.require("strace", "strace");
     Tools.requireRoot();
-    // Nodes that have just started take seconds for a write, whatever their disks do.
+    // Warm up: right after the start, a write takes seconds even with a healthy disk.
     try (SteadyWrites first = new SteadyWrites(RATE, () -> cluster.nodes)) {
       Awaitility.await("the nodes keep up")
           .atMost(Duration.ofMinutes(1))
@@ -49,7 +49,8 @@ class StallingDiskIT {
           .pollInterval(Duration.ofSeconds(1))
           .until(
               () -> {
-                // Most find by themselves that another holds more; this one may have been lucky.
+                // Most leaders step down when a follower gets ahead. Force a transfer in case this
+                // one does not.
                 Http.send("POST", cluster.leader().uri(TRANSFER), "", Duration.ofSeconds(10));
                 return leaderChanges(cluster) >= before + 3L * cluster.nodes.size();
               });

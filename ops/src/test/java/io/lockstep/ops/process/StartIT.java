@@ -79,7 +79,7 @@ class StartIT {
         .until(() -> Http.get(node.uri("/livez"), PATIENCE).status() == 200);
   }
 
-  /** Asks repeatedly, on a new connection each time, until the node is ready. */
+  /** Polls {@code /livez}, on a new connection each time, until the node is ready. */
   private static List<Http.Answer> liveUntilReady(TestNodeProcess node) {
     List<Http.Answer> answers = new ArrayList<>();
     while (node.alive() && Http.get(node.uri("/readyz"), PATIENCE).status() != 200) {

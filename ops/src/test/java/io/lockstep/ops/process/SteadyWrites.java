@@ -71,7 +71,7 @@ final class SteadyWrites implements AutoCloseable {
     answered.incrementAndGet();
   }
 
-  /** Stops writing. Returns the outcome of the writes that were not acknowledged. */
+  /** Stops writing. Returns the outcome of each write that was not acknowledged. */
   List<String> stop() {
     ticking.cancel(false);
     Awaitility.await("all writes are answered")

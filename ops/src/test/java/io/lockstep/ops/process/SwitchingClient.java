@@ -8,10 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A client that continues on one member what it began on the other: pages of a listing, and
- * retries.
- */
+/** A client that switches between two members for the pages of a listing and for retries. */
 record SwitchingClient(TestNodeProcess one, TestNodeProcess other, String name) {
   private static final Duration ANSWER = Duration.ofSeconds(20);
 

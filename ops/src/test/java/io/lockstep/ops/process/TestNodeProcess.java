@@ -54,7 +54,7 @@ final class TestNodeProcess {
     return cluster;
   }
 
-  /** Sets the report about all nodes, for the case that this node does not become ready. */
+  /** Sets the supplier of a report on all nodes, shown if this node does not become ready. */
   void accounts(Supplier<String> ofAll) {
     accounts = ofAll;
   }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A client that watches a prefix. It continues on another node after the last revision that it saw:
- * when its connection breaks, after silence, and sometimes at random.
+ * A client that watches a prefix. It switches to another node when its connection breaks or goes
+ * silent, and sometimes at random. It resumes after the last revision that it saw.
  */
 final class WatchingClient implements Runnable {
   private static final int SILENCE_MILLIS_MAX = 2_000;
@@ -65,7 +65,7 @@ final class WatchingClient implements Runnable {
         line = stream.next();
       }
     } catch (IOException broken) {
-      // Then the next node goes on where this one ended.
+      // The watch resumes on the next node, after the last revision received.
     }
   }
 

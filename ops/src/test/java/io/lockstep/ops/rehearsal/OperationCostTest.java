@@ -16,10 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Counts the forces, the messages between members and the allocated bytes that one operation costs
- * three nodes in all. One client sends the requests one after the other, so that they share
- * nothing. The counts do not depend on the speed of the machine, except for the periodic work of
- * the nodes, for which each second gets an allowance.
+ * Counts the disk syncs, the messages between members and the allocated bytes per operation, summed
+ * over three nodes. One client sends the requests one after the other, so that nothing is batched.
+ * The counts do not depend on the speed of the machine, except for the periodic work of the nodes.
+ * The test subtracts a fixed allowance per second for that work.
  */
 @Isolated("counts the allocations of all threads")
 class OperationCostTest {
@@ -132,7 +132,7 @@ class OperationCostTest {
       bytes += allocatedByNodes();
       messages += sum("lockstep_peer_frames_out_total");
       forces += sum("lockstep_log_force_seconds_count");
-      // Periods do not begin with the measurement.
+      // Add half a second, because periodic tasks are not aligned with the measurement.
       double seconds = (System.nanoTime() - begin) / 1e9 + 0.5;
       return new Cost(
           (forces - seconds * IDLE_SECOND.forces()) / OPERATIONS,

@@ -35,9 +35,9 @@ final class Client implements AutoCloseable {
   }
 
   /**
-   * An answer.
+   * A response.
    *
-   * @param body as bytes, since a backup is one too
+   * @param body the raw bytes, because the body may be a backup
    */
   record Answer(int status, byte[] body) {
     String text() {

@@ -142,7 +142,7 @@ public final class EveryState {
     ask(202, "POST", target, body);
   }
 
-  /** Closes a lock after the lease of its holder has expired. */
+  /** Acquires a lock with a short lease. The lock delay keeps it closed after the lease expires. */
   private String expiringLock() {
     String closed = at("locks", "closed");
     post(closed + ":acquire", "{\"ttl\":\"1s\",\"lock_delay\":\"1h\",\"owner\":\"lost\"}");

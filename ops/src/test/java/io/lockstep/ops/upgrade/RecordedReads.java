@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * Read requests with their responses: a line with the status and the target, then the indented
- * body. A later release may add fields, and must return all of these.
+ * body. A later release may add fields, but must return all recorded ones.
  */
 final class RecordedReads {
   private static final String INDENT = "  ";
@@ -31,7 +31,7 @@ final class RecordedReads {
   /** How much these times may differ from the recorded ones. */
   private static final long TOLERANCE_MILLIS = 600_000;
 
-  /** Fields of errors that name the request, or are text for people. */
+  /** Fields of an error that identify the request or hold human-readable text. */
   private static final Set<String> TEXTS = Set.of("type", "title", "detail", "instance");
 
   private RecordedReads() {}

@@ -26,7 +26,7 @@ public final class Release {
   private static final URL JAR =
       Objects.requireNonNull(Release.class.getResource("/released/first/lockstep.jar"));
 
-  /** A jar of this version. */
+  /** Matches the file names of this version's own jars. */
   private static final Pattern MODULE =
       Pattern.compile("(raft-core|statemachine-kv|http-api|ops)-.*");
 

@@ -110,7 +110,7 @@ public final class ReleasedDataMain {
     reads.add("/v1/kv/?keys&limit=1000");
     reads.add("/v1/leases?limit=1000");
     reads.add("/v1/leases?label=host");
-    // A node that is restored signs with a key of its own.
+    // A restored node signs with a new key.
     past.add("/.well-known/jwks.json");
     for (String kind : KINDS) {
       reads.add("/v1/watch/?prefix&initial&kind=" + kind);
@@ -138,7 +138,7 @@ public final class ReleasedDataMain {
   private void record(String journal, Path data, List<String> targets, Path file) throws Exception {
     try (Node node = new Node(journal, data)) {
       for (String prefix : List.of("a-", "b-")) {
-        // The place that the process before waited for ends a little after the start.
+        // The waiter that was connected to the previous process is removed shortly after the start.
         String lock = "/v1/locks/" + prefix + "exclusive";
         Awaitility.await()
             .atMost(PATIENCE)

@@ -77,7 +77,7 @@ class ReleasedDataTest {
     try (Client client = new Client(config.client().port())) {
       List<String> recorded = recorded(name);
       AtomicReference<List<String>> differences = new AtomicReference<>(List.of("not asked"));
-      // Places in queues that the process before waited for end a little after the start.
+      // Waiters that were connected to the previous process are removed shortly after the start.
       try {
         Awaitility.await()
             .atMost(PATIENCE)

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A replica of the state with an interface of JDK types only, so that a test can compare this
+ * A replica of the state. The interface uses only JDK types, so that a test can compare this
  * version with a release whose classes have the same names.
  */
 public interface Replica {

@@ -1,2 +1,2 @@
-/** Data and members of an earlier release beside this version. */
+/** Tests this version with the data and the members of an earlier release. */
 package io.lockstep.ops.upgrade;
