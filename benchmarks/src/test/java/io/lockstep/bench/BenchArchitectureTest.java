@@ -4,7 +4,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import io.lockstep.style.Architecture;
 import org.junit.jupiter.api.Test;
 
-/** What the benchmarks may know. */
+/** Checks the dependencies of the benchmarks. */
 class BenchArchitectureTest {
   private static final JavaClasses MAIN = Architecture.mainCode();
 

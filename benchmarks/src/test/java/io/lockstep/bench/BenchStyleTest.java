@@ -4,7 +4,7 @@ import io.lockstep.style.SourceStyle;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** This module's sources keep the rules of style. */
+/** Checks the sources of this module against the style rules. */
 class BenchStyleTest {
   @Test
   void sourcesKeepTheRules() {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The load client counts each answer once, however the bytes arrive. */
+/** The load client counts each response once, no matter how its bytes are split. */
 class ResponseParserTest {
   private final List<String> bodies = new ArrayList<>();
 

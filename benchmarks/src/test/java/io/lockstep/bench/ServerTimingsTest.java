@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
-/** The slowest hundredth is summed up, and nothing else. */
+/** The summary of server timings covers only the slowest 1 % of responses. */
 class ServerTimingsTest {
   private final ServerTimings parts = new ServerTimings();
 

@@ -62,7 +62,7 @@ class CalledGhostsTest {
     return request(new OwnLease(60_000), LockMode.EXCLUSIVE, server, keyed);
   }
 
-  /** A request for a ticket that ends when it is not polled for a second. */
+  /** Builds a request for a ticket that expires if it is not polled for a second. */
   private LockAcquire ticketRequest(ExistingLease lease) {
     return new LockAcquire(
         List.of(LOCK),
@@ -88,8 +88,9 @@ class CalledGhostsTest {
   }
 
   /**
-   * A candidate waits for its confirmation when another one with a higher priority is elected. It
-   * then requests a ticket through another node, and polls it. No node ever confirms it.
+   * While a candidate waits to be confirmed, another one with a higher priority is elected. The
+   * first candidate then requests a ticket through another node and polls it. No node ever confirms
+   * that candidate.
    */
   @Test
   void candidateThatPollsItsTicketWinsTheVacantElection() {
@@ -117,8 +118,8 @@ class CalledGhostsTest {
   }
 
   /**
-   * Each lease sent two requests with keys, and the node has reported that both connections are
-   * closed. Only the last client is connected.
+   * Each lease sent two requests with idempotency keys, and the node has reported that both
+   * connections are closed. Only the last client is connected.
    */
   @Test
   void waitersWithoutConnectionsAreSkippedAtOnce() {
@@ -143,8 +144,8 @@ class CalledGhostsTest {
   }
 
   /**
-   * As {@code nodeThatReportsLosesOnlyTheUnconfirmedWaiter} in {@link ContractCallsTest}, but for
-   * clients with keys.
+   * Like {@code nodeThatReportsLosesOnlyTheUnconfirmedWaiter} in {@link ContractCallsTest}, but for
+   * clients with idempotency keys.
    */
   @Test
   void nodeThatReportsKeepsThePositionsOfClientsWithKeys() {
@@ -162,8 +163,8 @@ class CalledGhostsTest {
   }
 
   /**
-   * A node reports every 500 ms that it is alive, up to 20 ms late. The time for a confirmation is
-   * longer.
+   * A node reports that it is alive every 500 ms, and a report may be up to 20 ms late. The
+   * confirmation timeout is longer than that.
    */
   @Test
   void nodeThatReportsInTimeKeepsThePositionsOfItsClients() {
@@ -199,7 +200,7 @@ class CalledGhostsTest {
         .confirmable(wait > 0);
   }
 
-  /** A candidate that keeps a ticket sends its request through another node. */
+  /** Builds a candidate's request. If it keeps a ticket, it goes through another node. */
   private LockAcquire campaign(LeaseSource holder, LockRequest request, long queueTtl) {
     boolean keepsTicket = queueTtl > 0;
     Server server = keepsTicket ? OTHER_SERVER : SERVER;
@@ -223,8 +224,8 @@ class CalledGhostsTest {
   }
 
   /**
-   * The ticket's time had passed, but the lease's other request kept the position and had to be
-   * confirmed.
+   * The ticket has expired, but another request of the same lease has kept the queue position. That
+   * request needs a confirmation.
    */
   @Test
   void pollOfAnExpiredTicketReplacesTheConfirmation() {
@@ -239,7 +240,8 @@ class CalledGhostsTest {
   }
 
   /**
-   * Ends the leases of a client that hold a lock and wait to share it, behind a waiter that stays.
+   * Expires many leases at once, and returns the number of deadline checks. The first lease holds
+   * the lock. The others wait for it in shared mode, behind a waiter that does not expire.
    */
   private long deadlineChecksWhenLeasesEnd(int leases, boolean confirmable) {
     DeadlineCounter rules = new DeadlineCounter();

@@ -95,7 +95,8 @@ class ContractCallsTest {
   }
 
   /**
-   * The next waiter gets the lock after a second, not after the lease of the disconnected client.
+   * The next waiter gets the lock after a second. It does not have to wait until the lease of the
+   * disconnected client expires.
    */
   @Test
   void waitersOfASilentNodeAreSkippedAfterASecond() {
@@ -131,7 +132,7 @@ class ContractCallsTest {
     assertInstanceOf(LockGranted.class, confirm(second, SERVER));
   }
 
-  /** A client with a key may return. Until then others get the lock before it. */
+  /** A client with an idempotency key may reconnect. Until it does, others can overtake it. */
   @Test
   void disconnectedClientWithAKeyIsSkippedUntilItReturns() {
     long token = holdLock();
@@ -212,7 +213,7 @@ class ContractCallsTest {
     return cluster.apply(LockQueued.class, acquire).ticket();
   }
 
-  /** Each confirmation makes room for the next waiter. */
+  /** Each time a waiter is confirmed, the confirmation of another one can start. */
   @Test
   void atMost64SharedWaitersAreConfirmedAtATime() {
     long token = holdLock();

@@ -94,7 +94,7 @@ class ContractExactlyOnceTest {
     assertEquals("2", cluster.value("a"));
   }
 
-  /** The oldest result is removed first, but none that is younger than 60 s. */
+  /** The oldest result is removed first, but every result is kept for at least 60 s. */
   @Test
   void newKeyIsRefusedWhileTheTableIsFullOfRecentResults() {
     cluster.setLimit(Limit.STORED_ANSWERS_MAX, 2);
@@ -113,7 +113,7 @@ class ContractExactlyOnceTest {
   }
 
   /**
-   * Submits requests with keys until one is refused because the table is full, and returns the
+   * Submits requests with idempotency keys until the table is full and refuses one. Returns the
    * number of stored results.
    */
   private int fillTable(String name) {
@@ -294,7 +294,7 @@ class ContractExactlyOnceTest {
     assertReplay(FirstOutcome.APPLIED, queued, ended);
   }
 
-  /** The replay reports the first outcome as far as it is known. */
+  /** The replay reports the outcome of the first attempt, if that outcome is known. */
   @Test
   void replayedAcquireReportsWhetherAnEndedTicketGotTheLock() {
     LeaseId lease = cluster.lease(60_000);

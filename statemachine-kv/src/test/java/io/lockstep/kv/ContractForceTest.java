@@ -126,7 +126,7 @@ class ContractForceTest {
     assertEquals(500, past.endedMillis() - past.sinceMillis());
   }
 
-  /** A lease that the client granted itself runs on, with everything else that it holds. */
+  /** A lease that the client created separately stays alive and keeps everything else it holds. */
   @Test
   void onlyALeaseMadeForTheLockEndsWithAForcedRelease() {
     cluster.lock("l", leaseA);

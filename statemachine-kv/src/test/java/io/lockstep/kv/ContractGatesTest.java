@@ -112,7 +112,7 @@ class ContractGatesTest {
   }
 
   /**
-   * The changes that a watch of the name shows from {@code revision} on, one text for each
+   * Returns the changes that a watch of the name shows from {@code revision} on, as one string per
    * revision.
    */
   private List<String> watchedChanges(long revision) {
@@ -130,8 +130,8 @@ class ContractGatesTest {
   }
 
   /**
-   * Contract (Revisions and history): a replay, a refusal and the finish of a lost claim change
-   * nothing that a watch shows.
+   * Contract (Revisions and history): a watch shows no change when a request is replayed or
+   * refused, or when a client finishes a claim that it has lost.
    */
   @Test
   void eachChangeOfAPeriodIsWatchedOnceInItsOwnRevision() {
@@ -164,7 +164,7 @@ class ContractGatesTest {
     assertEquals(List.of(done + ": DONE p " + token), watchedChanges(token + 1));
   }
 
-  /** Contract (Leases): everything on a lease ends in one revision. */
+  /** Contract (Leases): everything attached to a lease ends in one revision. */
   @Test
   void expiredLeasesFreeTheirPeriodsInOneRevisionEach() {
     PeriodClaimed claimA = claim("a");

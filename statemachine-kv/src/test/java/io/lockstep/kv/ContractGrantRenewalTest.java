@@ -94,7 +94,8 @@ class ContractGrantRenewalTest {
   }
 
   /**
-   * The lease runs on, but another lease holds the lock. A retry must not report the lock as held.
+   * The lease is still alive, but another lease holds the lock. A retry must not tell the client
+   * that it holds the lock.
    */
   @Test
   void replayedRenewalReportsALostGrant() {

@@ -145,7 +145,7 @@ class ContractKeysTest {
     assertEquals("2", cluster.value("a"));
   }
 
-  /** The refusal always states the present revisions. */
+  /** The refusal always includes the current revisions. */
   @Test
   void failedConditionReturnsTheValueOnRequest() {
     cluster.apply(put("a", "1"));
@@ -262,8 +262,8 @@ class ContractKeysTest {
   }
 
   /**
-   * Watches get time to read recent revisions only while these use less than half of the quota, and
-   * while there is room for other data.
+   * Recent revisions are kept so that watches have time to read them, but only while they use less
+   * than half of the quota and leave room for other data.
    */
   @Test
   void recentRevisionsAreCompactedIfTheyFillHalfOfTheQuota() {
@@ -281,7 +281,7 @@ class ContractKeysTest {
     assertTrue(cluster.view().usedBytes() <= 350_000, "room for other data remains");
   }
 
-  /** Only revisions before the last 10,000 are compacted by age. */
+  /** Compaction by age always keeps the last 10,000 revisions. */
   @Test
   void revisionsAreCompactedAfterAnHour() {
     for (int i = 0; i < 10_010; i++) {

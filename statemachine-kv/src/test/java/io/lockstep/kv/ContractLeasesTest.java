@@ -71,7 +71,7 @@ class ContractLeasesTest {
     assertInstanceOf(Refused.class, cluster.renewLease(lease));
   }
 
-  /** Each entry first ends the leases that are due. */
+  /** Applying an entry first ends all expired leases. */
   @Test
   void lateRenewalEndsTheLease() {
     LeaseId lease = cluster.lease(5_000);
@@ -196,7 +196,7 @@ class ContractLeasesTest {
         renewed.results());
   }
 
-  /** The leader writes an entry at this time, so that due leases end without other requests. */
+  /** The leader appends an entry at the next due time, so leases expire in an idle cluster too. */
   @Test
   void nextDueTimeIsTheEarliestDeadline() {
     assertEquals(Long.MAX_VALUE, cluster.machine.nextDueMillis());

@@ -71,8 +71,8 @@ class ContractLocksTest {
   }
 
   /**
-   * The lease that was made for a lock ends with the release of that lock, not with that of another
-   * one.
+   * A lease that was created for a lock ends when that lock is released. Releasing another lock
+   * does not end it.
    */
   @Test
   void releaseOfALaterLockKeepsTheLease() {
@@ -155,7 +155,7 @@ class ContractLocksTest {
     return ((LockQueued) cluster.view().ticket(ticket)).remainingWaitMillis();
   }
 
-  /** An idle cluster writes no entries only to forget idle locks. */
+  /** An idle cluster does not write entries just to remove idle locks. */
   @Test
   void idleLocksNeedNoTimer() {
     cluster.apply(release("l", cluster.lock("l", leaseA).token()));

@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract (Revisions and history): each change of the members after the first start raises the
+ * Contract (Revisions and history): each membership change after the first start raises the
  * revision.
  */
 class ContractMembersTest {
@@ -30,9 +30,7 @@ class ContractMembersTest {
   private static final List<NodeId> FIRST_MEMBERS = List.of(N1, N2, new NodeId("n3"));
   private final TestMachine cluster = new TestMachine();
 
-  /**
-   * Applies a membership, and returns what a watch of all members shows, one text for each event.
-   */
+  /** Applies a membership. Returns what a watch of all members shows, as one string per event. */
   private List<String> changeMembership(Membership membership) {
     return watchedEvents(
         () -> cluster.entry(EntryKind.MEMBERSHIP, MembershipCodec.encode(membership)));

@@ -179,7 +179,8 @@ class ContractMultiLocksTest {
   }
 
   /**
-   * The oldest waiter waits only for holders, however many requests for one of its locks follow.
+   * The oldest waiter waits only for the holders, even if many later requests want one of its
+   * locks.
    */
   @Test
   void laterRequestsDoNotOvertakeAWaiterForSeveralLocks() {
@@ -338,7 +339,7 @@ class ContractMultiLocksTest {
     assertEquals(new TicketEnded(granted.ticket()), cluster.submit("k", request).result());
   }
 
-  /** The names alone are longer than a result that is stored. */
+  /** The lock names alone exceed the size limit of a stored result. */
   @Test
   void retryFindsItsTicketDespiteLongNames() {
     List<LockName> names = new ArrayList<>();

@@ -74,8 +74,8 @@ class ContractPublicKeysTest {
   }
 
   /**
-   * A late message of an earlier run replaced the key, and the node publishes its present key
-   * again.
+   * A delayed message from before the node's restart has replaced its key, so the node publishes
+   * its current key again.
    */
   @Test
   void replacedKeyCanBeUsedAgain() {

@@ -134,7 +134,7 @@ class ContractRestoreTest {
     assertNotNull(NewEpoch.refusal(stateAt(1, 1), -1));
   }
 
-  /** Sequences continue at a multiple of 2^48, also those that the backup does not contain. */
+  /** Sequences continue at a multiple of 2^48, even if the backup does not contain them. */
   @Test
   void sequencesContinueAboveAllEarlierIds() {
     IdsReserved block =
@@ -163,7 +163,7 @@ class ContractRestoreTest {
     assertEquals(new IdsExhausted(), cluster.apply(new TakeIds(b("order"), 1, false)));
   }
 
-  /** Also fences that the backup does not contain. */
+  /** This includes fences that the backup does not contain. */
   @Test
   void everyFenceRefusesTokensOfTheOldCluster() {
     oldCluster.apply(new AdvanceFence(b("s3"), 47));
@@ -337,8 +337,8 @@ class ContractRestoreTest {
   }
 
   /**
-   * The old cluster may have committed something else at the revision of an uncertain change. So
-   * that change gets a revision of the new epoch.
+   * The backup may contain a change that is not known to be committed. The old cluster may have
+   * committed something else at that revision, so the change gets a revision in the new epoch.
    */
   @Test
   void uncertainChangesGetTheFirstRevisionOfTheNewEpoch() {

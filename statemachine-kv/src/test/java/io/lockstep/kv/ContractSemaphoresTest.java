@@ -221,7 +221,7 @@ class ContractSemaphoresTest {
     assertEquals(9_001, retryAfterMillisOf(leaseA, 4));
   }
 
-  /** Renewed and revoked leases change the reported time. */
+  /** Renewing or revoking a holder's lease changes the retry time in the refusal. */
   @Test
   void refusalReportsThePresentDeadlinesOfLeases() {
     acquire(leaseA, 3);
@@ -243,7 +243,7 @@ class ContractSemaphoresTest {
         .retryAfterMillis();
   }
 
-  /** Measures allocated memory, because a busy machine does not change it. */
+  /** Measures allocated memory instead of time, so that load on the machine has no effect. */
   @Test
   void refusalCostsNoMoreWithManyHolders() {
     long few = allocatedByRefusals(100);

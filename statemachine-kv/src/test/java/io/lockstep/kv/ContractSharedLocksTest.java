@@ -166,7 +166,7 @@ class ContractSharedLocksTest {
     assertEquals(List.of(leaseA, leaseC, leaseE), holders());
   }
 
-  /** A silent node loses several exclusive waiters in one entry. */
+  /** One entry removes several exclusive waiters, because their node has stopped reporting. */
   @Test
   void sharedWaitersBehindThoseOfASilentNodeAreGrantedInOneRevision() {
     acquireShared(leaseA);
@@ -225,7 +225,7 @@ class ContractSharedLocksTest {
         false);
   }
 
-  /** Their tokens are equal, so a token does not identify one holder. */
+  /** These holders have the same token, so the token does not identify one of them. */
   @Test
   void holdersGrantedInOneRevisionAreReleasedOnlyByLease() {
     long token = grantTwoInOneRevision();
@@ -327,7 +327,7 @@ class ContractSharedLocksTest {
     assertEquals(new QueueFull(2), cluster.apply(request(leaseC, 60_000)));
   }
 
-  /** They are granted the lock when other holders release it. */
+  /** The remaining waiters get the lock when other holders release it. */
   @Test
   void waitersBeyondTheLimitOfHoldersStayInTheQueue() {
     cluster.setLimit(Limit.WAITERS_ON_LOCK_MAX, 3);

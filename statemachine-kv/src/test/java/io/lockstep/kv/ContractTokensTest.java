@@ -88,7 +88,7 @@ class ContractTokensTest {
         cluster.apply(new Command.DeletePrefix(b("k"), 0, List.of(held))));
   }
 
-  /** The entry of the write ends the lease first. */
+  /** Applying the write's entry ends the expired lease before the guard is checked. */
   @Test
   void guardIsFalseWhenTheLeaseOfItsLockIsDue() {
     LeaseId lease = cluster.lease(5_000);

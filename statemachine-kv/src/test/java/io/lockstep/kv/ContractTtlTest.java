@@ -55,7 +55,7 @@ class ContractTtlTest {
   private final TestMachine cluster = new TestMachine();
   private long nextNonce;
 
-  /** The put would make the key permanent. */
+  /** Otherwise the put would create a key that never expires. */
   @Test
   void putThatKeepsTheLeaseOfAnExpiredKeyIsRefused() {
     TestMachine newest = TestMachine.newest();
@@ -75,7 +75,7 @@ class ContractTtlTest {
     assertEquals("5", newest.value("a"));
   }
 
-  /** The first release applies such an entry like this. */
+  /** Level 1 must apply this entry in the same way as the first release. */
   @Test
   void atTheFirstLevelThatPutMakesAPermanentKey() {
     assertInstanceOf(KeyPut.class, cluster.apply(putWithLease("a", new KeepLease())));

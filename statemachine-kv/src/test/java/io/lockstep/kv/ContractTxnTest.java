@@ -314,8 +314,8 @@ class ContractTxnTest {
   }
 
   /**
-   * The limit counts all reads together. A hundred reads, each below the limit, would delay other
-   * requests.
+   * The limit applies to the sum of all reads. Otherwise a hundred reads, each below the limit,
+   * could delay other requests.
    */
   @Test
   void keysReadByATransactionAreLimited() {

@@ -74,7 +74,7 @@ class ContractWaitersTest {
     assertInstanceOf(LockGranted.class, cluster.view().ticket(patient));
   }
 
-  /** The node that waits cancels the request when the client disconnects. */
+  /** The node that holds the request open cancels it when the client disconnects. */
   @Test
   void cancelledRequestIsNotGrantedTheLock() {
     long token = cluster.lock("l", leaseA).token();
@@ -99,7 +99,7 @@ class ContractWaitersTest {
     assertInstanceOf(LockGranted.class, cluster.view().ticket(next));
   }
 
-  /** The wait of a retry ends, but the client may know the grant from its first attempt. */
+  /** A retry stops waiting, but the client may already know of the grant from its first attempt. */
   @Test
   void cancelKeepsTheGrantIfRequested() {
     long token = cluster.lock("l", leaseA).token();

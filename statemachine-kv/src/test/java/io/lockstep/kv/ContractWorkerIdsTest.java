@@ -77,8 +77,8 @@ class ContractWorkerIdsTest {
   }
 
   /**
-   * Without a leader the cluster time stands still, but the holder continues for the time that its
-   * last answer stated.
+   * Without a leader, cluster time stands still. But the holder keeps using its worker id for as
+   * long as its last response allowed.
    */
   @Test
   void lowerBoundCoversTheTimeWithoutALeader() {
@@ -91,8 +91,8 @@ class ContractWorkerIdsTest {
   }
 
   /**
-   * The terms of a restored cluster start again, so its first term may equal that of the old
-   * leader.
+   * A restored cluster counts terms from the start again, so its first term may equal the term of
+   * the old leader.
    */
   @Test
   void restoreCountsAsTimeWithoutALeader() {
@@ -119,7 +119,7 @@ class ContractWorkerIdsTest {
     assertEquals(4_602_000, leaseWorkerId(500_000).minTimestampMillis());
   }
 
-  /** Otherwise a returned number could not be used for the length of a TTL. */
+  /** Otherwise the next holder of a released worker id would have to wait for a whole TTL. */
   @Test
   void underOneLeaderTheLowerBoundIsThePresentTime() {
     cluster.leaderWallMillis = 1_000_000;

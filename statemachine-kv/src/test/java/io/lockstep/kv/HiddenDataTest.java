@@ -32,8 +32,9 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract (Permissions): runs a client's random requests in two clusters that differ only in what
- * the client may not read. It must get the same results, lists, leases and events in both.
+ * Contract (Permissions): runs a client's random requests in two clusters that differ only in data
+ * that the client may not read. The client must get the same results, lists, leases and events in
+ * both.
  */
 class HiddenDataTest {
   private static final String GUEST = "guest";
@@ -124,7 +125,7 @@ class HiddenDataTest {
     }
   }
 
-  /** Everything that the client can read: keys, leases with what is attached, and events. */
+  /** Returns all that the client can read: keys, leases with their attachments, and events. */
   private static List<Object> visible(TestMachine cluster) {
     KvView view = cluster.view();
     Authorization guest = view.authorization(GUEST);

@@ -20,7 +20,7 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** The order of entries that the state machine requires, and what readers see. */
+/** Checks that the state machine requires entries in order, and checks what readers see. */
 class KvStateMachineTest {
   private static Entry entry(long index, long time, Bytes payload) {
     return new Entry(index, 1, time, EntryKind.COMMAND, payload);

@@ -56,7 +56,7 @@ class LevelTest {
     assertEquals(Level.FIRST, new TestMachine().restored(0).view().level());
   }
 
-  /** The expected hash is that of the bytes that the first release writes for the same entries. */
+  /** The expected hash comes from the bytes that the first release writes for the same entries. */
   @Test
   void snapshotAtTheFirstLevelHasTheBytesOfTheFirstRelease() {
     LeaseId lease = cluster.lease(60_000);

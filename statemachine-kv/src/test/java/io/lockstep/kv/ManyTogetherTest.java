@@ -22,9 +22,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract (Leases): many leases that expire together end soon, because the cost of each does not
- * grow with their number. The tests count checks of deadlines or allocated memory, and not time,
- * which depends on the machine.
+ * Contract (Leases): many leases that expire together end quickly, because the cost per lease does
+ * not grow with their number. The tests measure deadline checks or allocated memory, because time
+ * depends on the machine.
  */
 class ManyTogetherTest {
   private static final int FEW = 200;

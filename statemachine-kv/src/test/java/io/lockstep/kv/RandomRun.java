@@ -42,7 +42,7 @@ import java.util.SplittableRandom;
 final class RandomRun {
   private static final int ENTRIES = 2_000;
 
-  /** Runs raise the level at so many different entries. One of them is the first entry. */
+  /** The number of different points at which runs raise the level. One is the first entry. */
   private static final int LEVEL_STARTS = 5;
 
   final SplittableRandom random;
@@ -115,7 +115,7 @@ final class RandomRun {
     lastRequest = request.toString();
     byte[] payload = RequestCodec.encode(request).toArray();
     if (kind == 1) {
-      // The first byte stays, because a replica stops at an entry of a later format.
+      // Keep the first byte (the format), because a replica stops at an unknown format.
       payload = RequestCodec.encode(request.proposedAt(0)).toArray();
       payload[random.nextInt(1, payload.length)] ^= (byte) (1 << random.nextInt(8));
       lastRequest = "damaged " + request;
@@ -137,8 +137,8 @@ final class RandomRun {
   }
 
   /**
-   * Two of three requests state the wall clock of the leader. The clocks of leaders disagree, and
-   * some are set back.
+   * Adds the leader's wall clock time to two out of three requests. The clocks of different leaders
+   * disagree, and some are set back.
    */
   private Request withWallClock(Request request) {
     long wallMillis = 1_000_000 + now - index / 50 % 5 * 3_000;

@@ -59,8 +59,8 @@ class RandomRunTest {
   }
 
   /**
-   * Checks that each type of result was returned often enough, because a run tests only the results
-   * that it gets. No run is long enough to reach the greatest number of users, roles or tokens.
+   * Checks that each result type occurred often enough, because a run tests only the results that
+   * it gets. No run is long enough to reach the limits on users, roles or tokens.
    */
   private static void checkCoverage(Class<?> type, SortedMap<String, Integer> resultCounts) {
     for (Class<?> subtype : type.getPermittedSubclasses()) {

@@ -19,9 +19,9 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that requests and results keep the bytes of the first release, because a cluster may have
- * members of both versions. Each line of the files has a type and the bytes that the first release
- * wrote for it.
+ * Checks that requests and results are encoded as in the first release, because a cluster may have
+ * members of both versions. Each line of the resource files has a type and the bytes that the first
+ * release wrote for it.
  */
 class ReleasedBytesTest {
   @Test

@@ -75,7 +75,7 @@ public final class TestMachine {
     machine = new KvStateMachine(() -> {}, rules);
   }
 
-  /** A cluster at the newest level, as the first leader of a new cluster creates it. */
+  /** Returns a cluster at the newest level, like a new cluster after its first election. */
   public static TestMachine newest() {
     TestMachine cluster = new TestMachine();
     cluster.apply(new RaiseLevel(Level.NEWEST));
@@ -135,7 +135,7 @@ public final class TestMachine {
     return entry(EntryKind.COMMAND, RequestCodec.encode(request));
   }
 
-  /** Submits a request with an idempotency key. Its fingerprint is made from the command's text. */
+  /** Submits a request with an idempotency key. The fingerprint comes from the command's text. */
   public AppliedResult submit(String key, Command command) {
     return submit(new RequestKey("me", b(key), digestOf(command)), command);
   }
@@ -188,7 +188,7 @@ public final class TestMachine {
         b(lock), new ExistingLease(lease), "owner", waitMillis, SERVER, false, 7);
   }
 
-  /** An acquire request that stays in the queue when the node that waits is gone. */
+  /** Builds an acquire request that stays in the queue even if the client's node stops. */
   public static LockAcquire acquireKept(String lock, LeaseId lease, long waitMillis) {
     return AcquireRequests.exclusive(
         b(lock), new ExistingLease(lease), "owner", waitMillis, SERVER, true, 7);

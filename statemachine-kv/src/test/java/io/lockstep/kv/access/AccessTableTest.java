@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A table remembers the rights of clients, and must never give one the rights of another. */
+/** The table caches the rights of clients. It must never give a client another client's rights. */
 class AccessTableTest {
   private final AccessTable roles =
       AccessTable.EMPTY.with(reader("a"), 1).with(reader("b"), 2).with(reader("ab"), 3);
@@ -45,7 +45,7 @@ class AccessTableTest {
     assertEquals(List.of("b"), readable(changed, "alice"));
   }
 
-  /** A role that may read the keys below its name. */
+  /** Builds a role that may read the keys with the prefix {@code name + "/"}. */
   private static Role reader(String name) {
     KeyRange keys = KeyRange.prefix(Bytes.utf8(name + "/"));
     return new Role(name, List.of(new Permission(ObjectKind.KEY, keys, true, false, false)));

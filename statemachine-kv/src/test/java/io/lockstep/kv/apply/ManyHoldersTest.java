@@ -42,8 +42,8 @@ class ManyHoldersTest {
   }
 
   /**
-   * Two leases decide when the lock is free. The refusal is made from a lease table with only these
-   * two, so reading any other lease would fail.
+   * Only two leases determine when the lock becomes free. The test builds the refusal from a lease
+   * table with only these two, so reading any other lease would fail.
    */
   @Test
   void refusalReadsOnlyTheLeasesThatDecideTheRetryTime() {

@@ -14,8 +14,8 @@ import io.lockstep.raft.EntryKind;
 import org.junit.jupiter.api.Test;
 
 /**
- * After each entry no free lock has a waiter that can be granted it, so granting again changes
- * nothing.
+ * After each entry, every waiter that can get a free lock has got it. So a second attempt to grant
+ * the locks changes nothing.
  */
 class SettledLocksTest {
   private static final long SEEDS = Long.getLong("kv.seeds", 16);

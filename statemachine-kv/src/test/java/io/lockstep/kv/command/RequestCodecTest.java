@@ -79,7 +79,7 @@ class RequestCodecTest {
     }
   }
 
-  /** So a node of an earlier version accepts and refuses the same commands. */
+  /** This ensures that a node of an earlier version accepts and refuses the same commands. */
   @Test
   void commandIsEncodedInTheFirstFormatThatSupportsIt() {
     CommandGenerator generator = new CommandGenerator(8, Profile.EVERYTHING);

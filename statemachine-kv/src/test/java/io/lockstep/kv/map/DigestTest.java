@@ -6,7 +6,7 @@ import io.lockstep.raft.bytes.Bytes;
 import org.junit.jupiter.api.Test;
 
 class DigestTest {
-  /** Members with different versions compare their digests, so this must never change. */
+  /** Members of different versions compare their digests, so the algorithm must never change. */
   @Test
   void bytesCountAsTheirLengthAndAsNumbersWithTheMostSignificantByteFirst() {
     byte[] bytes = {-1, 2, 3, 4, 5, 6, 7, 8, -9, 10};

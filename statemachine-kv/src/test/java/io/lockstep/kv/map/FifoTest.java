@@ -10,9 +10,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class FifoTest {
-  /**
-   * Compares the queue with a list, and checks that a change keeps earlier versions as they were.
-   */
+  /** Compares the queue with a list, and checks that a change does not affect earlier versions. */
   @Test
   void itemsAreRemovedInTheOrderOfTheirAddition() {
     SplittableRandom random = new SplittableRandom(5);

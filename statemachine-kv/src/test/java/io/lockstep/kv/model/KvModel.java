@@ -200,7 +200,7 @@ public final class KvModel {
             && usedBytes() - history.excessBytes() + bytes > limits.quotaBytes();
     if (over
         && usedBytes() - history.excessBytes() - answers.weight() + bytes <= limits.quotaBytes()) {
-      // Results that have reached their least age are removed to make room.
+      // Make room by removing results that have been stored for the minimum time.
       answers.removeWhile(
           () -> usedBytes() - history.excessBytes() + bytes > limits.quotaBytes(), 4_096);
       over = usedBytes() - history.excessBytes() + bytes > limits.quotaBytes();

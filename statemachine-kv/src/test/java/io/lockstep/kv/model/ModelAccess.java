@@ -40,7 +40,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Contract (Permissions): users, roles and tokens, and the decision on each command. */
+/** Contract (Permissions): users, roles, tokens, and the permission check for each command. */
 public final class ModelAccess {
   public final TreeMap<String, User> users = new TreeMap<>();
   public final TreeMap<String, Role> roles = new TreeMap<>();
@@ -177,7 +177,7 @@ public final class ModelAccess {
     }
   }
 
-  /** The answer to a request that the client may not make; null if it may. */
+  /** Returns the refusal of a request that is not permitted, or null if it is permitted. */
   @Nullable AppliedResult refusal(Request request) {
     boolean judged = mode == AuthMode.ENFORCE || request.command() instanceof ChangeAccess;
     if (!judged) {
@@ -272,7 +272,7 @@ public final class ModelAccess {
                         KeyRange.of(name.text())));
   }
 
-  /** Whether the permissions together give {@code verb} on each name of the range. */
+  /** Whether the permissions together allow {@code verb} on every name in the range. */
   private static boolean allows(
       List<Permission> permissions, ObjectKind on, Verb verb, KeyRange range) {
     Bytes covered = range.from();

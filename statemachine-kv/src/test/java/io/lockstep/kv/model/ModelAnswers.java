@@ -79,8 +79,8 @@ public final class ModelAnswers {
   }
 
   /**
-   * Of a long result only the outcome is stored. A grant or ticket of several locks is stored with
-   * its first lock if all names are too long.
+   * Shortens a result that is too long to store. A grant or ticket for several locks keeps only its
+   * first lock. If the result is still too long, only its outcome is stored.
    */
   private Result toStore(Result result) {
     Result withFirstLock =
@@ -144,8 +144,8 @@ public final class ModelAnswers {
   }
 
   /**
-   * Removes the oldest results while the table is full. Returns false if they have not reached
-   * their least age.
+   * Removes the oldest results while the table is full. Returns false if they have not yet been
+   * stored for the minimum time.
    */
   private boolean makeRoom(Command command) {
     long quarter = model.limits.quotaBytes() / 4;
@@ -158,8 +158,8 @@ public final class ModelAnswers {
   }
 
   /**
-   * Removes at most {@code most} of the oldest results. Returns false if the next one has not
-   * reached its least age.
+   * Removes up to {@code most} of the oldest results while {@code full} is true. Returns false if
+   * the next result has not yet been stored for the minimum time.
    */
   boolean removeWhile(BooleanSupplier full, int most) {
     for (int i = 0; i < most && full.getAsBoolean(); i++) {
@@ -217,7 +217,7 @@ public final class ModelAnswers {
     return new AppliedResult(index, revision, true, firstOutcome(answer, current), current);
   }
 
-  /** Whether the first attempt took effect, in case that the replayed result no longer shows it. */
+  /** Reports whether the first attempt took effect, which the replayed result may not show. */
   private static FirstOutcome firstOutcome(Answer answer, Result current) {
     Result stored = answer.result();
     if (stored instanceof Renewed storedRenewals && current instanceof Renewed currentRenewals) {

@@ -32,7 +32,7 @@ final class ModelConfirmations {
 
   private final KvModel model;
 
-  /** The waiter that the present command confirms. */
+  /** The waiter that the current command confirms. */
   private @Nullable Waiter confirmedWaiter;
 
   ModelConfirmations(KvModel model) {
@@ -40,8 +40,8 @@ final class ModelConfirmations {
   }
 
   /**
-   * Requests the missing confirmations of the next waiters. Returns those that are granted the lock
-   * now.
+   * Requests a confirmation for the waiters in {@code next} that need one. Returns the waiters that
+   * get the lock now.
    */
   List<Waiter> requestConfirmations(List<Waiter> next) {
     List<Waiter> granted = new ArrayList<>();
@@ -95,7 +95,9 @@ final class ModelConfirmations {
     return model.locks.results.ticket(command.ticket());
   }
 
-  /** A poll shows that the client is connected. Returns the locks that must be granted again. */
+  /**
+   * Treats a poll as proof that the client is connected. Returns the locks that may now be granted.
+   */
   List<LockName> confirmByPoll(Waiter waiter) {
     if (waiter.status == Status.CONNECTED || mustConfirm(waiter)) {
       return List.of();
@@ -114,8 +116,8 @@ final class ModelConfirmations {
   }
 
   /**
-   * Disconnects waiters that were not confirmed within a second, with all waiters of a node that is
-   * silent since then.
+   * Disconnects each waiter that was not confirmed within a second. If its node has not reported in
+   * that time, also disconnects the node's other waiters for the same locks.
    */
   void endTimeouts() {
     Waiter first = firstConfirming();

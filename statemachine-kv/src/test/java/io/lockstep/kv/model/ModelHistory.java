@@ -64,7 +64,7 @@ public final class ModelHistory {
     return all.size();
   }
 
-  /** The revision that the open events will have. */
+  /** The revision that the pending events will get. */
   long next() {
     return revision() + 1;
   }
@@ -167,7 +167,7 @@ public final class ModelHistory {
     openEvents.add(new Event.OfOnce(next(), openEvents.size(), change, name, period, token));
   }
 
-  /** Completes a revision with the open events, if there are any. */
+  /** Completes a revision with the pending events, if there are any. */
   void close() {
     if (!openEvents.isEmpty()) {
       add(
@@ -182,7 +182,7 @@ public final class ModelHistory {
     openEvents.clear();
   }
 
-  /** The weight of the open events, each as if it had its own revision. */
+  /** The weight of the pending events, counted as if each had its own revision. */
   long openWeight() {
     long sum = 0;
     for (Event event : openEvents) {
@@ -204,7 +204,7 @@ public final class ModelHistory {
     }
   }
 
-  /** The bytes of history above its share of the quota. */
+  /** The number of bytes by which the history exceeds its share of the quota. */
   long excessBytes() {
     return model.level >= 2 ? Math.max(0, weight() - model.limits.historyBytesMax()) : 0;
   }

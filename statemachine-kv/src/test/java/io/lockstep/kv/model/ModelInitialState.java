@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The state that a client knows from all changes since the start. A watch with {@code initial} must
- * begin with the same state.
+ * The state that a client gets by applying all changes since the start. A watch with {@code
+ * initial} must begin with the same state.
  */
 public final class ModelInitialState {
   private static final List<NodeId> FIRST_MEMBERS = List.of(new NodeId("f1"), new NodeId("f2"));
@@ -46,7 +46,7 @@ public final class ModelInitialState {
 
   private long lastRevision = 1;
 
-  /** Selects one topic for a comparison of each name, because that takes long for all topics. */
+  /** Selects the topic to compare name by name. Doing that for all topics would be too slow. */
   private int comparisons;
 
   public ModelInitialState(KvModel model) {
@@ -71,7 +71,7 @@ public final class ModelInitialState {
     }
   }
 
-  /** The state of each name, and of a shorter prefix, is the same. */
+  /** Checks that reading by name or by prefix returns the matching items of {@code all}. */
   private static void compareNames(KvView view, Topic topic, List<InitialStateItem> all) {
     TreeMap<Bytes, List<InitialStateItem>> byName = new TreeMap<>();
     for (InitialStateItem item : all) {
@@ -232,7 +232,7 @@ public final class ModelInitialState {
     };
   }
 
-  /** The event of a grant, with the present length of the queue. */
+  /** The event of a grant, with the current length of the queue. */
   private InitialStateItem presentGrant(Event grant, Event latest) {
     long revision = model.revision();
     return new InitialStateItem.AsEvent(

@@ -207,7 +207,7 @@ public final class ModelKeys {
     model.history.key(change, key, null, before);
   }
 
-  /** The keys on a lease, in order. */
+  /** The keys attached to a lease, in order. */
   public List<Bytes> keysOn(LeaseId lease) {
     List<Bytes> keys = new ArrayList<>();
     for (KeyRecord record : records.values()) {

@@ -140,7 +140,7 @@ public final class ModelLatchesAndPeriods {
     return ofName.isEmpty() ? new NameNotFound() : new Done();
   }
 
-  /** Whether a lease holds a claim. Its end is then an event. */
+  /** Whether a lease holds a claim. If so, the end of the lease causes an event. */
   boolean isClaim(LeaseId lease) {
     return periods.stream().anyMatch(claimed -> !claimed.done && claimed.lease.equals(lease));
   }
@@ -150,7 +150,7 @@ public final class ModelLatchesAndPeriods {
       if (period.done || !period.lease.equals(lease)) {
         continue;
       }
-      // Only the finish of the work releases the lease of a claim.
+      // The lease of a claim is released only when the work is finished.
       period.done = cause == LeaseEnd.RELEASED;
       if (!period.done) {
         periods.remove(period);

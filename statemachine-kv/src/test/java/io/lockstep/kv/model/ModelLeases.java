@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Contract (Leases). */
 public final class ModelLeases {
-  /** A running lease. The keys and locks on it are found by searching all of them. */
+  /** A live lease. The model finds its keys and locks by scanning all keys and locks. */
   public static final class Lease {
     public final LeaseId id;
     public final long ttl;
@@ -119,7 +119,7 @@ public final class ModelLeases {
     running.put(id, new Lease(id, ttl, true, List.of(), model.now));
   }
 
-  /** Ends a lease that was granted for a key, if nothing is on it. */
+  /** Ends a lease that was granted for a key, if nothing is attached to it. */
   void endIfUnused(@Nullable LeaseId id) {
     Lease lease = id == null ? null : running.get(id);
     if (lease != null
@@ -132,7 +132,7 @@ public final class ModelLeases {
     }
   }
 
-  /** Returns an action that restores the present leases, for transactions that are refused. */
+  /** Returns an action that rolls the leases back to this point, for a refused transaction. */
   Runnable savepoint() {
     TreeMap<LeaseId, Lease> savedRunning = new TreeMap<>(running);
     Map<LeaseId, Long> savedEnded = new LinkedHashMap<>(endedAt);
@@ -230,7 +230,7 @@ public final class ModelLeases {
 
   /**
    * Contract (Leases): a lease ends when the cluster time is greater than its deadline. Leases end
-   * in the order of deadline and id, and each that holds something ends in its own revision.
+   * in order of deadline, then id. Each lease that holds something ends in its own revision.
    */
   void expire() {
     while (true) {
@@ -248,7 +248,7 @@ public final class ModelLeases {
     }
   }
 
-  /** Contract (Leases): everything on a lease ends in one revision. */
+  /** Contract (Leases): everything attached to a lease ends in one revision. */
   void end(LeaseId id, LeaseEnd cause) {
     boolean hasEvent =
         !model.keys.keysOn(id).isEmpty()
@@ -307,7 +307,7 @@ public final class ModelLeases {
     return freed;
   }
 
-  /** The failure for a lease that ends in the revision of the open events. */
+  /** The failure for a lease that ends in the pending revision. */
   Failure ended(LeaseId id) {
     return id.index() == 0 ? new LeaseNotFound(id) : new LeaseEnded(id, model.history.next());
   }
@@ -323,8 +323,8 @@ public final class ModelLeases {
   }
 
   /**
-   * The failure for a lease that is not running. The index in its id shows whether it has ended or
-   * was never granted.
+   * The failure for a lease that does not exist. The log index in its id shows whether the lease
+   * has ended or was never granted.
    */
   public Failure missingLeaseFailure(LeaseId id) {
     boolean isFuture = model.waiters.willCreateLease(new TicketId(id.index(), id.nonce()));

@@ -32,7 +32,7 @@ public final class ModelLockResults {
     this.model = model;
   }
 
-  /** The present state of a ticket. */
+  /** The current state of a ticket. */
   public Result ticket(TicketId ticket) {
     return ticket(ticket, model.index);
   }
@@ -121,7 +121,7 @@ public final class ModelLockResults {
         lock.queue.size());
   }
 
-  /** The time until all leases of holders have expired, with the delays after that. */
+  /** The time until the leases of all holders have expired and their lock delays have passed. */
   private long lastEndMillis(Lock lock) {
     return lock.grants.stream()
         .mapToLong(
@@ -138,7 +138,7 @@ public final class ModelLockResults {
     return lock.delayEnd == 0 ? 0 : Math.max(0, lock.delayEnd - model.now) + 1;
   }
 
-  /** The failure for a claim that matches no present grant. */
+  /** The failure for a {@code claim} that matches no current grant. */
   Failure lost(LockName name, GrantReference claim) {
     Lock lock = model.locks.byName.get(name);
     if (lock == null) {
@@ -155,9 +155,7 @@ public final class ModelLockResults {
     return new NotHolder(holderInfo(lock));
   }
 
-  /**
-   * The grant whose lease has the latest deadline, and of several the one with the smallest ticket.
-   */
+  /** Returns the grant whose lease has the latest deadline. The smallest ticket breaks a tie. */
   public @Nullable Grant lastDue(Lock lock) {
     return lock.grants.stream()
         .min(

@@ -40,9 +40,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Contract (Locks): locks and elections are granted in the order of priority, and then of requests.
- */
+/** Contract (Locks): locks and elections are granted by priority, then in order of arrival. */
 public final class ModelLocks {
   /** A grant of a lock to one lease. */
   public record Grant(
@@ -70,7 +68,7 @@ public final class ModelLocks {
       this.endMillis = now + Math.max(acquire.request().waitMillis(), acquire.queueTtlMillis());
     }
 
-    /** The node whose silence ends the request; null if the request outlives its node. */
+    /** The request ends if this node stops reporting; null if the request outlives its node. */
     @Nullable Server server() {
       return acquire.keepWaiting() ? null : acquire.server();
     }
@@ -82,7 +80,7 @@ public final class ModelLocks {
     public final TicketId ticket;
     public final long since;
 
-    /** The requests that wait; after the grant those that received it. */
+    /** The waiting requests. After the grant, these are the requests that received it. */
     public final List<WaitingRequest> requests = new ArrayList<>();
 
     public long delay;
@@ -153,7 +151,7 @@ public final class ModelLocks {
       return grants.stream().anyMatch(grant -> grant.mode() == LockMode.EXCLUSIVE);
     }
 
-    /** The grant with the greatest token; of several the one with the greatest ticket. */
+    /** Returns the grant with the greatest token. The greatest ticket breaks a tie. */
     public @Nullable Grant latest() {
       return grants.stream()
           .max(Comparator.comparing(Grant::token).thenComparing(Grant::ticket))
@@ -249,7 +247,7 @@ public final class ModelLocks {
     return results.ticket(ticket);
   }
 
-  /** The failure for a request whose wait has ended. It names a present holder. */
+  /** The failure for a request whose wait has ended. It names a current holder. */
   Failure failureOfEndedWait(LockAcquire acquire) {
     Lock lock = byName.get(acquire.name());
     boolean free = lock == null || lock.vacant() || isFree(lock, acquire);
@@ -290,7 +288,7 @@ public final class ModelLocks {
     return results.ticket(waiter.ticket);
   }
 
-  /** The failure for a lease that requests something else than it has; otherwise null. */
+  /** The failure if a request differs from the lease's earlier request; otherwise null. */
   private static @Nullable Failure conflict(LockAcquire before, LockAcquire acquire) {
     return before.names().size() == 1
         ? ModelPermits.conflict(before, acquire)
@@ -496,7 +494,7 @@ public final class ModelLocks {
     grantOrConfirm(sharing);
   }
 
-  /** Grants their locks to the waiters that need no confirmation. */
+  /** Grants the locks to waiters that need no confirmation, and requests one for the others. */
   private void grantOrConfirm(List<Waiter> next) {
     List<Waiter> confirmed = model.confirmations.requestConfirmations(next);
     for (Waiter waiter : confirmed) {
@@ -504,7 +502,10 @@ public final class ModelLocks {
     }
   }
 
-  /** How many more leases may hold the lock: the limit is that of waiters, but at least one. */
+  /**
+   * How many more leases may hold the lock. The waiter limit also limits holders, but always allows
+   * one.
+   */
   private long remainingHolders(Lock lock) {
     return Math.max(0, Math.max(1, model.limits.waitersOnLockMax()) - lock.grants.size());
   }

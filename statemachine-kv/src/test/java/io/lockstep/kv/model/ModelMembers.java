@@ -22,8 +22,8 @@ public final class ModelMembers {
   public final TreeMap<NodeId, String> addresses = new TreeMap<>();
 
   /**
-   * The keys of each node, with the time at which each is removed; {@code NO_END} for the key that
-   * the node signs with.
+   * The keys of each node, each with its removal time. The node's current signing key has {@code
+   * NO_END}.
    */
   public final TreeMap<NodeId, TreeMap<Bytes, Long>> keys = new TreeMap<>();
 
@@ -110,8 +110,8 @@ public final class ModelMembers {
   }
 
   /**
-   * Sets when the key in use is removed. A lease lasts at most a day, and an hour is added for slow
-   * clocks.
+   * Schedules the removal of the current signing key. The key is kept for a day, the longest TTL of
+   * a lease, plus an hour for slow clocks.
    */
   private void retire(Map<Bytes, Long> nodeKeys) {
     long end = model.now + 86_400_000 + 3_600_000;

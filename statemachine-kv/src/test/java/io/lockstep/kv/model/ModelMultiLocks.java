@@ -88,7 +88,7 @@ final class ModelMultiLocks {
         .toList();
   }
 
-  /** The lock that is held longest; null if all are free. */
+  /** The busy lock that will become free last; null if all are free. */
   @Nullable LastBusyLock longestHeld(LockAcquire acquire) {
     return busyLocks(acquire).stream()
         .map(lock -> new LastBusyLock(lock.name, model.locks.results.held(lock, acquire)))

@@ -30,7 +30,7 @@ public final class ModelPermits {
     return acquire.request().permits();
   }
 
-  /** The limit that all holders and waiters have stated; 0 without any. */
+  /** The limit that all holders and waiters have requested; 0 if there are none. */
   public static long limit(Lock lock) {
     List<LockAcquire> all = new ArrayList<>();
     lock.grants.forEach(grant -> all.add(grant.waiter().acquire));
@@ -53,7 +53,7 @@ public final class ModelPermits {
         : new SemaphoreLimitDiffers(permits(acquire).limit(), limit(lock));
   }
 
-  /** The failure for a lease that requests something else than it has; otherwise null. */
+  /** The failure if a request differs from the lease's earlier request; otherwise null. */
   static @Nullable Failure conflict(LockAcquire present, LockAcquire requested) {
     if (present.request().mode() != requested.request().mode()) {
       return new ModeConflict(present.request().mode());

@@ -39,9 +39,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Contract (Writes and transactions): transactions. Keeps a full copy of the keys from before each.
- */
+/** Contract (Writes and transactions): transactions. Copies all keys before each transaction. */
 final class ModelTxns {
   private final KvModel model;
   private TreeMap<Bytes, KeyRecord> before = new TreeMap<>();
@@ -165,7 +163,7 @@ final class ModelTxns {
     }
     List<KeyRecord> matching = new ArrayList<>();
     for (KeyRecord record : all) {
-      // Without an order the search ends after one record more than the limit.
+      // An unsorted query stops once it has found limit + 1 records.
       boolean isComplete =
           query.order() == KeyQuery.Order.NONE
               && query.bounds().equals(KeyQuery.Bounds.NONE)

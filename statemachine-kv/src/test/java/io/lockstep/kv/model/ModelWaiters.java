@@ -61,7 +61,7 @@ public final class ModelWaiters {
     }
   }
 
-  /** Removes these requests and those whose wait has ended. Returns whether none is left. */
+  /** Removes requests that match {@code ended} or have timed out. Returns true if none is left. */
   private boolean removeRequests(Waiter waiter, Predicate<WaitingRequest> ended) {
     waiter.requests.removeIf(request -> ended.test(request) || request.endMillis < model.now);
     return waiter.requests.isEmpty();
@@ -220,7 +220,7 @@ public final class ModelWaiters {
     return lastAliveMillis.getOrDefault(server, -1L) > since;
   }
 
-  /** The nodes whose silence ends requests. */
+  /** The nodes that must keep reporting, or their waiting requests end. */
   private Set<Server> waitingServers() {
     Set<Server> waiting = new TreeSet<>();
     for (Waiter waiter : allWaiters()) {
@@ -253,7 +253,7 @@ public final class ModelWaiters {
         .orElse(null);
   }
 
-  /** Whether the grant of this ticket will create a lease with the same numbers. */
+  /** Whether granting this ticket will create a lease, whose id is derived from the ticket. */
   boolean willCreateLease(TicketId ticket) {
     return allWaiters().stream()
         .anyMatch(waiter -> waiter.ticket.equals(ticket) && waiter.lease() == null);

@@ -18,18 +18,21 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Contract (Sequences and worker ids): worker ids. After its lease expired, a number stays unused
- * for the TTL.
+ * Contract (Sequences and worker ids): worker ids. After its lease has expired, a worker id stays
+ * unused for the lease's TTL.
  */
 public final class ModelWorkers {
-  /** A number, and what is known of the clocks that its holders used. */
+  /** A worker id, with readings of the clocks that its holders used. */
   public static final class Worker {
     public LeaseId lease;
     long unusedUntil = -1;
     final List<ClockReading> clockReadings = new ArrayList<>();
     long leaderlessUntil;
 
-    /** The latest time that the clocks show at {@code at}, if none was set since. */
+    /**
+     * The latest time that any of these clocks shows at cluster time {@code at}, assuming that none
+     * was adjusted after its reading.
+     */
     long latestClock(long at) {
       return clockReadings.stream().mapToLong(one -> one.wallMillis + at - one.at).max().orElse(0);
     }
@@ -43,7 +46,7 @@ public final class ModelWorkers {
    */
   record ClockReading(long wallMillis, long at, long term) {}
 
-  /** A pool, with all numbers from 0 on that were ever leased. */
+  /** A pool, with every worker id that was ever leased, starting at 0. */
   public static final class Pool {
     public int bits;
     public final List<Worker> workers = new ArrayList<>();
@@ -110,8 +113,8 @@ public final class ModelWorkers {
   }
 
   /**
-   * Records the leader's clock when the holder renews its lease. Without a leader the holder may
-   * have continued until its lease ended.
+   * Records the leader's clock when the holder renews its lease. While there was no leader, the
+   * holder may have kept using its worker id for the whole TTL.
    */
   void recordClock(LeaseId lease, long ttl) {
     for (Pool pool : pools.values()) {
@@ -129,8 +132,8 @@ public final class ModelWorkers {
   }
 
   /**
-   * Contract (Sequences and worker ids): a pool cannot be removed while a number is leased, or
-   * unused after its lease expired.
+   * Contract (Sequences and worker ids): a pool cannot be removed while one of its worker ids is
+   * leased or in quarantine.
    */
   Result remove(Bytes name) {
     Pool pool = pools.get(name);

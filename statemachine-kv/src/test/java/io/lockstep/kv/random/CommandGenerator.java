@@ -78,8 +78,8 @@ public final class CommandGenerator {
   }
 
   /**
-   * Returns a new request, a retry of one with an idempotency key, or another request with that
-   * key.
+   * Returns a new request, a retry of a request with an idempotency key, or a different request
+   * that reuses such a key.
    */
   public Request next() {
     requestCount++;
@@ -104,7 +104,7 @@ public final class CommandGenerator {
     return request;
   }
 
-  /** Remembers what a result names, for later requests. */
+  /** Remembers the leases, tokens and other values in a result, for use in later requests. */
   public void learn(AppliedResult applied) {
     learn(applied.result());
     locks.learn(applied);
@@ -215,9 +215,7 @@ public final class CommandGenerator {
     };
   }
 
-  /**
-   * A few limits, each from the narrow ones or the defaults. Two of them may contradict each other.
-   */
+  /** Picks a few limits, each with a low or a default value. They may contradict each other. */
   private SortedMap<Limit, Long> someLimits() {
     SortedMap<Limit, Long> some = new TreeMap<>();
     Limits narrow = Profile.narrow(random);
@@ -330,7 +328,7 @@ public final class CommandGenerator {
     return grant.token() % 2 == 0 ? new ByToken(grant.token()) : new ByLease(grant.lease());
   }
 
-  /** The values of transactions are those of other requests. */
+  /** Lets transactions use the same keys and values as other requests. */
   private final class Names implements TxnGenerator.Names {
     @Override
     public Bytes key() {
@@ -382,7 +380,7 @@ public final class CommandGenerator {
     }
   }
 
-  /** The values of lock requests are those of other requests. */
+  /** Lets lock requests use the same names and values as other requests. */
   private final class LockNames implements LockGenerator.Names {
     @Override
     public boolean invalid() {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class LockGenerator {
   /** The values that lock requests share with all other requests. */
   interface Names {
-    /** Whether the next value is to be invalid. */
+    /** Whether the next value should be invalid. */
     boolean invalid();
 
     boolean hasLeases();
@@ -113,7 +113,7 @@ final class LockGenerator {
     boolean delayed = acquire.name().kind() != LockKind.SEMAPHORE && random.nextInt(5) == 0;
     LockAcquire request =
         delayed ? AcquireRequests.delayed(acquire, random.nextInt(1, 4_000)) : acquire;
-    // Confirmed waiters are granted a shared lock one by one, and others together.
+    // Waiters that need a confirmation get a shared lock one by one. Others get it together.
     boolean confirmable =
         request.request().mode() == LockMode.SHARED ? random.nextInt(4) == 0 : random.nextBoolean();
     return request.confirmable(confirmable);
@@ -195,7 +195,7 @@ final class LockGenerator {
         false);
   }
 
-  /** Reports whether the client of a waiter is connected, which is mostly true. */
+  /** Builds a report on whether a waiter's client is connected. Most reports say that it is. */
   ConfirmWaiter confirm() {
     boolean connected = random.nextInt(5) > 0;
     if (queuedRequests.isEmpty() || names.invalid()) {

@@ -15,7 +15,7 @@ import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.primitive.RequestTable;
 import io.lockstep.kv.primitive.StoredAnswer;
 
-/** Planted bugs, each in one decision. The tests must find them. */
+/** Planted bugs, each of which breaks one safety rule. The tests must find them. */
 public final class PlantedKvRules {
   private PlantedKvRules() {}
 
@@ -76,7 +76,7 @@ public final class PlantedKvRules {
     }
   }
 
-  /** Several locks are granted as soon as they have no holder, before earlier waiters. */
+  /** A request for several locks overtakes earlier waiters once the locks have no holder. */
   public static final class SeveralLocksOvertakeWaiters extends SafetyRules {
     @Override
     protected boolean isTurn(Lock lock, TicketId first, Waiter waiter) {
@@ -93,8 +93,8 @@ public final class PlantedKvRules {
   }
 
   /**
-   * Several locks that have no delay are granted as soon as they have no holder, before earlier
-   * waiters.
+   * A request for several locks overtakes earlier waiters once the locks have no holder and no lock
+   * delay.
    */
   public static final class OpenLocksOvertakeWaiters extends SafetyRules {
     @Override

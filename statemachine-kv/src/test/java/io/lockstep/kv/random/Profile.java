@@ -25,7 +25,7 @@ public record Profile(
   /** Mostly locks and leases, with few keys. */
   public static final Profile LOCKS = new Profile(3, 3, 3, 20, 1, false);
 
-  /** Narrow limits, which commands often reach. */
+  /** Returns limits that are so low that commands often reach them. */
   static Limits narrow(SplittableRandom random) {
     return new Limits(
         random.nextInt(8, 64),

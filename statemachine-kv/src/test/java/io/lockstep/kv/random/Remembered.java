@@ -39,7 +39,7 @@ final class Remembered<T> {
     return list.get(random.nextInt(list.size()));
   }
 
-  /** A random value; later ones are more frequent. */
+  /** Returns a random value. Recent values are more likely. */
   T recent() {
     int size = list.size();
     return list.get(Math.max(random.nextInt(size), random.nextInt(size)));

@@ -31,8 +31,8 @@ class EventLogTest {
   }
 
   /**
-   * Appends a revision. Most revisions change one key, some several keys, and a few more than fit
-   * into a chunk.
+   * Appends a revision. Most revisions change one key, and some change several. A few change more
+   * keys than fit into a chunk.
    */
   private void appendRevision() {
     int draw = random.nextInt(100);
@@ -104,7 +104,7 @@ class EventLogTest {
     checkFrom(log.latest().number());
   }
 
-  /** Replicas divide the history differently, because a restored one starts with a new chunk. */
+  /** Chunk boundaries differ between replicas, because a restored replica starts a new chunk. */
   @Test
   void digestDoesNotDependOnTheChunks() {
     for (int i = 0; i < REVISIONS; i++) {
