@@ -92,7 +92,7 @@ class AccessTest {
     assertEquals(201, http.put("/v1/users/bob", "{\"roles\":[]}", administrator).status());
   }
 
-  /** Before it had users, the service ignored this header. */
+  /** Versions without users ignored the Authorization header, so clients may still send it. */
   @Test
   void unknownCredentialsAreIgnoredWhilePermissionsAreOff() throws Exception {
     assertEquals(201, http.put("/v1/kv/a", "1", "Authorization: Basic Ym9iOnB3").status());

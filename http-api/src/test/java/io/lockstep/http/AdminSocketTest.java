@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Unix socket at which the owner of a data directory needs no certificate. */
+/** Tests the Unix socket that lets the owner of a data directory connect without a certificate. */
 class AdminSocketTest {
   @TempDir private Path directory;
 
@@ -74,7 +74,7 @@ class AdminSocketTest {
     assertEquals("HTTP/1.1 200 OK", statusLine("GET /livez", ""));
   }
 
-  /** The process was killed after its socket began to listen, and before it had its path. */
+  /** The process was killed after it bound the socket, but before it moved it to the final path. */
   @Test
   void theFolderOfAKilledProcessIsReplaced() throws Exception {
     Path folder = Files.createDirectory(directory.resolve("admin.sock.new"));

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Tests the end of a lease with the most keys that a lease may have: it is one revision and one
- * frame, which is sent in chunks.
+ * Tests the end of a lease that has the maximum number of keys. All deletions have one revision and
+ * form one frame, which is sent in chunks.
  */
 @Timeout(120)
 class ChunkedFrameTest {

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Drives three nodes to the responses that only a cluster returns. */
+/** Makes three nodes return the responses that only a cluster can return. */
 final class ClusterScript {
   private static final String MEMBERS = "/v1/cluster/members";
   private static final String CONFIGURE = "/v1/cluster:configure";
@@ -56,7 +56,7 @@ final class ClusterScript {
   }
 
   /**
-   * Commits no entries, so that each membership change stays in progress and conflicts with others.
+   * Drops log entries, so that each membership change stays in progress and conflicts with others.
    */
   private void requestConflictingChanges() throws Exception {
     trio.network.dropEntries(true);

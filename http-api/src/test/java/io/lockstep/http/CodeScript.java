@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Drives a lone node to the problem codes that share their status with other codes. */
+/** Makes a single node return each problem code that shares its status with other codes. */
 final class CodeScript {
   private static final String NO_BODY = "";
   private static final String TOO_LONG = "k".repeat(1_025);
@@ -145,7 +145,7 @@ final class CodeScript {
     expectProblem("grant-lost", "POST", path + "transfer", token(election) + ",\"to\":\"n2\"}");
   }
 
-  /** Ends more grants than the state keeps a record of. */
+  /** Ends so many grants that the state forgets the oldest ones. */
   private void forgottenGrants() throws IOException {
     forgottenGrants("/v1/locks/many", "acquire", "release", "{}");
     forgottenGrants("/v1/semaphores/many", "acquire", "release", "{\"limit\":1}");

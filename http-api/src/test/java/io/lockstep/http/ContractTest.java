@@ -30,8 +30,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Drives each operation to each of its documented statuses, on real nodes, and checks the status,
- * headers, content type and body of each response against the document.
+ * Makes each operation return each of its documented statuses, on real nodes. Checks the status,
+ * headers, content type and body of each response against the OpenAPI document.
  */
 class ContractTest {
   private static final String TOO_LONG = "y".repeat(17 << 10);
@@ -331,8 +331,8 @@ class ContractTest {
   }
 
   /**
-   * A member that reaches no other member: it knows no leader, no signing key, and not how old its
-   * own state is.
+   * Sends requests to a member that cannot reach any other. It has no leader and no signing key,
+   * and does not know how old its state is.
    */
   private void withoutALeader() throws IOException {
     List<NodeId> members = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
@@ -364,7 +364,10 @@ class ContractTest {
     return contract.description.resolve(schema).path("properties").has(name);
   }
 
-  /** A node that can store no more results for retries, and one whose disk is full. */
+  /**
+   * Sends requests to a node that cannot store more results for retries, and to a node with a full
+   * disk.
+   */
   private void withoutSpace() throws IOException {
     try (HttpTestNode node = HttpTestNode.lone(DEFAULT)) {
       Compaction.limitStoredAnswers(node, 1);

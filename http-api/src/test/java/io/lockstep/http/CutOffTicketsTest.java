@@ -41,7 +41,7 @@ class CutOffTicketsTest {
           "the poll waits", () -> trio.follower.coordinator.openRequests().lockWaits() == 1);
       trio.network.disconnect(trio.follower.id);
       Response refused = waiting.answer(false);
-      // As with any read, the node knows no leader, or none that a majority confirms.
+      // As for any read, the node either has no leader or cannot confirm it with a majority.
       assertTrue(refused.status() == 503 || refused.status() == 504, refused.text());
       assertEquals("not_applied", refused.json().get("outcome").asText());
     }

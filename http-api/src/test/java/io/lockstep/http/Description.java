@@ -38,8 +38,8 @@ final class Description {
     }
 
     /**
-     * Returns the number of fixed characters in the path. If several operations match a request, it
-     * belongs to the one with the most.
+     * Returns the number of literal characters in the path. If several operations match a request,
+     * the one with the most literal characters wins.
      */
     int literals() {
       return PARAMETER.matcher(path).replaceAll("").length();
@@ -104,7 +104,7 @@ final class Description {
     return reference == null ? node : document.at(reference.asText().substring(1));
   }
 
-  /** Returns the documented response with this status; it is missing if there is none. */
+  /** Returns the documented response with this status, or a missing node if there is none. */
   JsonNode response(Operation operation, int status) {
     return resolve(operation.node().path("responses").path(Integer.toString(status)));
   }
@@ -155,8 +155,8 @@ final class Description {
   }
 
   /**
-   * Returns how {@code value} violates a schema of the document. A property that the schema does
-   * not name is a violation too.
+   * Returns the ways in which {@code value} violates {@code schema}. A property that the schema
+   * does not name also counts as a violation.
    */
   List<String> faults(JsonNode schema, JsonNode value) {
     JsonSchema validator =

@@ -223,14 +223,14 @@ class DescriptionTest {
   }
 
   /**
-   * Removes the names of the path parameters, because the metrics use other names than the
+   * Removes the names of the path parameters, because they differ between the metrics and the
    * document.
    */
   private static String withoutParameterNames(String path) {
     return path.replaceAll("\\{[^}]*}", "{}");
   }
 
-  /** Returns the routes that the resources use in metrics. */
+  /** Returns the route labels that the resources report in metrics. */
   private static List<String> routes() throws IOException {
     List<String> routes = new ArrayList<>();
     try (Stream<Path> files = Files.walk(SOURCES)) {
@@ -266,8 +266,8 @@ class DescriptionTest {
   }
 
   /**
-   * Finds the full name of a class by the imports of a source text. A class without an import is in
-   * the package of the service.
+   * Resolves a simple class name using the imports of a source file. A class without an import is
+   * in the package of the service.
    */
   private record ImportedClass(String source, String simpleName) {
     String name() {

@@ -22,14 +22,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the command lines of the documentation's {@code sh} blocks as written, and checks that the
- * output of each contains the text below it.
+ * Runs the commands in the documentation's {@code sh} blocks as written. Checks that each command
+ * prints the text that the documentation shows below it.
  */
 class DocumentedCommandsTest {
   private static final Path DOCS = Path.of("../docs");
   private static final String EXPECTED = "#=> ";
 
-  /** Programs that change a machine. They must not occur in {@code sh} blocks. */
+  /** Programs that modify the host system. They must not occur in {@code sh} blocks. */
   private static final Pattern CHANGES_A_MACHINE =
       Pattern.compile("\\b(sudo|apt|docker|kubectl|systemctl|scp|ssh|poweroff)\\b");
 

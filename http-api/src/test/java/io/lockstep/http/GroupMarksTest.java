@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Tests progress messages of a stream with three watches, of which one has ended, one began with
- * the present state, and none gets events.
+ * Tests progress messages on a stream with three watches: one has ended, one began with the current
+ * state, and one gets no events.
  */
 @Timeout(60)
 class GroupMarksTest {

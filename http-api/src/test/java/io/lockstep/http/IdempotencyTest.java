@@ -139,8 +139,8 @@ class IdempotencyTest {
   }
 
   /**
-   * Writes a key, which records the cluster time, and returns that time. Leases run by it, and it
-   * stops while the process does.
+   * Returns the cluster time, after writing a key to update it. Leases expire by cluster time,
+   * which stands still while the process is paused.
    */
   private static long clusterTimeMillis() throws Exception {
     Response written = http.put("/v1/kv/clock", "x");
@@ -280,8 +280,8 @@ class IdempotencyTest {
   }
 
   /**
-   * A client that retried with the same key, as the first response advises, would get the stored
-   * refusal for a day.
+   * A retry with the same idempotency key gets the stored refusal for a day, so the responses must
+   * tell the client to use a new key.
    */
   @Test
   void storedRefusalIsNotRetryable() throws Exception {

@@ -209,8 +209,8 @@ class IdsTest {
   }
 
   /**
-   * Returns the next id. A leader that has committed nothing for half a second, as on a busy
-   * machine, refuses requests without effect, so they are repeated.
+   * Returns the next id, and retries if the request is refused. A leader refuses requests when it
+   * has committed nothing for half a second, which can happen on a busy machine.
    */
   private static long next(HttpTestNode node, long last) throws Exception {
     List<Response> responses = new ArrayList<>();

@@ -49,9 +49,9 @@ class LateSignaturesTest {
   }
 
   /**
-   * Lets a client wait for a signed grant of a lock, and releases the lock. The service is notified
-   * of the new grant after {@link #notifyService}, and no further entry is applied before {@link
-   * #resumeApplying}.
+   * Makes a client wait for a signed grant of a lock, and releases the lock. The service learns of
+   * the new grant only when {@link #notifyService} opens. The node applies no further entry until
+   * {@link #resumeApplying} opens.
    */
   private RawHttpClient.Connection grantToWaiter(String name) throws Exception {
     lock = name;
@@ -104,7 +104,10 @@ class LateSignaturesTest {
     }
   }
 
-  /** Commits a command that is not applied yet. Until then the node cannot confirm its state. */
+  /**
+   * Commits a command without applying it. The node cannot confirm its state until it applies the
+   * command.
+   */
   private void commitWithoutApplying(String method, String target, String body) throws Exception {
     long before = LONE.node().raft.status().commitIndex();
     send(LONE.http().connect(), method, target, body);

@@ -295,8 +295,8 @@ class LocksTest {
 
   /**
    * Contract (Leases): a lease never ends before its TTL has passed, and with a healthy leader at
-   * most 250 ms later. On a busy machine the leader is not always healthy, so one of ten leases
-   * must end in time.
+   * most 250 ms later. On a busy machine the leader is not always healthy, so the test tries up to
+   * ten leases and passes if one ends in time.
    */
   @Test
   void leaseEndsSoonAfterItsTtl() throws Exception {

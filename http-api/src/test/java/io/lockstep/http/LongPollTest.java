@@ -35,7 +35,7 @@ class LongPollTest {
     return http.put("/v1/kv/" + key, value).json().get("revision").asLong();
   }
 
-  /** Sends a long poll and returns when it waits. */
+  /** Sends a long poll and returns once the poll is waiting on the node. */
   private RawHttpClient.Connection startPoll(String target) throws Exception {
     RawHttpClient.Connection connection = http.connect();
     connection.send("GET", target, new byte[0]);

@@ -84,7 +84,7 @@ class OddRequestsTest {
                 .formatted(SEED, REQUESTS, String.join("\n", failures)));
   }
 
-  /** Sends the request and returns its response; of a stream only the head. */
+  /** Sends the request and returns its response. For a stream, returns only the head. */
   private static Response send(RawHttpClient http, Odd odd) throws IOException {
     try (RawHttpClient.Connection connection = http.connect()) {
       try {

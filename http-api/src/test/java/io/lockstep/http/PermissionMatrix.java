@@ -17,8 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sends the example request of each operation without credentials, with a wrong token, without one
- * of the permissions that the document lists in {@code x-needs}, and with exactly these.
+ * Sends the example request of each operation without credentials, with a wrong token, with one
+ * required permission missing, and with exactly the required permissions. The document lists these
+ * in {@code x-needs}.
  */
 final class PermissionMatrix {
   private static final String WRONG = "Authorization: Bearer lockstep_0123_wrong";

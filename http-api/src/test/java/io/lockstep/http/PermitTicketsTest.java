@@ -131,7 +131,9 @@ class PermitTicketsTest {
     }
   }
 
-  /** The first ticket blocks the second, for which a permit is free, until it expires. */
+  /**
+   * A permit is free for the second ticket, but the first ticket blocks it until the first expires.
+   */
   @Test
   void ticketThatIsNotPolledExpiresAndTheNextIsGranted() throws Exception {
     hold("d", 4);

@@ -48,8 +48,8 @@ class QueryEncodingTest {
     CURL_DATA_URLENCODE("-._~", "%20", StandardCharsets.UTF_8),
     ENCODE_URI_COMPONENT("-_.!~*'()", "%20", StandardCharsets.UTF_8),
     /**
-     * These do not encode a plus, or use another charset, so they are suitable only for {@code
-     * next}.
+     * The following encoders leave a plus sign unencoded or use another charset, so they are
+     * suitable only for the cursor in {@code next}.
      */
     GO_PATH_ESCAPE("-_.~$&+=:@", "%20", StandardCharsets.UTF_8),
     ENCODE_URI(";,/?:@&=+$-_.!~*'()#", "%20", StandardCharsets.UTF_8),

@@ -128,7 +128,7 @@ class RedirectTest {
       Waiting.until(
           "the follower forwards the request",
           () -> {
-            // Repeat this, because the leader repeats the announcement of its address.
+            // Remove the address on every attempt, because the leader announces it again.
             long deadline = System.nanoTime() + 1_000_000_000L;
             cluster.leader.coordinator.submit(removeAddress, deadline, answer -> {});
             Response put = cluster.follower.client().put("/v1/kv/a?redirect=1", "x");

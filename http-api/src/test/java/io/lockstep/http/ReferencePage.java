@@ -159,7 +159,9 @@ final class ReferencePage {
     page.append("```\n").append(curl(operation)).append("\n```\n");
   }
 
-  /** Whether the table of common responses does not explain this response. */
+  /**
+   * Whether this response is specific to its operation, and not in the table of common responses.
+   */
   private static boolean isOwn(String status, JsonNode response) {
     List<String> codes = Description.codes(response);
     return switch (status) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * request, but have the same meaning.
  */
 class RetrySpellingTest {
-  /** A request of the first release. The fingerprint below is the one that it stored. */
+  /** A request body whose fingerprint, as the first release stored it, is given below. */
   private static final String RELEASED_BODY = "{\"ttl\":\"60s\",\"labels\":{\"a\":\"b\"}}";
 
   private static final String RELEASED_FINGERPRINT =

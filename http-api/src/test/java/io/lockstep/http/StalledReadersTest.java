@@ -52,7 +52,8 @@ class StalledReadersTest {
     HttpOptions plain =
         new HttpOptions("127.0.0.1", 0, 1, HttpOptions.Sizes.DEFAULT, times, List.of());
     HttpOptions options = tls ? plain.withTls(TlsSource.of(TestCertificates.PROD.node())) : plain;
-    // As on a real node. The node examines the buffers of sockets differently with each transport.
+    // Use the native transport like a real node, because the way the node inspects socket buffers
+    // depends on the transport.
     Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
     assertTrue(vertx.isNativeTransportEnabled());
     node = HttpTestNode.lone(options.withUnsent(unsentBytesMax), vertx);
@@ -90,7 +91,7 @@ class StalledReadersTest {
     int watches = 4;
     List<RawHttpClient.Connection> stalled = watchAll(watches);
     Waiting.until("the sockets are full", () -> unsent() > watches * (200L << 10));
-    // Each response takes turns of the event loop, in which the node could have written more.
+    // These requests run the event loop, which gives the node a chance to write more.
     for (int i = 0; i < 20; i++) {
       assertEquals(404, http.get("/v1/kv/none").status());
     }
@@ -131,8 +132,8 @@ class StalledReadersTest {
       long startNanos = System.nanoTime();
       for (byte[] chunk = slow.chunk(); chunk.length > 0; chunk = slow.chunk()) {
         body.write(chunk);
-        // Read so slowly that the system reports free buffer space less often than the time limit
-        // requires.
+        // Read so slowly that the node's time limit passes before the operating system reports free
+        // buffer space.
         long pacedBytes = Math.min(body.size(), 3 << 20);
         long dueNanos = startNanos + TimeUnit.MILLISECONDS.toNanos(240 * pacedBytes / (256 << 10));
         Waiting.until("the next chunk is due", () -> System.nanoTime() - dueNanos > 0);
@@ -190,8 +191,8 @@ class StalledReadersTest {
     http.put("/v1/kv/other", "2");
     Compaction.keepRevisions(node, 1);
     Compaction.compactTo(node, revision + 1);
-    // Each progress message comes from a sweep of one event loop, which also handles the watches of
-    // that loop that are behind. Connections alternate between the two loops.
+    // An event loop sends progress messages in the same sweep that handles its slow watches.
+    // Connections alternate between the two loops, so two streams show that both have swept.
     try (Stream one = new Stream(http.connect(), "/v1/watch/none", LINES);
         Stream other = new Stream(http.connect(), "/v1/watch/none", LINES)) {
       one.next(3);

@@ -10,7 +10,7 @@ import io.lockstep.http.fixture.Waiting;
 import java.io.IOException;
 import java.util.Base64;
 
-/** Drives a lone node to the responses that depend on its state. */
+/** Makes a single node return the responses that depend on its state. */
 final class StateScript {
   private static final String NO_LEASE = "0000000000000001ffff";
   private static final String SHORT_TIMEOUT = "Request-Timeout: 100ms";
@@ -93,7 +93,7 @@ final class StateScript {
     return request(201, "POST", "/v1/leases", body).json().get("id").asText();
   }
 
-  /** Requests for a key, which both forms of its name have in common: as a path and in Base64. */
+  /** Sends the requests that work with both forms of a key's name: as a path and in Base64. */
   private void keys(String key, String target) throws IOException {
     request(201, "PUT", target, "blue");
     Response put = request(200, "PUT", target, "green");
@@ -243,7 +243,7 @@ final class StateScript {
     request(200, "POST", "/v1/locks/y:release", token);
   }
 
-  /** Requests for tickets, while all that the ticket waits for is held. */
+  /** Sends requests for tickets. The caller ensures that the ticket has to wait. */
   private void tickets(String target, String verb, String body) throws IOException {
     String unknown = target + "?ticket=t-0000000000000001ffffff";
     request(404, "GET", unknown, "");
@@ -284,7 +284,7 @@ final class StateScript {
     request(422, "GET", "/v1/semaphores/" + "k".repeat(1025), "");
   }
 
-  /** Requests of a holder, which locks, semaphores and elections have in common. */
+  /** Sends the holder's requests that locks, semaphores and elections have in common. */
   private void holder(String target, String release, String token, String lease)
       throws IOException {
     request(200, "POST", target + ":renew", token);

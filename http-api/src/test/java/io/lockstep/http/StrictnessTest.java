@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that a request which cannot be processed as written is refused, and not processed in
- * another way.
+ * Tests that the node refuses a request that it cannot process as written, instead of
+ * reinterpreting it.
  */
 class StrictnessTest {
   private static final String UNPAIRED_SURROGATE = "\"\\ud800\"";
@@ -211,7 +211,7 @@ class StrictnessTest {
     Response gateway = http().post("/v3/kv/put", "{\"key\":\"YQ==\"}", key);
     assertEquals(400, gateway.status(), gateway.text());
     assertTrue(gateway.json().get("message").asText().contains("Idempotency-Key"));
-    // A read has no effect, so it may have a key.
+    // A read has no effect, so an idempotency key on it is allowed.
     assertEquals(200, http().get("/v1/cluster", key).status());
   }
 
@@ -221,8 +221,8 @@ class StrictnessTest {
   }
 
   /**
-   * The owner of a domain can let its name point to this node after a browser has loaded a page
-   * from it.
+   * Guards against DNS rebinding: the owner of a domain can point its name at this node after a
+   * browser has loaded a page from that domain.
    */
   @Test
   void pageIsOfThisNodeOnlyUnderOneOfItsOwnNames() throws Exception {

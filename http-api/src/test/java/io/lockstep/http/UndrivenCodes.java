@@ -8,7 +8,7 @@ import java.util.function.BiPredicate;
 
 /**
  * Lists the documented problem codes that the contract test does not produce, each with the reason.
- * An exemption is an error if its code occurs.
+ * The test fails if a listed code does occur.
  */
 final class UndrivenCodes {
   private record Exemption(

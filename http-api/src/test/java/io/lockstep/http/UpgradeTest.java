@@ -80,7 +80,10 @@ class UpgradeTest {
     assertEquals("[\"n1\",\"n2\",\"n3\"]", unknown.json().path("members").toString());
   }
 
-  /** Waits until each node has a report of each other node on their present connection. */
+  /**
+   * Waits until every node has received a report from every other node over their current
+   * connection.
+   */
   private static void awaitReports() {
     Waiting.until(
         "all members have reported",

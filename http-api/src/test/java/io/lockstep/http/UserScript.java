@@ -8,7 +8,7 @@ import io.lockstep.kv.command.AccessToken;
 import java.io.IOException;
 import java.util.Collections;
 
-/** Drives the operations on users and roles to their statuses. */
+/** Makes the operations on users and roles return each of their statuses. */
 final class UserScript {
   private final Contract contract;
   private final RawHttpClient http;

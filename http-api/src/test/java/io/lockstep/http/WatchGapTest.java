@@ -80,8 +80,8 @@ class WatchGapTest {
   }
 
   /**
-   * After the gap, a client cannot resume from the revision at which it stopped, but it can from
-   * the one that the gap names.
+   * Checks that after a gap, a client can resume from the revision in the gap message, but not from
+   * the revision where it stopped.
    */
   private void checkResumption(long lastSeen, long oldest, long newest) throws Exception {
     Response refused = LONE.http().get("/v1/watch/g", LINES, "Last-Event-ID: " + lastSeen);

@@ -119,7 +119,7 @@ class WatchKindsTest {
   }
 
   /**
-   * Waits for the end of a task that another client runs, by watches that begin with the present
+   * A client waits for another client to finish a task, using watches that begin with the current
    * state.
    */
   @Test

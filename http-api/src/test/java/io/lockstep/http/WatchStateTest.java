@@ -51,7 +51,7 @@ class WatchStateTest {
     return line;
   }
 
-  /** Returns all items before {@code synced}, which must be of this revision. */
+  /** Returns all items before {@code synced}, and checks that it reports {@code revision}. */
   private static List<String> readState(Stream stream, long revision) throws Exception {
     List<String> items = new ArrayList<>();
     JsonNode line = stream.nextJson();
@@ -166,7 +166,7 @@ class WatchStateTest {
     }
   }
 
-  /** The state contains the leases whose end would be reported now. */
+  /** The initial state lists only the leases that would produce an event if they ended now. */
   @Test
   void stateContainsLeasesWithKeys() throws Exception {
     String lease = post("leases", "{\"ttl\":\"1h\"}").json().get("id").asText();

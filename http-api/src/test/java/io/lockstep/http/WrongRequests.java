@@ -47,7 +47,7 @@ final class WrongRequests {
 
   void run() throws IOException {
     for (int i = 0; i < 10; i++) {
-      // Create revisions, so that invalid numbers name existing ones and no request waits for them.
+      // Create some revisions, so that no request with an odd number waits for a future revision.
       http.put("/v1/kv/revision", Integer.toString(i));
     }
     http.put("/v1/kv/a", "x", "Idempotency-Key: " + USED_KEY);

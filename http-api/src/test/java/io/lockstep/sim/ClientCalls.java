@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections between a client and the nodes. Requests and responses are delayed, and responses
- * may be lost. A node that is down refuses a request; if it ends later, the outcome is unknown.
+ * may be lost. A node that is down refuses a request. If a node goes down after the request was
+ * sent, the outcome is unknown.
  */
 final class ClientCalls {
   private static final long MILLI = 1_000_000;
@@ -56,7 +57,7 @@ final class ClientCalls {
     otherNode();
   }
 
-  /** Chooses the node of the next call: usually that of the last one. */
+  /** Chooses the node for the next call, usually the same node as for the last call. */
   void chooseNode() {
     SimNode<AppliedResult> chosen = workload.cluster().node(node);
     boolean down = !(chosen.service() instanceof SystemService);
@@ -71,7 +72,7 @@ final class ClientCalls {
     node = callable.get(chance.below(callable.size())).index();
   }
 
-  /** Returns the run of the node to which the next call goes. */
+  /** Returns the node for the next call, in its current run. */
   Server server() {
     var chosen = workload.cluster().node(node);
     return new Server(chosen.id(), chosen.lives());
@@ -373,8 +374,8 @@ final class ClientCalls {
   /** Handles the result of a read of a node's own state. */
   interface StaleReadHandler {
     /**
-     * {@code currentAt} is a time at which the state was certainly current; it is negative if the
-     * state is too old.
+     * Handles the result. {@code currentAt} is a time when the state was known to be current, or
+     * negative if the state is too old.
      */
     void handle(long currentAt, @Nullable KeyRecord record);
   }

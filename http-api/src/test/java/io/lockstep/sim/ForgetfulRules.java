@@ -6,7 +6,9 @@ import io.lockstep.kv.primitive.RequestTable;
 import io.lockstep.kv.primitive.StoredAnswer;
 import org.jspecify.annotations.Nullable;
 
-/** Wrong rules that lose a stored result, however young, when three newer ones are stored. */
+/**
+ * Wrong rules that lose a stored result as soon as three newer ones exist, regardless of its age.
+ */
 final class ForgetfulRules extends SafetyRules {
   private static final int NEWER_RESULTS_MAX = 3;
 

@@ -18,7 +18,7 @@ final class GateGuest extends Guest {
   /** The number of ids with which each guest arrives. Two guests are enough to open a latch. */
   private static final int IDS_PER_GUEST = 3;
 
-  /** One bit gives two ids, which are fewer than the guests that want one. */
+  /** One bit allows two worker ids, so the guests must compete for them. */
   private static final int WORKER_BITS = 1;
 
   private static final Bytes FENCE = Bytes.utf8("fence");

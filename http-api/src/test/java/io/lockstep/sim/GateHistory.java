@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Records what clients did with latches, periods and fences, and checks that no latch opens before
- * all parties have begun to arrive, that the work of a period is done once, and that a fence never
- * decreases. All times are true times.
+ * Records what clients did with latches, periods and fences. Checks that no latch opens before all
+ * parties have begun to arrive, that the work of a period is done once, and that a fence never
+ * decreases. All times are the simulator's true time, not that of a node's clock.
  */
 final class GateHistory {
   private static final String ONCE = "work of a period is done once";
@@ -41,7 +41,7 @@ final class GateHistory {
     }
   }
 
-  /** A client got the response, at {@code at}, that the work it had claimed is done. */
+  /** At time {@code at}, a client got the response that its claimed work is done. */
   void finished(String work, long token, long at) {
     Long earlier = finishedBy.putIfAbsent(work, token);
     if (earlier != null && earlier != token) {

@@ -11,9 +11,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that only some runs have. It draws from its own random stream, so that it does not
- * change the other clients. It performs one action after the other, through different nodes, and
- * repeats a request with a key when the outcome is unknown.
+ * An extra client that only some runs have. It uses its own random stream, so that the other
+ * clients make the same random choices with or without it. It performs one action at a time,
+ * through different nodes. It retries a request that has an idempotency key if the outcome is
+ * unknown.
  */
 abstract class Guest {
   static final long MILLI = 1_000_000;
@@ -75,8 +76,8 @@ abstract class Guest {
   }
 
   /**
-   * Submits a command, sometimes with a key, under which it is repeated. As over HTTP, the node
-   * creates the command of each attempt, and only the key stays the same.
+   * Submits a command, sometimes with an idempotency key that allows retries. As with HTTP, the
+   * node creates a new command for each attempt, and only the key stays the same.
    */
   final void submit(Supplier<Command> command, ResultHandler then) {
     attempt(requestKeyOneIn(4), command, now(), 1, then);

@@ -18,7 +18,7 @@ final class Guests {
   private int latch;
   private int period;
 
-  /** Creates the guests; {@code tally} counts the offers that they use with success. */
+  /** Creates the guests; {@code tally} counts each successful use of an {@link Offer}. */
   Guests(SystemWorkload workload, Consumer<Offer> tally) {
     this.tally = tally;
     Set<Offer> offers = Offer.of(workload.cluster().settings().seed());

@@ -62,7 +62,7 @@ final class HolderWitness {
   /**
    * Creates a witness without any holders.
    *
-   * @param deadlines the ends of all running leases, in cluster time; this witness adds those of
+   * @param deadlines the deadlines of all live leases, in cluster time; this witness adds those of
    *     leases that belong to a grant
    * @param timeToLive returns the time to live of a lease that belongs to a grant
    * @param now returns the true time
@@ -84,9 +84,7 @@ final class HolderWitness {
     return turns;
   }
 
-  /**
-   * Returns the name under which clients and their histories know a lock, election or semaphore.
-   */
+  /** Returns the name that clients and their histories use for a lock, election or semaphore. */
   static String text(LockName name) {
     String text = name.text().utf8();
     return switch (name.kind()) {
@@ -122,8 +120,8 @@ final class HolderWitness {
   }
 
   /**
-   * An entry had this result. A request or poll of a ticket extends the ticket's deadline as its
-   * client requested.
+   * Records the result of an entry. Requesting or polling a ticket extends its deadline by the time
+   * that the client asked for.
    */
   void applied(@Nullable Command command, Result result, long stamp) {
     if (command instanceof LockAcquire acquire && result instanceof Result.LockQueued queued) {

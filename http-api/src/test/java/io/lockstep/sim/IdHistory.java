@@ -11,9 +11,9 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 
 /**
- * Records all ids that clients got, and checks that no id occurs twice, that each is greater than
- * those of all calls that ended before its own call began, that timestamps increase with the ids,
- * and that the log has reserved each id.
+ * Records all ids that clients got. Checks that no id occurs twice, that timestamps increase with
+ * the ids, and that the log has reserved each id. Also checks that a call gets greater ids than
+ * every call that ended before it began.
  */
 final class IdHistory {
   private static final String ORDER = "an id is greater than those of calls that ended before";

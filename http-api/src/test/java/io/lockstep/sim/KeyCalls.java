@@ -31,7 +31,9 @@ final class KeyCalls {
   private static final int KEYS = 4;
   private static final long STALENESS_MILLIS_MAX = 1_500;
 
-  /** The calls on a key that make one history. After them, the clients use the next key. */
+  /**
+   * The number of calls in the history of one key. After that, the clients move on to the next key.
+   */
   private static final int CALLS_PER_KEY = 150;
 
   private final SystemWorkload workload;
@@ -79,8 +81,8 @@ final class KeyCalls {
   }
 
   /**
-   * A read with {@code max_staleness}. It must be as good as a linearizable read that began when
-   * the node was last confirmed to be current.
+   * Reads with {@code max_staleness}. The result must be valid for a linearizable read that began
+   * when the node was last confirmed to be current.
    */
   private void getStale() {
     String key = key();

@@ -45,7 +45,7 @@ final class LockAttempts {
    * @param lease the client's lease, which the request may use
    * @param key the idempotency key; null for a request that is not repeated
    * @param onGrant receives the grant
-   * @param onEnd receives at the end whether there was a response
+   * @param onEnd called at the end, with true if there was a response
    */
   LockAttempts(
       SystemWorkload workload,
@@ -85,7 +85,7 @@ final class LockAttempts {
   private void attempt() {
     attempts++;
     long sentAt = now();
-    // As over HTTP, the node creates the command of each attempt, and only the key stays the same.
+    // As with HTTP, the node creates a new command for each attempt; only the key stays the same.
     Command.LockAcquire command =
         AcquireRequests.exclusive(
                 Bytes.utf8(lock),

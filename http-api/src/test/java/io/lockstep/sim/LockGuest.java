@@ -120,7 +120,7 @@ final class LockGuest extends Guest {
         1);
   }
 
-  /** An election always gets a lease of its own, to which the value of the candidate belongs. */
+  /** An election always gets its own lease, so that the lease identifies the candidate's value. */
   private LeaseSource holder(LockKind kind) {
     return holds.isEmpty() || kind == LockKind.ELECTION || chance.oneIn(2)
         ? new LeaseSource.OwnLease(chance.between(1_000, 2_000))
@@ -187,7 +187,7 @@ final class LockGuest extends Guest {
     pause();
   }
 
-  /** Polls the ticket again later, or no longer, so that it expires. */
+  /** Polls the ticket again later, or stops polling and lets it expire. */
   private void pollLater(Acquisition acquisition, TicketId ticket, int polls) {
     if (polls >= POLLS_MAX || chance.oneIn(8) || workload.isStopped()) {
       pause();

@@ -13,12 +13,12 @@ final class Mutation {
   final String client;
   final Call call;
 
-  /** The value that only this write puts; null if it puts none. */
+  /** The unique value that this write puts; null if it puts none. */
   final @Nullable String value;
 
   /**
-   * Whether only calls change the key, and not the end of a lease, so that the key's history can be
-   * checked.
+   * Whether this write is part of the key's checked history. A history can be checked only if no
+   * lease can delete the key.
    */
   final boolean inHistory;
 
@@ -43,7 +43,10 @@ final class Mutation {
     refusedAttempts++;
   }
 
-  /** An attempt got a result of the state machine; null if that did not examine the key. */
+  /**
+   * Records the result of an attempt. {@code received} is null if the state machine did not examine
+   * the key.
+   */
   void answered(@Nullable Response received, long at) {
     boolean applied = received instanceof Response.Written || received instanceof Response.Deleted;
     if (applied) {

@@ -5,8 +5,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The parts of the service that the guests of a run use. The seed selects each of them separately,
- * so that a run has few or many.
+ * The features of the service that guests can use. The seed enables each feature independently, so
+ * some runs use few and others many.
  */
 enum Offer {
   SHARED_LOCKS,

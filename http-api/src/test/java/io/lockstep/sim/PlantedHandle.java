@@ -17,7 +17,7 @@ import java.util.function.BiFunction;
 final class PlantedHandle {
   private PlantedHandle() {}
 
-  /** Proposes another command than the one that the client sent. */
+  /** Proposes a different command from the one that the client sent. */
   static final class RewritesCommands extends ForwardingHandle {
     private final BiFunction<NodeId, Command, Command> rule;
 

@@ -93,12 +93,12 @@ enum SystemBug implements PlantedBug {
   TOGETHER_OVERTAKES(18, "no request overtakes a waiter"),
   /** A waiter is granted a lock although its client is not confirmed to be connected. */
   GRANTED_UNCONFIRMED(3, "no disconnected waiter gets a lock"),
-  /** A request for several locks gives way to all requests for one lock. */
+  /** Requests for a single lock always overtake a request for several locks. */
   TOGETHER_STARVES(18, "the first waiter gets its locks when all are free"),
   DELAY_IGNORED(9, "nobody is granted a lock in its delay"),
   /**
-   * Voters that are notified of a leader's end elect another one while its lease still lets it
-   * serve reads.
+   * Voters that learn that the leader is gone elect a new one, while the old leader can still
+   * serve lease reads.
    */
   LEASE_READS_DESPITE_HINTS(
       145,
@@ -108,7 +108,7 @@ enum SystemBug implements PlantedBug {
   private final long seed;
   private final String breaks;
 
-  /** Creates a bug that violates one of these properties, which are separated by a bar. */
+  /** Creates a bug. {@code breaks} lists the properties that it may violate, separated by "|". */
   SystemBug(long seed, String breaks) {
     this.seed = seed;
     this.breaks = breaks;
@@ -233,7 +233,7 @@ enum SystemBug implements PlantedBug {
   }
 
   /**
-   * Returns the revision after which a watch resumes that has received everything up to {@code
+   * Returns the revision to resume after, for a watch that has received everything up to {@code
    * complete}.
    */
   static long resumeAfter(@Nullable SystemBug bug, long complete) {

@@ -18,8 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that each bug is found from its recorded seed or, if a change of the code has affected that
- * seed, from one of the next. The same seed must pass without the bug.
+ * Tests that the simulator finds each planted bug with its recorded seed. If a code change has
+ * altered that run, one of the following seeds must find it. The same seed must pass without the
+ * bug.
  */
 class SystemPlantedBugsTest {
   private static final Path PAGE = Path.of("..", "docs", "internals", "simulator.md");

@@ -33,7 +33,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The service of a node during one run of it: the real state machine and the real coordinator. */
+/**
+ * The service of a node from one start to the next stop: the real state machine and coordinator.
+ */
 final class SystemService implements SimService<AppliedResult> {
   private static final long QUOTA_BYTES = 256 << 20;
   private static final long PROGRESS_MILLIS = 300;
@@ -74,7 +76,7 @@ final class SystemService implements SimService<AppliedResult> {
     }
   }
 
-  /** Returns the state machine, with the witness, which checks each applied entry. */
+  /** Returns the state machine, wrapped so that the witness checks each applied entry. */
   @Override
   public StateMachine<AppliedResult> stateMachine() {
     return new StateMachine<>() {
@@ -181,7 +183,7 @@ final class SystemService implements SimService<AppliedResult> {
     return ended;
   }
 
-  /** Returns the true time at which this node's clock showed {@code ageNanos} less than now. */
+  /** Returns the true time of the moment that was {@code ageNanos} ago on this node's clock. */
   long trueTimeBefore(long ageNanos) {
     return Math.max(0, node.clock().trueTimeOf(node.clock().nanoTime() - ageNanos));
   }

@@ -21,7 +21,7 @@ final class SystemTally {
     uses.get(offer).increment();
   }
 
-  /** Returns how often guests have used this offer with success. */
+  /** Returns how often guests have used this offer successfully. */
   long of(Offer offer) {
     return uses.get(offer).sum();
   }

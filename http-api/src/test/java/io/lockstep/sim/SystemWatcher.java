@@ -80,8 +80,8 @@ final class SystemWatcher implements WatchConnection.Client {
   }
 
   /**
-   * Returns the text of an event, by which the events of the log and those that a watcher received
-   * are compared.
+   * Returns an event as text, for comparing the events in the log with those that a watcher
+   * received.
    */
   static String text(Event event) {
     return switch (event) {

@@ -21,7 +21,9 @@ final class SystemWorkload implements Workload<AppliedResult> {
   /** Progress increases by this number when every client has got another response. */
   private static final int WEIGHT = 5;
 
-  /** The number of writes in a flood, which is more than the nodes accept at once in such a run. */
+  /**
+   * The number of writes in a flood. It is more than the nodes accept at once in a run with floods.
+   */
   private static final int FLOOD_WRITES = 700;
 
   private static final int FLOODS_MAX = 4;
@@ -106,8 +108,8 @@ final class SystemWorkload implements Workload<AppliedResult> {
   }
 
   /**
-   * Returns until when a holder may rely on what it requested at {@code sentAt}, by the holder's
-   * rule.
+   * Returns the time until which a holder may rely on a lease: {@code sentAt} plus {@code
+   * expiresInMillis}, as the holder's rule in the contract says.
    */
   long safeUntil(long sentAt, long expiresInMillis) {
     long drift = cluster.settings().driftPpmMax();
@@ -138,8 +140,8 @@ final class SystemWorkload implements Workload<AppliedResult> {
           client -> simulation.after(chance.below(20 * MILLI), client::renewDuringFlood));
       for (int i = 0; i < FLOOD_WRITES; i++) {
         String value = "f" + floods + "-" + i;
-        // The renewals wait for each other for a while, so send the writes when the renewals are on
-        // their way to the log.
+        // Renewals are batched for a short time. Delay the writes until the renewals are on their
+        // way to the log.
         long delay = chance.between(50 * MILLI, 70 * MILLI);
         simulation.after(delay, () -> calls.write(node, value));
       }

@@ -168,8 +168,8 @@ final class TogetherGuest extends Guest {
     if (dice < 4) {
       renew(hold);
     } else if (dice < 7) {
-      // The client disappears, and its grants end with their lease. It does not rely on them for
-      // longer than allowed.
+      // The client disappears, and its grants end when their lease expires. It relies on them only
+      // for as long as the holder's rule allows.
       holds.clear();
       pause();
     } else {

@@ -64,7 +64,8 @@ final class TurnWitness {
   }
 
   /**
-   * An entry has this result. Its events follow; those of leases that expired before it come first.
+   * Begins an entry with this result. Its events are reported next, starting with those of leases
+   * that expired before the entry.
    */
   void beginEntry(@Nullable Command applied, Result result) {
     command = applied;
@@ -117,7 +118,7 @@ final class TurnWitness {
             && confirmation.ticket().nonce() == nonce;
   }
 
-  /** All events of the entry have been reported; {@code locks} are those after the entry. */
+  /** Ends an entry after all its events. {@code locks} is the lock table after the entry. */
   void endEntry(LockTable locks, long stamp) {
     if (forced != null) {
       delayedUntil.remove(forced);
@@ -160,8 +161,8 @@ final class TurnWitness {
   }
 
   /**
-   * Several waiters in shared mode are confirmed at the same time, and get the lock in the order of
-   * the responses.
+   * Shared waiters are confirmed concurrently, and get the lock in the order that their
+   * confirmations arrive.
    */
   private static boolean isConfirmingToShare(Waiter waiter) {
     return waiter.request().mode() == LockMode.SHARED

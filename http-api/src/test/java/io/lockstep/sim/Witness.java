@@ -187,7 +187,7 @@ final class Witness {
     }
   }
 
-  /** Returns the lease that is renewed, by itself or through a grant; null if there is none. */
+  /** Returns the lease that was renewed, directly or through a grant; null if there is none. */
   static @Nullable Alive alive(RenewalResult result) {
     return switch (result) {
       case Alive alive -> alive;
@@ -243,7 +243,7 @@ final class Witness {
     }
   }
 
-  /** Checks that the leases that have ended are those that should have. */
+  /** Checks that exactly the leases that should have ended did end. */
   private void checkLeaseEnds(Entry entry, @Nullable Command command) {
     long stamp = entry.clusterTimeMillis();
     for (Map.Entry<LeaseId, Long> deadline : List.copyOf(deadlines.entrySet())) {

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Checks from which times on workers may use their ids. A worker uses every time that its clock
- * shows while it holds the id by the holder's rule.
+ * Checks the minimum timestamp that each worker gets with its id. Assumes that a worker uses every
+ * timestamp that its clock shows while the holder's rule lets it rely on the id.
  */
 final class WorkerTimes {
   /** The property that is checked. */
@@ -16,8 +16,8 @@ final class WorkerTimes {
       "a worker uses no time that an earlier holder of its number has used";
 
   /**
-   * Cluster time follows the leader's clock, so that a time to live can differ from true time by
-   * this much.
+   * The most that a time to live can differ from true time, because cluster time follows the
+   * leader's clock.
    */
   private static final long SLACK_MILLIS = 200;
 

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the owners of worker ids by the log: an id has one owner at a time, and after its lease
- * expired it has none for the lease's time to live.
+ * Checks the owners of worker ids against the log. An id has one owner at a time. After its lease
+ * expires, the id must stay unowned for that lease's time to live.
  */
 final class WorkerWitness {
   private final HolderWitness.Check check;

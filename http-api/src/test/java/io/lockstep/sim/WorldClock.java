@@ -17,7 +17,7 @@ record WorldClock(long intervalNanos, long stepMillis) {
 
   /**
    * Returns the clocks for a seed. They are not set back in runs with pauses, because cluster time
-   * does not show for how long a leader was paused.
+   * does not show how long a leader was paused.
    */
   static WorldClock of(RunSettings settings) {
     Chance chance = Chance.of(settings.seed(), "world clock");

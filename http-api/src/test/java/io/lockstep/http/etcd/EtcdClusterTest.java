@@ -79,8 +79,8 @@ class EtcdClusterTest {
   }
 
   /**
-   * Checks that the nodes have equal hashes at a revision, by which clients compare members. The
-   * leases that are granted in between must not matter.
+   * Checks that all nodes have the same hash at a revision; clients use it to compare members.
+   * Granting leases between the requests must not change the hash.
    */
   private static void checkHashes(List<HttpTestNode> nodes, long revision) throws IOException {
     SortedSet<String> present = new TreeSet<>();

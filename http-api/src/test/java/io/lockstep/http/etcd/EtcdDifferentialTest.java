@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Sends the same random requests to a real etcd and to a Lockstep node, and requires equal
- * responses. {@code -Detcd.sequences=10000} sends more of them, and {@code -Detcd.seed=7} others.
- * {@code -Detcd.record=file} writes the file that {@link EtcdTranscriptTest} reads.
+ * responses. {@code -Detcd.sequences=10000} sends more requests, and {@code -Detcd.seed=7} sends
+ * different ones. {@code -Detcd.record=file} writes the file that {@link EtcdTranscriptTest} reads.
  */
 @Timeout(3_600)
 class EtcdDifferentialTest {

@@ -62,7 +62,7 @@ class EtcdLargeRangeTest {
   @Test
   void rangeOfLongAndShortValuesIsComplete() throws IOException {
     http.post("/v3/lease/grant", "{\"TTL\":600,\"ID\":5}");
-    // Lengths around the one above which a value is sent in parts.
+    // Try lengths near the threshold for sending a value in parts.
     int part = 48 << 10;
     int[] lengths = {0, 1, part - 1, part, part + 1, 2 * part, 2 * part + 1, 500_000, 7, 120_000};
     List<String> values = new ArrayList<>();

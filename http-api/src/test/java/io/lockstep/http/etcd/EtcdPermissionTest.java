@@ -37,9 +37,9 @@ class EtcdPermissionTest {
   private static final String WRONG = "Authorization: lockstep_0123_wrong";
 
   /**
-   * The calls: the name, the message, the status with sufficient permissions, and the permissions.
-   * The key is {@code a}, which does not exist when a client proclaims it. Lease 7 belongs to
-   * another user.
+   * One line per call: its name, its message, its status with sufficient permissions, and the
+   * permissions it needs. The calls use the key {@code a}, which does not exist during the proclaim
+   * call. Lease 7 belongs to another user.
    */
   private static final List<String> CALLS =
       List.of(

@@ -105,8 +105,8 @@ final class EtcdRequests {
   }
 
   /**
-   * Whether the request gets a part now that the server may refuse. It gets at most one, so that
-   * the reason of a refusal is clear.
+   * Returns whether to add a part that the server may refuse. A request gets at most one such part,
+   * so that the reason for a refusal is clear.
    */
   private boolean makeRefusable(boolean wanted) {
     boolean allowed = wanted && !refusable;
@@ -209,8 +209,8 @@ final class EtcdRequests {
   }
 
   /**
-   * etcd does not detect that a range without an end overlaps a put, and may terminate because of
-   * it.
+   * Bounds an open-ended range. etcd does not detect that such a range overlaps a put, and may
+   * crash as a result.
    */
   private static ObjectNode bounded(ObjectNode range) {
     if (range.path("range_end").asText().equals("0")) {

@@ -125,8 +125,8 @@ class EtcdRestyTest {
   }
 
   /**
-   * Returns the next result. The check of the text finds a chunk without a newline, after which the
-   * client would read on.
+   * Returns the next result. Checks that the chunk ends with a newline, because otherwise the
+   * client would wait for more data.
    */
   private static JsonNode result(Connection watch) throws IOException {
     String chunk = new String(watch.chunk(), StandardCharsets.UTF_8);
@@ -213,8 +213,8 @@ class EtcdRestyTest {
   }
 
   /**
-   * The client refreshes its token although there are no users. It reads only that the response has
-   * no token.
+   * The client asks for a new token even if there are no users. It only checks whether the response
+   * contains a token.
    */
   @Test
   void authenticationIsRefusedWithoutUsers() throws IOException {

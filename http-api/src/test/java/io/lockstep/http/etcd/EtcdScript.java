@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /** The fixed sequence 0: the calls that random sequences do not make. */
 final class EtcdScript {
-  /** A lease of the sequence, as the recipe for locks writes it into keys. */
+  /** A lease id of the sequence, in the hex form that etcd's lock recipe uses in keys. */
   private static final String LEASE = Long.toHexString(EtcdSide.firstLease(0) + 1);
 
   private EtcdScript() {}

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Sends a sequence of requests to a server, etcd or Lockstep, and makes the responses comparable:
- * revisions are relative to the start of the sequence, leases to its first lease, and keys lack the
- * prefix of the sequence.
+ * Sends a sequence of requests to etcd or Lockstep, and normalizes the responses for comparison.
+ * Revisions become relative to the start of the sequence, and lease ids to its first lease. Keys
+ * lose the prefix of the sequence.
  */
 final class EtcdSide {
   private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -44,8 +44,8 @@ final class EtcdSide {
           "startRevision");
 
   /**
-   * Requests for information about the server. The responses of both servers have the same fields,
-   * but other values.
+   * Requests for information about the server. Both servers return the same fields, but with
+   * different values.
    */
   private static final Set<String> SERVER_INFORMATION =
       Set.of(
@@ -73,7 +73,7 @@ final class EtcdSide {
     firstLease = firstLease(number);
   }
 
-  /** Returns the number from which the leases of a sequence count. */
+  /** Returns the base of the lease ids in a sequence. */
   static long firstLease(long number) {
     return 1_000_000 + number * 1_000;
   }
@@ -111,8 +111,8 @@ final class EtcdSide {
   }
 
   /**
-   * Returns the changes that a watch reports from a revision on, one per line, after the messages
-   * about the watch itself. A key that is put and deleted for this purpose marks the end.
+   * Returns the messages about the watch itself, and then the changes from {@code revision} on, one
+   * per line. Puts and deletes a marker key to detect the end of the changes.
    */
   String changesFrom(long revision, EtcdWatchAsked watch) throws IOException {
     String marker = "{\"key\":\"" + watch.marker() + "\"}";
@@ -190,7 +190,10 @@ final class EtcdSide {
     };
   }
 
-  /** The key {@code 0} stands for the first of all keys, and as the end of a range for the last. */
+  /**
+   * Encodes a key. {@code 0} stands for the zero byte: the lowest key, or as a range end, no upper
+   * bound.
+   */
   private String keyBytes(String key) {
     return key.isEmpty() ? "" : base64(key.equals("0") ? "\0" : prefix + key);
   }

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs OpenStack's tooz with its driver for etcd3gw, both from Debian, against three nodes: groups,
- * locks, leases and watches. Each coordinator uses another node, under tooz's path {@code
- * /v3alpha}.
+ * Runs OpenStack's tooz with its etcd3gw driver, both from Debian, against three nodes. Covers
+ * groups, locks, leases and watches. Each coordinator uses a different node, with tooz's path
+ * prefix {@code /v3alpha}.
  */
 @Timeout(90)
 class EtcdToozTest {

@@ -176,7 +176,7 @@ class EtcdWireTest {
     assertEquals(response, post("/v3alpha/kv/range", key("YQ==")));
   }
 
-  /** Clients take a response with a TTL, even zero, as that of a running lease. */
+  /** Clients assume that a lease is alive if the response has a TTL, even a TTL of zero. */
   @Test
   void renewalOfAnEndedLeaseReturnsNoTtl() throws IOException {
     assertEquals(

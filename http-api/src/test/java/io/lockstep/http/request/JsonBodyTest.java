@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The valid contents of a JSON body, and the errors for others. */
+/** Tests which JSON bodies are valid, and the errors for invalid ones. */
 class JsonBodyTest {
   private static JsonBody json(String text) {
     return JsonBody.parse(Bytes.utf8(text));

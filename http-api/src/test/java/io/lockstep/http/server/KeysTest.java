@@ -17,8 +17,8 @@ class KeysTest {
   }
 
   /**
-   * A member of the first release would take an encoded cursor for a key, and begin the range
-   * again.
+   * A member that runs the first release would mistake an encoded cursor for a key, and restart the
+   * range.
    */
   @Test
   void cursorIsAKeyAtTheFirstLevel() {

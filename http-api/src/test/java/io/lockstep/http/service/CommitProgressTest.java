@@ -22,7 +22,7 @@ class CommitProgressTest {
     assertTrue(isStalled(7, 5, 2_101));
   }
 
-  /** On a busy machine, a new leader may have appended its first entry just before a late check. */
+  /** On a busy machine the check can run late, just after a new leader appended its first entry. */
   @Test
   void lateCheckOfANewEntryIsNoStall() {
     assertFalse(isStalled(4, 4, 0));

@@ -70,7 +70,7 @@ final class CoordinatorFixture {
   long wallMillis = 1_000_000;
   private long nonces = 100;
 
-  /** A proposal without a result. */
+  /** A proposal that has no result yet. */
   record Proposed(Bytes payload, ProposalCompletion<AppliedResult> completion) {
     Command command() {
       return request().command();
@@ -179,7 +179,7 @@ final class CoordinatorFixture {
     return answers;
   }
 
-  /** Applies all proposals without a result, as one batch. */
+  /** Applies all pending proposals as one batch. */
   void commit() {
     List<Proposed> batch = List.copyOf(proposed);
     proposed.clear();
@@ -224,7 +224,7 @@ final class CoordinatorFixture {
     return states.apply(new Entry(index, 1, clusterTimeMillis, kind, payload));
   }
 
-  /** Fails all proposals without a result. */
+  /** Fails all pending proposals. */
   void fail(Outcome outcome) {
     List<Proposed> batch = List.copyOf(proposed);
     proposed.clear();

@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The disconnect of a client with an idempotency key is reported until the log has it. */
+/**
+ * When a client with an idempotency key disconnects, its node repeats the report until it is
+ * committed.
+ */
 class DisconnectedClientsTest {
   private static final Bytes LOCK = Bytes.utf8("l");
   private static final Server ELSEWHERE = new Server(new NodeId("n9"), 1);
@@ -108,7 +111,9 @@ class DisconnectedClientsTest {
         freeMillis <= 1_200, "the lock was free for " + freeMillis + " ms while a client waited");
   }
 
-  /** The client disconnects while its confirmation is in flight, and that is refused. */
+  /**
+   * The client disconnects while its confirmation is in flight, and the confirmation is refused.
+   */
   @Test
   void disconnectIsReportedAfterARefusedConfirmation() {
     LockWait wait = enqueue("key", new Answers());
@@ -146,7 +151,10 @@ class DisconnectedClientsTest {
     assertEquals("next", lock().holder().owner());
   }
 
-  /** The client disconnects while its confirmation is in flight; then the log refuses that. */
+  /**
+   * The client disconnects while its confirmation is in flight; then the log refuses the
+   * confirmation.
+   */
   @Test
   void refusedConfirmationIsNotRepeatedAfterADisconnect() {
     LockWait wait = enqueue("key", new Answers());
@@ -178,7 +186,7 @@ class DisconnectedClientsTest {
     assertEquals(List.of(false), reports());
   }
 
-  /** The client was answered that the outcome is unknown, and does not retry. */
+  /** The response reports an unknown outcome, and the client does not retry. */
   @Test
   void acquireWithUnknownOutcomeIsReportedAsDisconnected() {
     Answers answers = new Answers();
@@ -197,7 +205,7 @@ class DisconnectedClientsTest {
     LockWait first = enqueue("key", new Answers());
     node.commit();
     while (node.proposed.isEmpty()) {
-      // Until this node has just checked all its waits.
+      // Advance to just after the node's periodic check of all its waits.
       node.time.advance(20);
     }
     node.proposed.clear();
@@ -230,7 +238,7 @@ class DisconnectedClientsTest {
     node.time.advance(0);
     node.commit();
     while (node.proposed.isEmpty()) {
-      // Until this node has just checked all its waits.
+      // Advance to just after the node's periodic check of all its waits.
       node.time.advance(20);
     }
     node.proposed.clear();

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The age of a node's own state, and waits until it has reached a revision. */
+/** Tests the age of a node's local state, and waiting for that state to reach a revision. */
 class LocalReadsTest {
   private final CoordinatorFixture node = new CoordinatorFixture();
 
@@ -37,7 +37,7 @@ class LocalReadsTest {
     assertFalse(known.within(1_499));
   }
 
-  /** The remaining time of a lease by this node's own state. */
+  /** Returns the remaining time of a lease according to this node's local state. */
   private long expiresInMillis(LeaseId lease) {
     LeaseView view = node.coordinator.local().view().lease(lease, 0);
     assertNotNull(view);

@@ -31,7 +31,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How waits for locks end. Afterwards no request without a client is in the queue. */
+/** Tests the ways a wait for a lock can end. None may leave an abandoned request in the queue. */
 class LockWaitsTest {
   private static final Bytes LOCK = Bytes.utf8("l");
   private final CoordinatorFixture node = new CoordinatorFixture();
@@ -166,7 +166,7 @@ class LockWaitsTest {
         false);
   }
 
-  /** Of two requests of one lease the first ends by a timeout or a disconnect. */
+  /** A lease has two waiting requests, and the first one times out or disconnects. */
   @Test
   void polledTicketSurvivesTheEndOfAnotherRequest() {
     for (boolean disconnects : new boolean[] {false, true}) {

@@ -209,7 +209,7 @@ class RandomWaitsTest {
       }
     }
 
-    /** Another leader does the same with forwarded requests. */
+    /** Acts as a remote leader that commits, refuses or loses the forwarded requests. */
     private void answerForwards(boolean withoutFaults) {
       List<Sent> sent = List.copyOf(node.sent);
       node.sent.clear();
@@ -244,7 +244,7 @@ class RandomWaitsTest {
       now += millis;
     }
 
-    /** Runs without faults. After a while each holder releases the lock soon. */
+    /** Runs without faults. After a settling time, each holder releases the lock promptly. */
     private void runWithoutFaults() {
       final long start = now;
       long free = 0;

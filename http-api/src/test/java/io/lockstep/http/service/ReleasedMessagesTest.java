@@ -32,8 +32,8 @@ class ReleasedMessagesTest {
   }
 
   /**
-   * If this fails for a new message: members of the first release drop it and do not answer. Make
-   * sure that the sender needs no answer, and add the message here.
+   * If this test fails for a new message, note that members of the first release drop the message
+   * without an answer. Make sure that the sender needs no answer, and add the message here.
    */
   @Test
   void onlyTheseMessagesAreUnknownToTheFirstRelease() throws IOException {

@@ -10,7 +10,7 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Of the transactions, only those that delete keys and write none are admitted on a full disk. */
+/** On a full disk, a transaction is admitted only if it deletes keys and writes none. */
 class RequestPriorityTest {
   private static final KeyRange KEY = KeyRange.of(Bytes.utf8("k"));
   private static final Operation ADD = new Operation.Add(Bytes.utf8("n"), 1);

@@ -25,7 +25,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node confirms that a waiting client is connected when the lock is free, and not before. */
+/** A node confirms that a waiter's client is still connected only once the lock is free. */
 class WaiterConfirmationTest {
   private static final Bytes LOCK = Bytes.utf8("l");
   private static final Server ELSEWHERE = new Server(new NodeId("n9"), 1);
@@ -138,7 +138,7 @@ class WaiterConfirmationTest {
     assertEquals("next", lock().holder().owner());
   }
 
-  /** The wait times out while its confirmation is in flight, and the log has that first. */
+  /** The wait times out while its confirmation is in flight, and the confirmation commits first. */
   @Test
   void confirmationInFlightAtTheTimeoutGrantsTheLock() {
     Client client = enqueue(2_000, false);

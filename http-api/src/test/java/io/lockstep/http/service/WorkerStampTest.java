@@ -16,8 +16,8 @@ import io.lockstep.raft.bytes.Bytes;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract of worker ids: each comes with a wall clock time that is later than all times that an
- * earlier holder has used.
+ * Contract of worker ids: each comes with a wall clock time that is later than any time that an
+ * earlier holder of the id has used.
  */
 class WorkerStampTest {
   private final CoordinatorFixture node = new CoordinatorFixture();
@@ -62,7 +62,9 @@ class WorkerStampTest {
     assertEquals(1_000_000, stamp());
   }
 
-  /** The times that a holder has used are bounded by the stamp of its last command. */
+  /**
+   * The stamp of a holder's last command puts an upper bound on the timestamps that it has used.
+   */
   @Test
   void renewalsAndRevocationsAreStampedWhileWorkerIdsAreLeased() {
     Answers granted = node.submit(new Command.LeaseGrant(60_000, 1), 5_000);
