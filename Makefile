@@ -1,10 +1,10 @@
-# Habits. The build itself is the POM: `mvn verify` is the whole check.
+# Shortcuts for common commands. The POM defines the build, and `mvn verify` runs all checks.
 .PHONY: build check test format sim
 
 build: ## compile and package without tests
 	mvn -B -DskipTests package
 
-check: ## everything the build demands
+check: ## run all tests and checks
 	mvn -B verify
 
 test: ## unit tests only

@@ -18,14 +18,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Applies google-java-format to every source file below the modules' {@code src}, or demands that
- * it was applied.
+ * Applies google-java-format to every source file below the modules' {@code src}, or checks that
+ * the files are formatted.
  *
  * <p>The formatter parses with the compiler of the JVM that it runs in. Maven may run on 17, which
- * cannot parse record patterns, so this runs in a JVM of its own, on the JDK of the build.
+ * cannot parse record patterns, so this program runs in a separate JVM on the build's JDK.
  *
- * <p>Arguments: a {@link Mode}, the repository's directory, a file that remembers the digests of
- * texts known to be well formatted (and lives in {@code target}).
+ * <p>Arguments: a {@link Mode}, the repository's directory, and a file in {@code target} that
+ * caches the digests of correctly formatted sources.
  */
 final class Format {
   private static final JavaFormatterOptions OPTIONS = JavaFormatterOptions.defaultOptions();
@@ -65,11 +65,11 @@ final class Format {
   }
 
   private enum Mode {
-    /** Rewrites what is not formatted. */
+    /** Rewrites unformatted files. */
     APPLY,
-    /** Names what is not formatted, and fails if there is any. */
+    /** Lists unformatted files, and fails if there are any. */
     CHECK,
-    /** Names what is not formatted. */
+    /** Lists unformatted files. */
     REPORT
   }
 
