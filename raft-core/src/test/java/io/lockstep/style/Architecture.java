@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Who may know whom, as rules over class files. A rule takes the packages that it binds, so that it
- * can be shown to bite on a fixture that breaks it.
+ * Dependency rules, checked on class files. Each rule takes the packages that it applies to, so
+ * that a test can check it against a fixture that breaks it.
  */
 public final class Architecture {
   private static final Pattern WALL_CLOCK_OR_CHANCE =
@@ -78,12 +78,12 @@ public final class Architecture {
     return new ClassFileImporter().importPath(Path.of("target", "test-classes"));
   }
 
-  /** What holds for the main code of every module. */
+  /** The rules for the main code of every module. */
   public static List<ArchRule> everywhere() {
     return List.of(noSynchronizedMethods(), noLocks(), noPackageCycles());
   }
 
-  /** No package depends on one that depends on it, also not through others. */
+  /** Forbids direct and indirect dependency cycles between packages. */
   public static ArchRule noPackageCycles() {
     return SlicesRuleDefinition.slices()
         .matching("io.lockstep.(**)")
@@ -97,17 +97,20 @@ public final class Architecture {
     rules.forEach(rule -> rule.check(classes));
   }
 
-  /** One owner a state: a monitor would be a second. Blocks are found in the source text. */
+  /**
+   * Forbids synchronized methods, because each piece of state has a single owner. Synchronized
+   * blocks are detected in the source text instead.
+   */
   public static ArchRule noSynchronizedMethods() {
     return noMethods()
         .should()
         .haveModifier(JavaModifier.SYNCHRONIZED)
-        // A module that only describes itself so far has no methods.
+        // A module may have no methods at all.
         .allowEmptyShould(true)
         .because("each state has one owner");
   }
 
-  /** No locks. {@code LockSupport} is none: it parks the calling thread. */
+  /** Forbids locks. {@code LockSupport} is allowed, because it only parks the calling thread. */
   public static ArchRule noLocks() {
     DescribedPredicate<JavaClass> locks =
         resideInAnyPackage("java.util.concurrent.locks")
@@ -116,7 +119,7 @@ public final class Architecture {
     return noClasses().should().dependOnClassesThat(locks).because("each state has one owner");
   }
 
-  /** The protocol is a function: no I/O, clock, thread, chance or undefined order. */
+  /** Keeps the protocol deterministic: no I/O, clocks, threads, randomness or undefined order. */
   public static List<ArchRule> protocol(String... packages) {
     return List.of(
         mayNotTouch(
@@ -135,7 +138,10 @@ public final class Architecture {
         mayNotCall(packages, PARALLEL_CALL));
   }
 
-  /** A state machine is a function of the log: no thread, clock, file, socket, chance or order. */
+  /**
+   * Makes a state machine depend only on the log: no threads, clocks, files, sockets, randomness or
+   * undefined order.
+   */
   public static List<ArchRule> stateMachine(String... packages) {
     return List.of(
         mayNotTouch(
@@ -155,7 +161,7 @@ public final class Architecture {
         mayNotCall(packages, PARALLEL_CALL));
   }
 
-  /** Of the classes in {@code from}, only the packages and classes named may be known. */
+  /** Lets {@code packages} use only the listed packages and classes of {@code from}. */
   public static ArchRule knowsOnly(
       String[] packages, String from, String[] knownPackages, Set<String> knownClasses) {
     DescribedPredicate<JavaClass> known =
@@ -168,7 +174,7 @@ public final class Architecture {
             .as("classes of " + from + " other than the contract"));
   }
 
-  /** What lives in {@code library} is touched in the {@code allowed} packages and nowhere else. */
+  /** Lets only the {@code allowed} packages use {@code library}. */
   public static ArchRule onlyIn(String library, String... allowed) {
     return noClasses()
         .that()
@@ -177,22 +183,22 @@ public final class Architecture {
         .dependOnClassesThat(resideInAnyPackage(library));
   }
 
-  /** None of these packages is known at all. */
+  /** Forbids any use of {@code libraries}. */
   public static ArchRule never(String... libraries) {
     return noClasses().should().dependOnClassesThat(resideInAnyPackage(libraries));
   }
 
-  /** Options arrive as arguments: only the process reads its surroundings. */
+  /** Forbids reading configuration from the environment. Options must be passed as arguments. */
   public static ArchRule readsNoConfiguration() {
     return mayNotCall(new String[] {".."}, CONFIGURATION);
   }
 
-  /** A loop does not wait for a future; it is told. */
+  /** Forbids blocking on a future. A loop must use a callback instead. */
   public static ArchRule waitsForNoFuture() {
     return mayNotCall(new String[] {".."}, WAIT_FOR_A_FUTURE);
   }
 
-  /** Threads are made by the process that wires the node. */
+  /** Forbids creating threads. Only the process that assembles the node creates them. */
   public static ArchRule makesNoThreads() {
     return mayNotCall(
         new String[] {".."},

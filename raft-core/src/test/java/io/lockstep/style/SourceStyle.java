@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The rules of style that no compiler checks, checked on the source text of a module: its size, its
- * names, and the few constructs that class files do not show.
+ * Checks a module's source text for style rules that the compiler does not check: sizes, names, and
+ * the few constructs that class files do not show.
  */
 public final class SourceStyle {
   private static final int FILE_LINES_MAX = 600;
@@ -21,7 +21,7 @@ public final class SourceStyle {
   private static final String LINE_RULE = "a line has at most " + LINE_CHARS_MAX + " characters";
   private static final List<String> TEXTS =
       List.of(".java", ".md", ".txt", ".xml", ".yml", ".yaml", ".json", ".properties", ".sh");
-  // Put together here, so that this file does not break its own rules.
+  // Concatenated so that this file does not break its own rules.
   private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME)\\b");
   private static final String MACHINE_PATH = "/wo" + "rk/";
 
@@ -42,19 +42,21 @@ public final class SourceStyle {
     }
   }
 
-  /** Where a text stands: tests may be longer, deterministic packages may do less. */
+  /**
+   * The kind of a source file. Tests may be longer, and deterministic packages have stricter rules.
+   */
   public enum Kind {
     MAIN,
     DETERMINISTIC,
     TEST
   }
 
-  /** Throws an {@link AssertionError} that lists all that is wrong in a module's {@code src}. */
+  /** Throws an {@link AssertionError} that lists all violations in a module's {@code src}. */
   public static void check(Path module) {
     demandNone(violationsBelow(module.resolve("src")));
   }
 
-  /** As {@link #check}, for texts that are no module's: documents, scripts, build files. */
+  /** Like {@link #check}, for files outside the modules: documents, scripts and build files. */
   public static void checkTexts(List<Path> filesOrDirectories) {
     List<Violation> violations = new ArrayList<>();
     filesOrDirectories.forEach(path -> violations.addAll(violationsBelow(path)));
@@ -76,7 +78,7 @@ public final class SourceStyle {
     return violations;
   }
 
-  /** What is wrong in a text of any language. */
+  /** The violations of the rules that apply to files in any language. */
   static List<Violation> textViolations(String file, String text) {
     List<Violation> violations = new ArrayList<>();
     List<String> lines = text.lines().toList();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each rule of {@link SourceStyle} bites, on the line that breaks it, and only there. */
+/** Tests that each rule of {@link SourceStyle} reports exactly the line that breaks it. */
 class SourceStyleTest {
   private static final Pattern TEST_NAME = Pattern.compile("\\b[A-Z]\\w*[a-z0-9](Test|IT)\\b");
 

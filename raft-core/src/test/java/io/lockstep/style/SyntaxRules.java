@@ -67,7 +67,7 @@ final class SyntaxRules {
   private static final JavaCompiler COMPILER =
       Objects.requireNonNull(ToolProvider.getSystemJavaCompiler());
 
-  /** One for all tasks: each new one would open the JDK's modules again. */
+  /** Shared by all tasks, because each new file manager would open the JDK's modules again. */
   private static final JavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
 
   private final Source source;
@@ -82,7 +82,9 @@ final class SyntaxRules {
     this.lines = source.text().lines().toList();
   }
 
-  /** Parses all {@code sources} in one task: a task for each would cost most of the time. */
+  /**
+   * Parses all {@code sources} in one task, because a task per file would dominate the run time.
+   */
   static List<Violation> violations(List<Source> sources) {
     if (sources.isEmpty()) {
       return List.of();

@@ -1,4 +1,4 @@
-/** The rules that hold for every module, checked by a tiny test in each. */
+/** The style and architecture rules for all modules. A small test in each module checks them. */
 @NullMarked
 package io.lockstep.style;
 

@@ -88,8 +88,8 @@ class MessageCodecTest {
   }
 
   /**
-   * A flipped bit may yield another message, for only the frame has a checksum; but never another
-   * failure.
+   * Only the frame has a checksum, so a flipped bit may yield another valid message. Otherwise the
+   * decoder must report a malformed message, and never fail in another way.
    */
   @Test
   void aFlippedBitIsAnotherMessageOrMalformed() {
@@ -162,7 +162,7 @@ class MessageCodecTest {
     assertEquals(good, decoded(encoded(good)));
   }
 
-  /** The bytes themselves: whoever changes them changes the format, and must raise the version. */
+  /** Pins the exact bytes. A change to them changes the format and requires a new version. */
   @Test
   void theFormatIsTheDocumentedOne() {
     Entry entry = new Entry(300, 2, 1, EntryKind.COMMAND, Bytes.utf8("hi"));

@@ -81,7 +81,7 @@ public final class RandomMessages {
     return random.nextInt(4) == 0 ? EntryId.NONE : new EntryId(positive(), positive());
   }
 
-  /** Of any magnitude. */
+  /** Returns a random number of any magnitude. */
   private long number() {
     return random.nextLong() >>> (1 + random.nextInt(63));
   }

@@ -7,7 +7,7 @@ import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.style.Architecture;
 import org.junit.jupiter.api.Test;
 
-/** What the Raft module may know. */
+/** Checks the dependencies that the Raft module may have. */
 class ArchitectureTest {
   private static final JavaClasses MAIN = Architecture.mainCode();
 

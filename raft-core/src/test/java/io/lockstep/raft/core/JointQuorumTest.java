@@ -12,7 +12,7 @@ class JointQuorumTest {
     assertEquals(5, JointQuorum.reached(new long[] {9, 5, 1}, new long[0]));
   }
 
-  /** Against a count of who has reached it, value by value. */
+  /** Compares the result with a simple count of the voters that have reached each value. */
   @Test
   void whatIsReachedIsReachedByBothMajorities() {
     Random random = new Random(3);

@@ -41,7 +41,10 @@ class MembershipTest {
     }
   }
 
-  /** Whatever is flipped or cut off: either refused, or another membership, written in one way. */
+  /**
+   * A corrupted or truncated encoding is either refused, or is the only valid encoding of another
+   * membership.
+   */
   @Test
   void whatNobodyWritesIsMalformed() {
     byte[] written = MembershipCodec.encode(FULL).toArray();
@@ -78,7 +81,7 @@ class MembershipTest {
     assertThrows(Invariant.Broken.class, () -> ABC.withLease(-1));
   }
 
-  /** A change of the members keeps the setting, and one of the setting keeps the members. */
+  /** Changing the members keeps the lease setting, and changing that setting keeps the members. */
   @Test
   void membersAndLeaseChangeByThemselves() {
     Membership on = ABC.withLease(500);
@@ -89,7 +92,7 @@ class MembershipTest {
     assertEquals(ABC, on.withLease(0));
   }
 
-  /** What is switched off, or made shorter, may come back until that is committed. */
+  /** A lease that was switched off or shortened still counts until that change is committed. */
   @Test
   void theLongestLeaseThatMayBeInForceCounts() {
     MembershipHistory log = new MembershipHistory(0, ABC.withLease(900), List.of());

@@ -6,11 +6,11 @@ import static io.lockstep.raft.core.PlantedParts.withLease;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.node.CoreFactory;
 
-/** What lease reads rest on, with one mistake each, for the simulator to find. */
+/** Faulty versions of the rules for lease reads. Each has one bug that the simulator must find. */
 public final class PlantedLeases {
   private PlantedLeases() {}
 
-  /** Counts a lease from when the answers came. */
+  /** Starts the lease when the answers arrive, instead of when the round was sent. */
   public static CoreFactory leaseFromReceipt() {
     return withLease(
         term ->
@@ -22,7 +22,7 @@ public final class PlantedLeases {
             });
   }
 
-  /** Keeps the lease after a request that another node should campaign. */
+  /** Keeps the lease after asking another node to campaign. */
   public static CoreFactory leaseSurvivesATransfer() {
     return withLease(
         term ->
@@ -32,7 +32,7 @@ public final class PlantedLeases {
             });
   }
 
-  /** Renews the lease by every answer, even from a voter that may not know of the lease yet. */
+  /** Renews the lease on every answer, even from a voter that may not know of the lease yet. */
   public static CoreFactory everyAnswerRenewsTheLease() {
     return withLease(
         term ->
@@ -44,7 +44,7 @@ public final class PlantedLeases {
             });
   }
 
-  /** Votes right after its start. */
+  /** Votes immediately after a restart. */
   public static CoreFactory restartedVoterIsFree() {
     return withElections(
         (member, seed) ->
@@ -69,7 +69,7 @@ public final class PlantedLeases {
             });
   }
 
-  /** Elects another as soon as the leader's process seems to have ended. */
+  /** Elects a new leader as soon as the leader's process seems to have ended. */
   public static CoreFactory trustsHints() {
     return withElections(
         (member, seed) ->
@@ -100,7 +100,10 @@ public final class PlantedLeases {
             });
   }
 
-  /** Is bound for its own shortest timeout, whatever the lease is, and forgets with the term. */
+  /**
+   * Waits only for its own minimum election timeout instead of the lease, and stops waiting when
+   * the term changes.
+   */
   public static CoreFactory voterUsesOwnLeaseLength() {
     return withElections(
         (member, seed) ->

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Makes cores that have one part of their own in the place of the protocol's. */
+/** Creates cores in which one component of the protocol is replaced. */
 final class PlantedParts {
   private PlantedParts() {}
 

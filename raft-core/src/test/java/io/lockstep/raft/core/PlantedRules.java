@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class PlantedRules {
   private PlantedRules() {}
 
-  /** Counts answers, not voters: a repeated message is a second vote. */
+  /** Counts answers instead of voters, so a duplicate message counts as a second vote. */
   public static CoreFactory votesCountedTwice() {
     return with(
         new ComponentFactory() {
@@ -61,7 +61,7 @@ public final class PlantedRules {
         });
   }
 
-  /** Takes a proposal of a lost office for lost when the next commit does not cover it. */
+  /** After stepping down, reports a proposal as lost if the next commit does not include it. */
   public static CoreFactory notYetCommittedIsLost() {
     return with(
         new ComponentFactory() {
@@ -102,7 +102,7 @@ public final class PlantedRules {
             });
   }
 
-  /** Votes and campaigns while entries are lost that it may have acknowledged. */
+  /** Votes and campaigns although it has lost entries that it may have acknowledged. */
   public static CoreFactory votesUnderRepair() {
     return withElections(
         (member, seed) ->
@@ -114,7 +114,10 @@ public final class PlantedRules {
             });
   }
 
-  /** Goes by the founders' list before its log says that it was taken in. */
+  /**
+   * A node that joined later votes by the founders' membership, before its log shows that it was
+   * added.
+   */
   public static CoreFactory foundersListLetsJoinedAct() {
     return withElections(
         (member, seed) ->
@@ -126,7 +129,7 @@ public final class PlantedRules {
             });
   }
 
-  /** Under repair it goes on claiming what the leader believes that it has. */
+  /** During a repair, acknowledges entries that it has lost but the leader believes it has. */
   public static CoreFactory claimsWhatItLost() {
     return withFollower(
         (member, leader) ->
@@ -178,7 +181,7 @@ public final class PlantedRules {
             });
   }
 
-  /** Appends after an entry of which only the index is as the leader says. */
+  /** Appends entries if the previous index exists, without comparing the previous term. */
   public static CoreFactory appendsWithoutPreviousCheck() {
     return withFollower(
         (member, leader) ->
@@ -210,7 +213,7 @@ public final class PlantedRules {
             });
   }
 
-  /** Says that it votes before the vote is on its disk. */
+  /** Sends its vote before the vote is on its disk. */
   public static CoreFactory votesBeforeFlush() {
     return with(
         new ComponentFactory() {
@@ -238,7 +241,10 @@ public final class PlantedRules {
             });
   }
 
-  /** Answers the request of every follower without a round, also if the two are no quorum. */
+  /**
+   * Answers a follower's read index request without a read round, even if the leader and that
+   * follower are not a quorum.
+   */
   public static CoreFactory everyRequestConfirms() {
     return withReplication(
         member ->
@@ -250,7 +256,7 @@ public final class PlantedRules {
             });
   }
 
-  /** Reports the last stamp instead of the cluster time with a confirmed moment. */
+  /** Confirms a read with the timestamp of the last entry instead of the current cluster time. */
   public static CoreFactory confirmsTheLastStamp() {
     return withReads(
         (term, lease) ->
@@ -262,7 +268,7 @@ public final class PlantedRules {
             });
   }
 
-  /** Serves a read before what it must see is applied. */
+  /** Serves a read before its read index is applied. */
   public static CoreFactory readsBeforeApply() {
     return with(
         new ComponentFactory() {
@@ -278,7 +284,7 @@ public final class PlantedRules {
         });
   }
 
-  /** Begins each term of office at cluster time zero. */
+  /** Restarts cluster time at zero when it becomes leader. */
   public static CoreFactory newLeaderRestartsTime() {
     return with(
         new ComponentFactory() {
@@ -294,7 +300,7 @@ public final class PlantedRules {
         });
   }
 
-  /** Goes by a membership only once it is committed. */
+  /** Uses a membership only once it is committed. */
   public static CoreFactory membershipAtCommit() {
     return withMemberships(
         (index, base, entries) ->
@@ -312,7 +318,7 @@ public final class PlantedRules {
             });
   }
 
-  /** A truncated membership entry leaves its membership behind. */
+  /** Keeps using a membership after its entry was truncated. */
   public static CoreFactory truncationKeepsMembership() {
     return withMemberships(
         (index, base, entries) ->
@@ -322,7 +328,7 @@ public final class PlantedRules {
             });
   }
 
-  /** While joint only the new voters decide. */
+  /** Requires only a majority of the new voters during joint consensus. */
   public static CoreFactory oneQuorumWhileJoint() {
     return with(
         new ComponentFactory() {
@@ -338,7 +344,7 @@ public final class PlantedRules {
         });
   }
 
-  /** Learners count like voters for what is committed, read and led. */
+  /** Counts learners as voters for commits, reads and leadership. */
   public static CoreFactory learnersCount() {
     return with(
         new ComponentFactory() {
@@ -352,7 +358,7 @@ public final class PlantedRules {
         });
   }
 
-  /** A leader that was removed goes on. */
+  /** Stays leader after it was removed. */
   public static CoreFactory removedLeaderGoesOn() {
     return withReconfiguration(
         (term, proposals) ->
@@ -364,7 +370,7 @@ public final class PlantedRules {
             });
   }
 
-  /** Voters change in one step, and before an entry of the term is committed (Ongaro 2015). */
+  /** Changes voters in one step, even before an entry of its term is committed (Ongaro 2015). */
   public static CoreFactory votersChangeAtOnce() {
     return withReconfiguration(
         (term, proposals) ->
@@ -413,7 +419,10 @@ public final class PlantedRules {
         });
   }
 
-  /** Keeps what follows a snapshot in a log that only reaches as far. */
+  /**
+   * Keeps the entries after an installed snapshot if the log is long enough, without comparing
+   * terms.
+   */
   public static CoreFactory installKeepsAConflictingSuffix() {
     return with(
         new ComponentFactory() {
@@ -429,7 +438,7 @@ public final class PlantedRules {
         });
   }
 
-  /** Begins at cluster time zero where a snapshot is all that it has. */
+  /** Restarts cluster time at zero if it has a snapshot and no entries. */
   public static CoreFactory timeRestartsAfterASnapshot() {
     return with(
         new ComponentFactory() {

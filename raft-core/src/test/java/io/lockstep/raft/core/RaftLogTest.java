@@ -20,7 +20,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The log in memory against a plain list, over random appends, truncations, flushes and commits.
+ * Compares the in-memory log with a plain list under random appends, truncations, flushes and
+ * commits.
  */
 class RaftLogTest {
   private static final int TAIL_BYTES_MAX = 600;

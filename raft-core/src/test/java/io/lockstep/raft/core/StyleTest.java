@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** This module's sources keep the rules of style. */
+/** Checks this module's sources against the style rules. */
 @Execution(ExecutionMode.CONCURRENT)
 class StyleTest {
   @Test

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * First starts of whole clusters, whose nodes start in any order, crash between any two steps, and
- * lose their disks.
+ * Tests the first start of whole clusters. Nodes start in any order, crash between any two steps,
+ * and lose their disks.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class FirstStartModelTest {

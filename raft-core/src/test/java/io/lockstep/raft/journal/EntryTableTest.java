@@ -34,7 +34,7 @@ class EntryTableTest {
           : new EntryId(expected.lastEntry().getValue().term(), expected.lastKey());
     }
 
-    /** An index of the table, or the next one. */
+    /** Returns a random index in the table, or the index after the last one. */
     long some() {
       return base.index() + 1 + random.nextLong(last().index() - base.index() + 1);
     }

@@ -100,7 +100,7 @@ public abstract class LogCompactionContract {
         expected.entries().subList(301 - (int) first, 311 - (int) first));
   }
 
-  /** Old segments have valid entries, and newer ones have replaced entries. */
+  /** Old segments still contain valid entries, while newer segments contain replaced ones. */
   @Test
   void replacedEntriesStayReplacedAfterACrashDuringCompaction() throws IOException {
     for (int operation = 0; ; operation++) {
@@ -325,7 +325,10 @@ public abstract class LogCompactionContract {
     void run() throws IOException;
   }
 
-  /** Kills the process instead of its operation with this number, or after the step. */
+  /**
+   * Runs {@code step} and kills the process at the given disk operation, or after the step if it
+   * has fewer operations. Returns whether the step completed.
+   */
   private boolean diesAt(int operation, SegmentedJournal journal, Step step) throws IOException {
     fixture.store.operationsLeft = operation;
     boolean done = true;

@@ -271,7 +271,10 @@ public abstract class LogRepairContract {
     return expected;
   }
 
-  /** Whether these are entries of the log now, or before some were replaced. */
+  /**
+   * Whether {@code held} is a prefix of the current log, or of the log before some entries were
+   * replaced.
+   */
   private static boolean isPrefix(Held held, ExpectedLog expected) {
     long last = held.last().index();
     if (held.entries().isEmpty()) {
@@ -324,7 +327,7 @@ public abstract class LogRepairContract {
     assertTrue(marked > flips() / 5, "damage that matters: " + marked);
   }
 
-  /** The number of logs with one flipped bit each. */
+  /** The number of logs to test, each with one flipped bit. */
   protected int flips() {
     return 40;
   }

@@ -50,12 +50,12 @@ final class MemoryDisk implements JournalDisk {
     this.random = random;
   }
 
-  /** Kills the process instead of an operation, counted from now. */
+  /** Sets the number of operations until the process is killed. */
   void killAfter(int operations) {
     operationsLeft = operations;
   }
 
-  /** Lets a force, counted from now, and all later ones of this process fail. */
+  /** Sets the number of forces until one fails. All later forces of this process fail too. */
   void failForceAfter(int forces) {
     forcesLeft = forces;
   }

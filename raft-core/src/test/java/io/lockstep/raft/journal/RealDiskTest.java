@@ -133,7 +133,9 @@ class RealDiskTest {
     }
   }
 
-  /** There any write may find the disk full, because each change needs new blocks. */
+  /**
+   * On such a file system any write may find the disk full, because each change needs new blocks.
+   */
   @ParameterizedTest
   @EnumSource
   void aLogRecoversFromAFullCopyOnWriteFileSystem(DirectoryDisk.Kind kind)

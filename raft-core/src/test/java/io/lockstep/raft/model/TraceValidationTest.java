@@ -32,7 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class TraceValidationTest {
   private static final long SEEDS = Long.getLong("sim.trace.seeds", 40);
 
-  /** Planted bugs, each with the seed at which the search for a run that shows it begins. */
+  /** The planted bugs, each with the first seed to try when searching for a run that shows it. */
   private static final Map<RaftBug, Long> BUGS =
       new EnumMap<>(
           Map.of(
@@ -103,8 +103,8 @@ class TraceValidationTest {
   }
 
   /**
-   * Returns the first trace in which a node restarts with all its forced entries, up to that step
-   * and without the last of these entries.
+   * Finds the first trace in which a node restarts with all its forced entries. Returns that trace
+   * up to the restart, with the last forced entry removed.
    */
   private List<RecordedStep> withoutTheLastForced() {
     for (List<RecordedStep> trace : traces) {

@@ -16,7 +16,7 @@ class ApplierTest {
   private final NodeFixture node = new NodeFixture();
   private final AtomicReference<Runnable> turn = new AtomicReference<>(() -> {});
 
-  /** Runs turns all the time, also without work. */
+  /** A loop that runs turns continuously, even when there is no work. */
   private final class EagerLoop implements Loop {
     @Override
     public void execute(Runnable task) {

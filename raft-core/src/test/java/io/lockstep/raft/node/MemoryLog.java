@@ -20,7 +20,7 @@ final class MemoryLog implements LogStore {
 
   boolean keepsRoom = true;
 
-  /** The room while another entry fits. */
+  /** The room that the log reports as long as another entry fits. */
   Room roomWhenAny = Room.AMPLE;
 
   @Nullable Throwable failure;

@@ -21,10 +21,10 @@ public final class MemorySnapshots implements SnapshotStore {
   private volatile @Nullable Stored received;
   private final Consumer<String> trace;
 
-  /** What {@link #save} throws, if anything. */
+  /** The exception that {@link #save} throws; null for none. */
   volatile @Nullable IOException failure;
 
-  /** What reading throws, if anything. */
+  /** The exception that reads throw; null for none. */
   volatile @Nullable IOException damage;
 
   public MemorySnapshots() {

@@ -37,7 +37,7 @@ final class NodeFixture {
   final List<Timing> timings = new ArrayList<>();
   final List<Room> rooms = new ArrayList<>();
 
-  /** Calls of {@code members} of the transport, and the start of the node. */
+  /** Records the calls of the transport's {@code members} method and the start of the node. */
   final List<String> startCalls = new ArrayList<>();
 
   /** The effects of the core's first tick. */

@@ -473,7 +473,10 @@ class NodeSnapshotsTest {
     assertEquals(RecoveredLog.EMPTY.underRepair(), node.core.recoveredLog);
   }
 
-  /** The membership of the founders has only this node, but it got its entries from others. */
+  /**
+   * The founders' membership lists only this node, but the node received its entries from other
+   * members.
+   */
   @Test
   void aNodeThatJoinedLaterIsRepairedByTheFounders() throws IOException {
     node.log.append(entries(1, 20, 1));

@@ -22,7 +22,7 @@ class ThreadLoopTest {
   private final ThreadLoop loop =
       new ThreadLoop("loop-test", this::now, (where, cause) -> fatal.add(where + cause));
 
-  /** While not 0, the clock stands still there. */
+  /** If not 0, the clock is frozen at this value. */
   private volatile long frozenAt;
 
   private long now() {

@@ -44,7 +44,7 @@ final class ThreadedCluster {
   private final AtomicInteger sent = new AtomicInteger();
   private final int lossOneIn;
 
-  /** One member between two power cuts. */
+  /** One member from its start until the next power cut. */
   record Life(
       RaftNode<String> node,
       MemoryLog log,
@@ -132,7 +132,7 @@ final class ThreadedCluster {
     }
   }
 
-  /** Loses one of {@code lossOneIn} messages; 0 for none. */
+  /** Creates a cluster that loses one in {@code lossOneIn} messages, or none if that is 0. */
   ThreadedCluster(int size, int lossOneIn) {
     this.lossOneIn = lossOneIn;
     this.lives = new AtomicReferenceArray<>(size);

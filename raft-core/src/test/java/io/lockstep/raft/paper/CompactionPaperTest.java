@@ -25,7 +25,7 @@ import io.lockstep.raft.core.RaftCore;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each server takes snapshots of its own, covering what is committed: Raft thesis 5.1. */
+/** Each server takes its own snapshots of committed entries: Raft thesis 5.1. */
 class CompactionPaperTest {
   @Test
   void aSnapshotCompactsTheLogExceptForATail() {
@@ -117,7 +117,7 @@ class CompactionPaperTest {
     assertEquals(12, subject.status().appliedIndex(), "its log goes on after it");
   }
 
-  /** The snapshot's last entry counts where logs are compared (3.6.1). */
+  /** Votes compare logs by the snapshot's last entry (3.6.1). */
   @Test
   void afterFullCompactionVotesCompareTheSnapshotsLastEntry() {
     Subject subject = Subject.restored(3, id(2, 9));

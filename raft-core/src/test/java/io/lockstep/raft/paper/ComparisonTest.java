@@ -133,7 +133,7 @@ class ComparisonTest {
     assertEquals(Verdict.DIVERGED, verdict(follower));
   }
 
-  /** It may be for an earlier run of this node, which had another state. */
+  /** The verdict may refer to an earlier run of this node, which had another state. */
   @Test
   void aVerdictWithoutAMatchingDigestIsIgnored() {
     Subject follower = follower();
@@ -193,7 +193,7 @@ class ComparisonTest {
     assertEquals(1, verdictSentTo.size(), () -> "one of those that are right: " + verdictSentTo);
   }
 
-  /** 4.2.2: a removed leader steps down when nobody takes over, whatever its state. */
+  /** 4.2.2: a removed leader steps down when no other node takes over, even if it has diverged. */
   @Test
   void aRemovedLeaderThatDivergedStepsDownWhenItsTransferFails() {
     Subject leader = leader(3);
@@ -311,7 +311,7 @@ class ComparisonTest {
     assertEquals(Verdict.AGREED, verdictSentTo(leader, C).verdict());
   }
 
-  /** A member that returns under its old id has a new state: old reports are not about it. */
+  /** A member that rejoins under its old id has a new state, so old reports do not apply to it. */
   @Test
   void reportsOfARemovedMemberDoNotCountWhenItsIdReturns() {
     Subject leader = leader(3);

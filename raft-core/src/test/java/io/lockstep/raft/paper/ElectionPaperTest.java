@@ -70,7 +70,8 @@ class ElectionPaperTest {
   }
 
   /**
-   * 3.8, figure 3.1: a candidate's own vote is durable before it counts or others are requested.
+   * 3.8, figure 3.1: a candidate makes its own vote durable before it counts that vote or requests
+   * others.
    */
   @Test
   void aCandidateRequestsVotesOnceItsOwnIsDurable() {
@@ -199,7 +200,7 @@ class ElectionPaperTest {
     assertEquals(1, subject.status().term());
   }
 
-  /** 3.4: in a cluster of one a majority is one. */
+  /** 3.4: in a single-node cluster, one vote is a majority. */
   @Test
   void aLoneVoterElectsItself() {
     Subject subject = Subject.of(1, 0).slowDisk();

@@ -34,7 +34,7 @@ class FailoverPaperTest {
     return subject.lastSent(candidate, Message.PreVoteReply.class).granted();
   }
 
-  /** It is the one after the leader in the ring of ids. */
+  /** The next voter is the one that follows the leader in the ring of ids. */
   @Test
   void theNextVoterCampaignsAtOnce() {
     Subject subject = follower(C);
@@ -44,7 +44,9 @@ class FailoverPaperTest {
     assertEquals(1, subject.status().term(), "asking changes no term");
   }
 
-  /** They wait half a heartbeat interval each, so that votes are not split. */
+  /**
+   * Each voter waits half a heartbeat interval longer than the previous one, to avoid split votes.
+   */
   @Test
   void otherVotersWaitForTheirTurn() {
     Subject subject = follower(B);
@@ -114,7 +116,7 @@ class FailoverPaperTest {
     assertEquals(RoleName.LEADER, subject.role());
   }
 
-  /** After half a minimum election timeout, to a voter that has the whole log. */
+  /** After half a minimum election timeout, it transfers to a voter that has the whole log. */
   @Test
   void aLeaderWithAStalledDiskTransfersItsLeadership() {
     Subject subject = Subject.leader(3, 1);
@@ -142,7 +144,9 @@ class FailoverPaperTest {
     assertEquals(RoleName.LEADER, subject.role());
   }
 
-  /** As soon as a quorum answers, if no other leader was elected during the pause. */
+  /**
+   * It transfers as soon as a quorum answers, unless another leader was elected during the pause.
+   */
   @Test
   void aLeaderTransfersItsLeadershipAfterAPause() {
     Subject subject = Subject.leader(3, 1);

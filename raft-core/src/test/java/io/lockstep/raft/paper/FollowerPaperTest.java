@@ -56,7 +56,9 @@ class FollowerPaperTest {
     assertEquals(List.of(id(1, 1)), ids(subject));
   }
 
-  /** Figure 3.1, AppendEntries 2: ... whose term matches the previous term. */
+  /**
+   * Figure 3.1, AppendEntries 2: reply false if the entry at the previous index has another term.
+   */
   @Test
   void anotherEntryAtThePreviousIndexIsRejected() {
     Subject subject = Subject.of(3, 3, 1, 2, 2, 2);
@@ -66,7 +68,7 @@ class FollowerPaperTest {
     assertEquals(List.of(id(1, 1), id(2, 2), id(2, 3), id(2, 4)), ids(subject));
   }
 
-  /** 3.5: the hint skips terms that the leader cannot have there. */
+  /** 3.5: the hint skips entries whose term is later than that of the leader's previous entry. */
   @Test
   void theHintSkipsLaterTerms() {
     Subject subject = Subject.of(3, 5, 1, 2, 5, 5);
@@ -97,9 +99,7 @@ class FollowerPaperTest {
         "3.8: the term is durable before an entry of it");
   }
 
-  /**
-   * Figure 3.1, AppendEntries 3: only a conflict makes entries go, not a message that ends early.
-   */
+  /** Figure 3.1, AppendEntries 3: only a conflict removes entries; a short message does not. */
   @Test
   void aLateMessageDoesNotShortenTheLog() {
     Subject subject = Subject.fresh();
@@ -110,7 +110,7 @@ class FollowerPaperTest {
     assertTrue(effects.stream().noneMatch(Effect.AppendLog.class::isInstance));
   }
 
-  /** 3.5: a message that is partly known adds the rest. */
+  /** 3.5: if the follower already has some entries of a message, it appends only the rest. */
   @Test
   void knownEntriesAreNotAppendedAgain() {
     Subject subject = Subject.of(3, 1, 1, 1);
@@ -131,7 +131,7 @@ class FollowerPaperTest {
     assertEquals(new Message.Appended(1, 1, 0), answer(subject));
   }
 
-  /** 3.8: an empty message about unflushed entries waits for them as well. */
+  /** 3.8: the answer to an empty message also waits until the entries before it are flushed. */
   @Test
   void onlyFlushedEntriesAreAcknowledged() {
     Subject subject = Subject.of(3, 1, 1).slowDisk();
@@ -155,7 +155,7 @@ class FollowerPaperTest {
     assertEquals(List.of(new Message.Appended(1, 2, 0)), subject.sent(B, Message.Appended.class));
   }
 
-  /** The entry may have been removed and appended again since. */
+  /** The entry may have been removed and appended again since that flush began. */
   @Test
   void aFlushFromBeforeATruncationDoesNotCount() {
     Subject subject = Subject.of(3, 1, 1).slowDisk();
@@ -181,7 +181,7 @@ class FollowerPaperTest {
     assertEquals(1, subject.status().flushedIndex());
   }
 
-  /** 3.6.3, State Machine Safety: a leader that requires it has a bug. */
+  /** 3.6.3, State Machine Safety: a leader that requires such a truncation has a bug. */
   @Test
   void committedEntriesAreNeverTruncated() {
     Subject subject = Subject.fresh();
@@ -190,7 +190,7 @@ class FollowerPaperTest {
         Invariant.Broken.class, () -> subject.receive(C, append(2, id(1, 1), 0, entry(2, 2))));
   }
 
-  /** Figure 3.1, AppendEntries 5: commit up to the smaller of leaderCommit and the last new. */
+  /** Figure 3.1, AppendEntries 5: commit up to min(leaderCommit, index of the last new entry). */
   @Test
   void theCommitIndexIsBoundedByWhatMatches() {
     Subject subject = Subject.of(3, 1, 1, 1, 1);
@@ -209,7 +209,7 @@ class FollowerPaperTest {
     assertEquals(2, subject.status().commitIndex());
   }
 
-  /** 3.4: a heartbeat brings the commit index too. */
+  /** 3.4: a heartbeat also carries the commit index. */
   @Test
   void aHeartbeatCommits() {
     Subject subject = Subject.of(3, 1, 1, 1);
@@ -219,7 +219,9 @@ class FollowerPaperTest {
         new Message.HeartbeatReply(1, 7), subject.lastSent(B, Message.HeartbeatReply.class));
   }
 
-  /** 3.4: Committed advances the commit index, and restarts the election timeout. */
+  /**
+   * 3.4: a {@code Committed} message advances the commit index and restarts the election timeout.
+   */
   @Test
   void aCommittedMessageIsNotAnswered() {
     Subject subject = Subject.of(3, 1, 1, 1);
@@ -234,7 +236,7 @@ class FollowerPaperTest {
     assertEquals(List.of(), subject.sent(B, Message.HeartbeatReply.class));
   }
 
-  /** 3.3: the present leader sends the commit index again. */
+  /** 3.3: nothing is lost, because the current leader sends the commit index again. */
   @Test
   void aCommittedMessageOfAnEarlierTermIsIgnored() {
     Subject subject = Subject.of(3, 2, 1, 1);
@@ -242,14 +244,14 @@ class FollowerPaperTest {
     assertEquals(0, subject.status().commitIndex());
   }
 
-  /** The commit index is at most what the follower has acknowledged. */
+  /** A heartbeat's commit index never exceeds the index that the follower has acknowledged. */
   @Test
   void aHeartbeatBeyondTheLogIsABrokenInvariant() {
     Subject subject = Subject.of(3, 1, 1);
     assertThrows(Invariant.Broken.class, () -> subject.receive(B, new Message.Heartbeat(1, 2, 0)));
   }
 
-  /** 3.8: other entries may be lost. */
+  /** 3.8: only unacknowledged entries may be lost. */
   @Test
   void acknowledgedEntriesSurviveACrash() {
     Subject subject = Subject.fresh();

@@ -34,7 +34,7 @@ class FollowerReadPaperTest {
         asked.term(), asked.startNumber(), asked.readId(), index, index, TIME);
   }
 
-  /** 6.4: it serves the read from its own state. */
+  /** 6.4: the follower then serves the read from its own state. */
   @Test
   void aFollowerRequestsAReadIndex() {
     Subject subject = following();
@@ -106,7 +106,7 @@ class FollowerReadPaperTest {
     assertNull(subject.outcome(later), "that question was put long before");
   }
 
-  /** It serves the reads that arrived before its request, and no others. */
+  /** A late reply serves only the reads that arrived before its request was sent. */
   @Test
   void aReplyMayTakeLongerThanAnElectionTimeout() {
     Subject subject = following();
@@ -161,7 +161,7 @@ class FollowerReadPaperTest {
     assertEquals(new Outcome.NotLeader(null), asking.outcome(ticket));
   }
 
-  /** Further reads are refused. */
+  /** Reads beyond the limit are refused. */
   @Test
   void openReadsAreLimited() {
     Subject follower = following();
@@ -171,7 +171,7 @@ class FollowerReadPaperTest {
     assertEquals(new Outcome.Overloaded(), follower.outcome(follower.read()));
   }
 
-  /** It sends one per heartbeat interval. */
+  /** The follower sends one request per heartbeat interval. */
   @Test
   void theStalenessOfAFollowerCountsFromItsRequest() {
     Subject subject = following();
@@ -201,7 +201,7 @@ class FollowerReadPaperTest {
     assertEquals(idle + 1, follower.lastSent(B, Message.ReadIndex.class).readId());
   }
 
-  /** The same node may lead again, and count its rounds from the start. */
+  /** The old leader may be elected again, and then restarts its round numbers. */
   @Test
   void anAnswerToAnEarlierTermCarriesNoRound() {
     Subject follower = Subject.of(3, 5, 1);

@@ -93,7 +93,7 @@ class InstallationPaperTest {
     assertEquals(20, follower.lastSent(C, Message.Appended.class).match());
   }
 
-  /** A leader may be one that this node does not know yet (4.1). */
+  /** This node may not know the leader yet (4.1). */
   @Test
   void aSnapshotIncludesTheMembership() {
     Subject follower = following(4);

@@ -26,19 +26,19 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A member that was removed and joined again under its name with an empty disk. The membership of
- * the first start, which it begins with, names it as a voter.
+ * Tests a member that was removed and then rejoined under the same name with an empty disk. It
+ * starts with the founders' membership, which lists that name as a voter.
  */
 class JoinedPaperTest {
   private static final String NEW_STORAGE = "the new directory of a";
 
-  /** After the old directory was removed. */
+  /** The membership after the old data directory was removed. */
   private static final Membership WITHOUT_A =
       new Membership(List.of(B, C), List.of(), List.of(), List.of(contact(B), contact(C)));
 
   private static final MemberInfo AGAIN = new MemberInfo(A, NEW_STORAGE, "a", "");
 
-  /** After the new one was taken in. */
+  /** The membership after the new data directory was added. */
   private static final Membership AS_LEARNER =
       new Membership(
           List.of(B, C),
@@ -49,7 +49,10 @@ class JoinedPaperTest {
   private static final Membership AS_VOTER =
       new Membership(List.of(A, B, C), List.of(), List.of(), AS_LEARNER.contacts());
 
-  /** The founder {@code a} of so many, with an empty directory that joined. */
+  /**
+   * Returns {@code a}, one of {@code founders} founders, which has rejoined with an empty
+   * directory.
+   */
   private static Subject joined(int founders) {
     Subject subject = new Subject(founders, OPTIONS, RaftCore::new);
     subject.host.disk().joinedAs(NEW_STORAGE);
@@ -137,7 +140,7 @@ class JoinedPaperTest {
     assertTrue(grants(subject, C, 6, id(4, 8)));
   }
 
-  /** Its cluster shrank to it: then it decides alone, like a founder. */
+  /** If the cluster has shrunk to this member, it is a quorum by itself, like a single founder. */
   @Test
   void theLastMemberOfAClusterLeadsAfterARestart() {
     Subject subject = joined(1);

@@ -67,7 +67,7 @@ class JointPaperTest {
     }
   }
 
-  /** 4.3: once the joint one is committed, the leader appends the new one. */
+  /** 4.3: once the joint configuration is committed, the leader appends the new configuration. */
   @Test
   void aJointMembershipThatIsCommittedIsFollowedByTheNewOne() {
     Subject subject = leader(3);
@@ -125,7 +125,7 @@ class JointPaperTest {
     assertEquals(RoleName.LEADER, subject.role());
   }
 
-  /** 4.3: to lose one of them is to lose. */
+  /** 4.3: a candidate that loses either majority loses the election. */
   @Test
   void anElectionIsLostWithOneMajority() {
     Subject subject = follower(joint(ABC, A, D, E));
@@ -171,7 +171,7 @@ class JointPaperTest {
     assertEquals(RoleName.CANDIDATE, subject.role());
   }
 
-  /** 4.3: a new leader ends the joint configuration that it finds, if it commits it itself... */
+  /** 4.3: a new leader that commits an inherited joint configuration then appends the new one. */
   @Test
   void aNewLeaderEndsAJointMembership() {
     Subject subject = follower(joint(ABC, A, B));
@@ -181,7 +181,7 @@ class JointPaperTest {
     assertEquals(new Membership(List.of(A, B)), subject.membership());
   }
 
-  /** ... and also if it was committed before its term. */
+  /** A new leader also ends a joint configuration that was committed before its term. */
   @Test
   void aNewLeaderEndsACommittedJointMembership() {
     Subject subject = follower(joint(ABC, A, B));
@@ -193,7 +193,7 @@ class JointPaperTest {
     assertEquals(EntryKind.MEMBERSHIP, subject.host.disk().entries().getLast().kind());
   }
 
-  /** 4.2.2: a leader that is removed steps down when the new configuration is committed... */
+  /** 4.2.2: a removed leader steps down when the new configuration is committed. */
   @Test
   void aRemovedLeaderStepsDown() {
     Subject subject = leader(3);
@@ -217,7 +217,7 @@ class JointPaperTest {
     assertTrue(subject.takeSent().isEmpty(), "and does not come back");
   }
 
-  /** ... and does not count itself while it manages a cluster that it is not part of. */
+  /** A removed leader does not count itself while it manages a cluster that it is not part of. */
   @Test
   void aRemovedLeaderDoesNotCountItself() {
     Subject subject = leader(3);
@@ -245,7 +245,7 @@ class JointPaperTest {
     assertEquals(RoleName.FOLLOWER, subject.role());
   }
 
-  /** 4.2.2: but not once it knows that the new configuration is committed. */
+  /** 4.2.2: a removed server stops campaigning once it knows that its removal is committed. */
   @Test
   void aServerThatKnowsItsRemovalDoesNotCampaign() {
     Subject subject = follower(new Membership(List.of(B, C)));
@@ -270,7 +270,7 @@ class JointPaperTest {
     assertEquals(RoleName.LEADER, subject.role());
   }
 
-  /** The leader sends it the commit index for an election timeout. */
+  /** The leader keeps sending the commit index to the removed member for an election timeout. */
   @Test
   void aRemovedMemberLearnsOfItsRemoval() {
     Subject subject = leader(3);
@@ -299,7 +299,7 @@ class JointPaperTest {
     assertNull(subject.changed(subject.change(back)));
   }
 
-  /** The same when the leader begins another change at once. */
+  /** The removed member learns of its removal even if the leader begins another change at once. */
   @Test
   void aRemovedMemberStaysReachableDuringTheNextChange() {
     Subject subject = leader(3);
@@ -334,7 +334,7 @@ class JointPaperTest {
     assertEquals(0, subject.lastSent(C, Message.Heartbeat.class).commit());
   }
 
-  /** 3.10: it could not lead after the change. */
+  /** 3.10: an outgoing voter could not lead after the change. */
   @Test
   void leadershipIsNotTransferredToAnOutgoingVoter() {
     Subject subject = leader(3);
@@ -345,7 +345,7 @@ class JointPaperTest {
     assertNull(subject.outcome(subject.propose("x")), "no transfer is under way");
   }
 
-  /** The next leader can begin it. */
+  /** The next leader can begin the change instead. */
   @Test
   void noChangeDuringATransfer() {
     Subject subject = leader(3);
@@ -365,7 +365,7 @@ class JointPaperTest {
     assertNull(subject.changed(subject.change(remove(C))), "but who is lost may go");
   }
 
-  /** A voter that was not heard within an election timeout counts as lost. */
+  /** A voter that has not answered within an election timeout counts as unavailable. */
   @Test
   void aSilentVoterIsNotCounted() {
     Subject subject = leader(3);

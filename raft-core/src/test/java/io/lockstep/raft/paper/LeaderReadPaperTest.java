@@ -52,7 +52,7 @@ class LeaderReadPaperTest {
     assertEquals(new Outcome.ReadAt(3), subject.outcome(ticket));
   }
 
-  /** 6.4, steps 2 and 3: its index is the commit index at the start of the round. */
+  /** 6.4, steps 2 and 3: the read index is the commit index at the start of the round. */
   @Test
   void aReadNeedsOneRoundOfHeartbeats() {
     Subject subject = serving();
@@ -96,7 +96,7 @@ class LeaderReadPaperTest {
     assertEquals(new Outcome.ReadAt(1), subject.outcome(third));
   }
 
-  /** Its answers may be older than the read. */
+  /** The answers to that round may have been sent before the read arrived. */
   @Test
   void aReadDoesNotJoinTheRoundInFlight() {
     Subject subject = serving();
@@ -140,7 +140,7 @@ class LeaderReadPaperTest {
     assertEquals(new Outcome.ReadAt(1), subject.outcome(ticket));
   }
 
-  /** They have the round of the message. */
+  /** These answers carry the round number of the append message. */
   @Test
   void answersToAppendMessagesConfirmARound() {
     Subject subject = serving();
@@ -149,7 +149,7 @@ class LeaderReadPaperTest {
     assertEquals(new Outcome.ReadAt(1), subject.outcome(ticket));
   }
 
-  /** A lost heartbeat of a round is repeated by the next one. */
+  /** If a round's heartbeat is lost, the next heartbeat repeats the round. */
   @Test
   void aLostRoundIsRepeated() {
     Subject subject = serving();
@@ -168,7 +168,7 @@ class LeaderReadPaperTest {
     assertEquals(new Outcome.ReadAt(1), subject.outcome(subject.read()));
   }
 
-  /** 6.4: it may not know that it was replaced. */
+  /** 6.4: the leader may not know that it was replaced. */
   @Test
   void aReplacedLeaderAnswersNoRead() {
     Subject subject = serving();
@@ -205,7 +205,7 @@ class LeaderReadPaperTest {
     assertEquals(new Outcome.ReadAt(2), subject.outcome(ticket));
   }
 
-  /** The leader and the follower are a majority, and both are in the term. */
+  /** The leader and the follower form a majority, and both are in the leader's term. */
   @Test
   void withThreeVotersTheLeaderRepliesToAFollowerWithoutARound() {
     Subject subject = serving();
@@ -239,7 +239,7 @@ class LeaderReadPaperTest {
     assertEquals(3, subject.lastSent(B, Message.ReadIndexReply.class).index());
   }
 
-  /** It does not show that the follower is in the leader's term. */
+  /** Such a request does not prove that the follower is in the leader's term. */
   @Test
   void aRequestOfAnEarlierTermIsRefused() {
     Subject subject = Subject.leader(3, 3, 1, 2);
@@ -284,7 +284,7 @@ class LeaderReadPaperTest {
         new Message.ReadIndexRefused(2, 3, 8), subject.lastSent(B, Message.ReadIndexRefused.class));
   }
 
-  /** Further reads are refused. */
+  /** Reads beyond the limit are refused. */
   @Test
   void openReadsAreLimited() {
     Subject leader = serving();

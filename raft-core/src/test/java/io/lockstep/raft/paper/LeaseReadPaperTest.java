@@ -37,7 +37,7 @@ class LeaseReadPaperTest {
     return subject;
   }
 
-  /** The same, with a lease that has just begun. */
+  /** A leader with lease reads switched on and a lease that has just begun. */
   private static Subject leasing() {
     Subject subject = switchedOn(3);
     round(subject);
@@ -105,7 +105,7 @@ class LeaseReadPaperTest {
     assertEquals(new ChangeRefusal.InFlight(2), subject.refusal(second));
   }
 
-  /** 6.4.1: nor do the read index requests of followers. */
+  /** 6.4.1: the read index requests of followers need no round either. */
   @Test
   void withALeaseReadsNeedNoRound() {
     Subject subject = leasing();
@@ -119,7 +119,7 @@ class LeaseReadPaperTest {
     assertEquals(2, subject.status().leaseReads());
   }
 
-  /** As for any other read. */
+  /** A lease read waits for its index like any other read. */
   @Test
   void aReadWaitsUntilItsIndexIsApplied() {
     Subject subject = leasing().slowDisk();
@@ -131,7 +131,7 @@ class LeaseReadPaperTest {
     assertEquals(new Outcome.ReadAt(3), subject.outcome(ticket));
   }
 
-  /** 6.4.1: less an allowance for clock drift. */
+  /** 6.4.1: the lease is also shortened by an allowance for clock drift. */
   @Test
   void theLeaseCountsFromWhenTheRoundWasSent() {
     Subject subject = switchedOn(3);
@@ -164,7 +164,7 @@ class LeaseReadPaperTest {
     }
   }
 
-  /** Late answers renew the lease from when their round was sent. */
+  /** A late answer renews the lease only from the time when its round was sent. */
   @Test
   void aLeaseNeedsAnswersOfAMajority() {
     Subject subject = switchedOn(5);
@@ -175,7 +175,7 @@ class LeaseReadPaperTest {
     assertTrue(serves(subject));
   }
 
-  /** Before that it may elect another leader. */
+  /** Until its log has the lease entry, a voter may elect another leader. */
   @Test
   void aVoterCountsOnceItsLogHasTheLease() {
     Subject subject = Subject.leader(3, 1);
@@ -191,7 +191,7 @@ class LeaseReadPaperTest {
     assertTrue(serves(subject));
   }
 
-  /** Its log may have another membership after the entries that match. */
+  /** Until then, the voter's log may contain another membership after the matching entries. */
   @Test
   void aVoterCountsOnceItsLogReachesThisTerm() {
     Subject subject = leasing();
@@ -223,7 +223,7 @@ class LeaseReadPaperTest {
     assertTrue(serves(subject));
   }
 
-  /** 4.3. */
+  /** 4.3: like any other agreement, a lease needs the old and the new majority. */
   @Test
   void inJointConsensusALeaseNeedsBothMajorities() {
     Subject subject = switchedOn(5);
@@ -286,7 +286,7 @@ class LeaseReadPaperTest {
     assertNull(subject.outcome(ticket));
   }
 
-  /** It needs no answers. */
+  /** A single voter needs no answers to renew its lease. */
   @Test
   void aLoneVoterServesByItsOwnLease() {
     Subject subject = Subject.of(1, 0);

@@ -22,7 +22,7 @@ class LogMatchingPaperTest {
     assertEquals(id(3, 3), subject.lastSent(B, Message.Append.class).previous());
   }
 
-  /** 3.5: in the end the logs match. */
+  /** 3.5: the leader steps back until the logs match. */
   @Test
   void afterARejectionAnEarlierEntryIsProbed() {
     Subject subject = Subject.leader(3, 4, 1, 2, 3);
@@ -50,7 +50,7 @@ class LogMatchingPaperTest {
     assertEquals(id(1, 1), subject.lastSent(B, Message.Append.class).previous());
   }
 
-  /** 3.5: however wrong the hints, each rejection brings the leader nearer to the beginning. */
+  /** 3.5: even with wrong hints, each rejection moves the probe toward the start of the log. */
   @Test
   void wrongHintsDoNotStopTheSearch() {
     Subject subject = Subject.leader(3, 6, 1, 1, 4, 4, 5, 5);
@@ -85,7 +85,7 @@ class LogMatchingPaperTest {
     assertEquals(List.of(1L, 2L, 3L), indexes(subject.lastSent(B, Message.Append.class)));
   }
 
-  /** 3.5: Raft needs no order on the network: late and repeated answers do no harm. */
+  /** 3.5: Raft does not need ordered delivery, so late and duplicate answers do no harm. */
   @Test
   void lateAnswersDoNoHarm() {
     Subject subject = Subject.leader(3, 1);
@@ -99,7 +99,7 @@ class LogMatchingPaperTest {
     assertEquals(2, subject.status().commitIndex());
   }
 
-  /** 3.5: a message that was lost is found by the next one's rejection. */
+  /** 3.5: the leader detects a lost message when the follower rejects the next one. */
   @Test
   void aLostMessageIsSentAgain() {
     Subject subject = Subject.leader(3, 1);
@@ -112,7 +112,7 @@ class LogMatchingPaperTest {
     assertEquals(List.of(2L, 3L), indexes(again));
   }
 
-  /** 3.5: retried indefinitely: also when the last message of all was lost. */
+  /** 3.5: the leader retries indefinitely, even if the lost message was the last one. */
   @Test
   void theLastMessageLostIsFoundByHeartbeats() {
     Subject subject = Subject.leader(3, 1);

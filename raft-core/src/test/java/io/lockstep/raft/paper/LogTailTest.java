@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** The newest entries are in memory, and older ones are read from disk. */
 class LogTailTest {
-  /** One read at a time. */
+  /** Only one disk read is in progress at a time. */
   @Test
   void olderEntriesAreReadFromDiskForAFollower() {
     Subject subject = new Subject(3, Subject.OPTIONS, RaftCore::new);
@@ -88,7 +88,7 @@ class LogTailTest {
     assertEquals(List.of(entries), subject.host.applied());
   }
 
-  /** After a start the log is applied from its beginning, read from the disk where need be. */
+  /** After a start, the log is applied from its beginning, and read from disk where necessary. */
   @Test
   void olderEntriesAreReadFromDiskForTheStateMachine() {
     Subject subject = new Subject(3, Subject.OPTIONS, RaftCore::new);
@@ -124,7 +124,7 @@ class LogTailTest {
     assertTrue(effects.isEmpty(), "the own answer comes too late");
   }
 
-  /** Entries leave the memory when they are flushed and committed, never before. */
+  /** Entries are evicted from memory only after they are flushed and committed. */
   @Test
   void theEntriesInMemoryAreLimited() {
     Subject subject = Subject.leader(3, 1);

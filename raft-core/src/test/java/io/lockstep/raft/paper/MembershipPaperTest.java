@@ -70,7 +70,7 @@ class MembershipPaperTest {
     assertEquals(1, subject.status().commitIndex(), "nobody has it yet");
   }
 
-  /** 4.1: the same at a follower, which does not wait for the commit either. */
+  /** 4.1: a follower also uses the new configuration without waiting for the commit. */
   @Test
   void aMembershipTakesEffectOnceAFollowerHasAppendedIt() {
     Subject subject = Subject.fresh();
@@ -94,7 +94,7 @@ class MembershipPaperTest {
     assertTrue(effects.contains(new Effect.MembershipChanged(id(1, 1), first, List.of(B, C, D))));
   }
 
-  /** 4.1: committed or not. */
+  /** 4.1: a server uses its latest configuration whether or not it is committed. */
   @Test
   void aRestartedServerUsesTheLatestMembershipInItsLog() {
     Subject subject = Subject.fresh();
@@ -119,7 +119,9 @@ class MembershipPaperTest {
     assertNull(subject.changed(subject.change(add(E))));
   }
 
-  /** Ongaro 2015: nor before the leader has committed an entry of its own term. */
+  /**
+   * Ongaro 2015: a change may begin only after the leader has committed an entry of its own term.
+   */
   @Test
   void noChangeBeforeTheFirstCommitOfTheTerm() {
     Subject subject = Subject.leader(3, 5, 1, 1);
@@ -130,7 +132,7 @@ class MembershipPaperTest {
     assertNull(subject.changed(subject.change(add(D))));
   }
 
-  /** Only with the member's storage id. */
+  /** The request must name the member's storage id. */
   @Test
   void aMemberChangesItsAddress() {
     Subject subject = leader();
@@ -209,7 +211,7 @@ class MembershipPaperTest {
     throw new AssertionError("nothing was sent to " + to);
   }
 
-  /** 4.2.1: it is not counted towards majorities for commitment. */
+  /** 4.2.1: a learner does not count toward the majority that commits an entry. */
   @Test
   void aLearnerDoesNotCountForCommits() {
     Subject subject = leader();
@@ -222,7 +224,7 @@ class MembershipPaperTest {
     assertEquals(new Outcome.Committed(3), subject.outcome(ticket));
   }
 
-  /** 4.2.1: nor is it asked for its vote, nor counted when it gives one. */
+  /** 4.2.1: a learner is not asked for its vote, and a vote from it is not counted. */
   @Test
   void aLearnerDoesNotVote() {
     Subject subject = Subject.fresh();
@@ -236,7 +238,7 @@ class MembershipPaperTest {
     assertTrue(subject.sent(D, Message.Vote.class).isEmpty());
   }
 
-  /** 4.2.1: not even after TimeoutNow. */
+  /** 4.2.1: a learner does not campaign, even after TimeoutNow. */
   @Test
   void aLearnerNeverCampaigns() {
     Subject subject = Subject.fresh();
@@ -252,7 +254,7 @@ class MembershipPaperTest {
     assertEquals(RoleName.FOLLOWER, subject.role());
   }
 
-  /** 4.2.1, 6.4: but it serves reads, at the index that the leader confirms. */
+  /** 4.2.1, 6.4: a learner serves reads at the index that the leader confirms. */
   @Test
   void aLearnerServesReads() {
     Subject leader = leader();
@@ -282,7 +284,7 @@ class MembershipPaperTest {
     assertEquals(RoleName.FOLLOWER, subject.role());
   }
 
-  /** 4.2.1: rounds; the last one took less than an election timeout, so it becomes a voter. */
+  /** 4.2.1: a learner becomes a voter once a catch-up round takes less than an election timeout. */
   @Test
   void aLearnerThatIsCaughtUpBecomesAVoter() {
     Subject subject = leader();
@@ -298,7 +300,7 @@ class MembershipPaperTest {
     assertEquals(List.of(A, B, C, D), subject.membership().voters());
   }
 
-  /** 4.2.1: a round that takes longer is followed by another. */
+  /** 4.2.1: a catch-up round that takes longer than an election timeout is followed by another. */
   @Test
   void aLearnerThatIsSlowStaysOne() {
     Subject subject = leader();
@@ -337,7 +339,7 @@ class MembershipPaperTest {
     assertTrue(subject.changed(ticket) instanceof ChangeOutcome.Done);
   }
 
-  /** No quorum changes. */
+  /** Removing a learner changes no quorum, so it needs no joint configuration. */
   @Test
   void aLearnerLeavesInOneStep() {
     Subject subject = leader();
@@ -369,7 +371,7 @@ class MembershipPaperTest {
         IllegalArgumentException.class, () -> new MembershipChange.AddLearner(contact(D), true, B));
   }
 
-  /** One node could vote twice. */
+  /** Otherwise one node could vote twice. */
   @Test
   void twoMembersCannotHaveTheSameStorageId() {
     Subject subject = leader();

@@ -97,7 +97,7 @@ class PreVotePaperTest {
     assertTrue(preGranted(subject, B));
   }
 
-  /** 9.6: until the minimum election timeout has passed without its messages. */
+  /** 9.6: a leader counts as active for the minimum election timeout after its last message. */
   @Test
   void aPreVoteIsRefusedWhileALeaderIsActive() {
     Subject subject = Subject.fresh();

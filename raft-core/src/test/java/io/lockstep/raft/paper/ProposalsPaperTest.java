@@ -19,8 +19,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The outcome of a leader's open proposals after it has stepped down: Raft thesis 3.5 and 3.6.2.
- * The subject led in term 1, whose own entry is at index 1.
+ * Tests the outcome of a leader's open proposals after it has stepped down: Raft thesis 3.5 and
+ * 3.6.2. The subject was the leader of term 1, and its empty entry is at index 1.
  */
 class ProposalsPaperTest {
   private static final Outcome LOST = new Outcome.NotLeader(null);
@@ -34,7 +34,7 @@ class ProposalsPaperTest {
     return ticket;
   }
 
-  /** It completes before it is applied. */
+  /** The proposal completes before its entry is applied. */
   @Test
   void aProposalThatTheNextLeaderCommitsIsCommitted() {
     Subject subject = Subject.leader(3, 1);
@@ -63,7 +63,10 @@ class ProposalsPaperTest {
     assertEquals(LOST, subject.outcome(ticket));
   }
 
-  /** Terms rise along a log: after a committed entry of a later term no earlier one comes. */
+  /**
+   * Terms never decrease along a log, so the proposal cannot follow a committed entry of a later
+   * term.
+   */
   @Test
   void aProposalAfterACommittedEntryOfALaterTermHasNoEffect() {
     Subject subject = Subject.leader(3, 1);
@@ -74,7 +77,7 @@ class ProposalsPaperTest {
     assertEquals(LOST, subject.outcome(ticket));
   }
 
-  /** The next leader may have it too. */
+  /** The next leader may also have the proposal's entry. */
   @Test
   void aProposalAfterACommittedEntryOfItsTermStaysOpen() {
     Subject subject = Subject.leader(3, 1);
@@ -118,7 +121,7 @@ class ProposalsPaperTest {
     assertEquals(new Outcome.Unknown(), subject.outcome(ticket));
   }
 
-  /** Also if a node steps down again and again. */
+  /** The limit holds even if a node steps down repeatedly. */
   @Test
   void openProposalsAreLimited() {
     Subject subject = Subject.leader(3, 1);

@@ -98,7 +98,7 @@ class ReplicationPaperTest {
         List.of(6L, 7L, 8L), indexes(subject.lastSent(B, Message.Append.class)), "one batch");
   }
 
-  /** 10.2.2: so are the bytes of each message. */
+  /** 10.2.2: the size of each message in bytes is limited too. */
   @Test
   void unacknowledgedBytesAreLimited() {
     Subject subject = Subject.leader(3, 1);
@@ -121,7 +121,7 @@ class ReplicationPaperTest {
     assertNull(subject.outcome(ticket), "it may yet take effect");
   }
 
-  /** 6.1: it returns the known leader. */
+  /** 6.1: the refusal names the leader, if the follower knows it. */
   @Test
   void aFollowerRefusesProposals() {
     Subject subject = Subject.fresh();
@@ -131,7 +131,7 @@ class ReplicationPaperTest {
     assertTrue(subject.host.disk().entries().isEmpty());
   }
 
-  /** The leader refuses the others. */
+  /** The leader refuses proposals beyond the limit. */
   @Test
   void uncommittedProposalsAreLimited() {
     Subject subject = Subject.leader(3, 1);
@@ -146,7 +146,7 @@ class ReplicationPaperTest {
     assertNull(subject.outcome(subject.propose("again")));
   }
 
-  /** They stay in memory. */
+  /** Uncommitted entries stay in memory, so their size must be limited. */
   @Test
   void uncommittedBytesAreLimited() {
     Subject subject = Subject.leader(3, 1);

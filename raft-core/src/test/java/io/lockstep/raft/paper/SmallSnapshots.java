@@ -13,14 +13,14 @@ import io.lockstep.raft.SnapshotOptions;
 import io.lockstep.raft.core.RaftCore;
 import java.util.List;
 
-/** Followers that keep a tail of a few entries behind their snapshots. */
+/** Creates followers that keep only a few log entries before their snapshots. */
 final class SmallSnapshots {
   static final RaftOptions OPTIONS =
       Subject.OPTIONS.withSnapshots(new SnapshotOptions(10, 10_000, 4, 3, 400, 200));
 
   private SmallSnapshots() {}
 
-  /** A follower of {@code b} in term 2 that has applied so many entries of term 2. */
+  /** A follower of {@code b} in term 2 that has applied {@code entries} entries of term 2. */
   static Subject following(int entries) {
     Subject subject = started(1);
     subject.receive(Subject.B, append(2, EntryId.NONE, 0, ofTermTwo(1, entries)));
@@ -30,7 +30,7 @@ final class SmallSnapshots {
     return subject;
   }
 
-  /** Started at a term, with nothing in its log. */
+  /** A started node in {@code term} with an empty log. */
   static Subject started(long term) {
     Subject subject = new Subject(3, OPTIONS, RaftCore::new);
     subject.host.disk().preset(new HardState(term, null), List.of());

@@ -130,7 +130,7 @@ class SnapshotSendingPaperTest {
     assertEquals(List.of(new Effect.SendSnapshot(C, term)), leader.host.takeSending());
   }
 
-  /** Its acknowledgements may have been lost, so that it does not need the snapshot. */
+  /** The follower may not need the snapshot: perhaps only its acknowledgements were lost. */
   @Test
   void afterAFailureTheFollowerIsProbedFirst() {
     Subject leader = sending();

@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node {@code a} of a cluster, alone on the bench: its peers are played by the test. Its disk
- * flushes at once unless {@link #slowDisk} says otherwise.
+ * The node {@code a} of a cluster, tested in isolation: the test plays its peers. Its disk flushes
+ * immediately unless {@link #slowDisk} was called.
  */
 public final class Subject {
   public static final NodeId A = new NodeId("a");
@@ -61,17 +61,20 @@ public final class Subject {
     host = new Host(A, new Membership(ids), options, factory, 1);
   }
 
-  /** Started with nothing, one of three. */
+  /** Starts one of three voters with an empty disk. */
   static Subject fresh() {
     return of(3, 0);
   }
 
-  /** Started, one of so many, at a term and with entries of these terms. */
+  /** Starts one of {@code voters} voters in {@code term}, with entries of {@code entryTerms}. */
   static Subject of(int voters, long term, long... entryTerms) {
     return of(voters, term, RaftCore::new, entryTerms);
   }
 
-  /** Started, one of three, with a snapshot up to an entry and entries of these terms after it. */
+  /**
+   * Starts one of three voters with a snapshot up to {@code last}, followed by entries of
+   * {@code entryTerms}.
+   */
   static Subject restored(long term, EntryId last, long... entryTerms) {
     return restored(OPTIONS, term, last, entryTerms);
   }
@@ -84,7 +87,7 @@ public final class Subject {
     return subject;
   }
 
-  /** A snapshot up to this entry, of a state that entries of its term made. */
+  /** Returns a snapshot up to {@code last} whose entries all have the term of {@code last}. */
   static Disk.Stored snapshot(EntryId last) {
     return snapshot(last, new Membership(List.of(A, B, C)));
   }
@@ -102,7 +105,9 @@ public final class Subject {
     return subject;
   }
 
-  /** Leader of {@code term}, with entries of these terms before its own. */
+  /**
+   * Returns the leader of {@code term}, with entries of {@code entryTerms} before its own entry.
+   */
   static Subject leader(int voters, long term, long... entryTerms) {
     return leader(voters, term, RaftCore::new, entryTerms);
   }
@@ -117,7 +122,7 @@ public final class Subject {
     return new Entry(index, term, index, EntryKind.COMMAND, Bytes.utf8(term + "/" + index));
   }
 
-  /** Entries from an index on, one for each term. */
+  /** Returns consecutive entries starting at index {@code from}, one for each of {@code terms}. */
   static List<Entry> entries(long from, long... terms) {
     return LongStream.range(0, terms.length)
         .mapToObj(i -> entry(from + i, terms[(int) i]))
@@ -160,7 +165,9 @@ public final class Subject {
     host.start(nanos());
   }
 
-  /** From now on flushes and applies happen when {@link #settle} or a test says so. */
+  /**
+   * Defers all further flushes and applies until the test triggers them, as with {@link #settle}.
+   */
   Subject slowDisk() {
     slowDisk = true;
     return this;
@@ -178,7 +185,7 @@ public final class Subject {
     return status().role();
   }
 
-  /** One step; returns the effects of this very step. */
+  /** Runs one step and returns only the effects of that step. */
   List<Effect> step(Input input) {
     List<Effect> effects = host.step(nanos(), input);
     effects.stream().filter(Effect.MembershipChanged.class::isInstance).forEach(told::add);
@@ -190,26 +197,26 @@ public final class Subject {
     return effects;
   }
 
-  /** A snapshot from the leader of {@code term} came in. */
+  /** Delivers a snapshot from the leader of {@code term}. */
   List<Effect> receiveSnapshot(NodeId from, long term, EntryId last) {
     return receiveSnapshot(from, term, last, new Membership(List.of(A, B, C)));
   }
 
-  /** The same, of a cluster with these members. */
+  /** Delivers a snapshot with the given membership from the leader of {@code term}. */
   List<Effect> receiveSnapshot(NodeId from, long term, EntryId last, Membership membership) {
     Disk.Stored snapshot = snapshot(last, membership);
     host.disk().receive(snapshot);
     return step(new Input.SnapshotReceived(from, term, snapshot.meta()));
   }
 
-  /** Takes a snapshot of what is applied. */
+  /** Takes a snapshot of the applied state. */
   List<Effect> takeSnapshot(boolean tight) {
     List<Effect> effects = host.takeSnapshot(nanos(), tight);
     sent.addAll(host.takeSent());
     return effects;
   }
 
-  /** Flushes and applies all. */
+  /** Flushes and applies everything that is pending. */
   void settle() {
     host.settle(nanos());
     sent.addAll(host.takeSent());
@@ -220,7 +227,7 @@ public final class Subject {
     return step(new Input.Received(from, message));
   }
 
-  /** Time passes, with a tick every 10 ms. */
+  /** Advances time, with a tick every 10 ms. */
   void pass(long millis) {
     for (long passed = 0; passed < millis; passed += 10) {
       nowMillis += 10;
@@ -228,7 +235,7 @@ public final class Subject {
     }
   }
 
-  /** Time passes without a step, as for a process that is stopped. */
+  /** Advances time without a step, as if the process were paused. */
   void pause(long millis) {
     nowMillis += millis;
   }
@@ -249,14 +256,14 @@ public final class Subject {
     return ticket;
   }
 
-  /** Asks for another membership. */
+  /** Requests a membership change and returns its ticket. */
   long change(MembershipChange change) {
     long ticket = ++tickets;
     step(new Input.ChangeMembership(ticket, change, List.of()));
     return ticket;
   }
 
-  /** What became of a membership change; null while it is open. */
+  /** Returns the outcome of a membership change; null while it is pending. */
   @Nullable ChangeOutcome changed(long ticket) {
     List<ChangeOutcome> found =
         changed.stream()
@@ -277,7 +284,7 @@ public final class Subject {
     throw new AssertionError("not refused: " + changed(ticket));
   }
 
-  /** What was said of the membership. */
+  /** Returns the effects that reported on the membership. */
   List<Effect> told() {
     return told;
   }
@@ -290,12 +297,12 @@ public final class Subject {
     return new MemberInfo(id, "storage-" + id, id + ":1", "");
   }
 
-  /** On the way from the voters of {@code from} to these; all else stays. */
+  /** Returns the joint membership that changes the voters of {@code from} to {@code to}. */
   static Membership joint(Membership from, NodeId... to) {
     return new Membership(List.of(to), from.voters(), from.learners(), from.contacts());
   }
 
-  /** An entry that brings a membership. */
+  /** Returns an entry that contains a membership. */
   public static Entry membership(long index, long term, Membership membership) {
     return new Entry(index, term, index, EntryKind.MEMBERSHIP, MembershipCodec.encode(membership));
   }
@@ -304,14 +311,14 @@ public final class Subject {
     return host.outcome(ticket);
   }
 
-  /** What was sent since the last call, all of it. */
+  /** Returns all messages sent since the last call. */
   List<Effect.Send> takeSent() {
     List<Effect.Send> taken = List.copyOf(sent);
     sent.clear();
     return taken;
   }
 
-  /** The messages of one kind to one peer among those sent since the last {@link #takeSent}. */
+  /** Returns the messages of {@code kind} sent to {@code to} since the last {@link #takeSent}. */
   <M extends Message> List<M> sent(NodeId to, Class<M> kind) {
     return sent.stream()
         .filter(send -> send.to().equals(to) && kind.isInstance(send.message()))
@@ -327,7 +334,7 @@ public final class Subject {
     return found.getLast();
   }
 
-  /** Whether its last answer to this candidate was its vote. */
+  /** Whether the last answer to {@code candidate} granted the vote. */
   boolean granted(NodeId candidate) {
     return lastSent(candidate, Message.VoteReply.class).granted();
   }
@@ -346,7 +353,7 @@ public final class Subject {
     assertEquals(term, status().term(), "a pre-vote does not raise the term");
   }
 
-  /** Time-out and a pre-vote from each peer: it is a candidate. */
+  /** Makes the subject a candidate: it times out and receives a pre-vote from each peer. */
   void campaign() {
     timeOut();
     long term = status().term() + 1;

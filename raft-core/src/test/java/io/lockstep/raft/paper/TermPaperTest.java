@@ -52,7 +52,7 @@ class TermPaperTest {
     assertNull(subject.status().leader());
   }
 
-  /** 4.1: other nodes may only request votes or lead. */
+  /** 4.1: a node outside the membership may only request votes or act as leader. */
   @Test
   void answersOfNodesThatAreNoPeersAreIgnored() {
     Subject subject = Subject.fresh();
@@ -75,7 +75,7 @@ class TermPaperTest {
     assertThrows(Invariant.Broken.class, () -> leader.receive(C, heartbeat(1)));
   }
 
-  /** 3.8: it is lower than that of the last entry. */
+  /** 3.8: the stored term is lower than the term of the last entry. */
   @Test
   void aLostTermIsABrokenInvariant() {
     assertThrows(Invariant.Broken.class, () -> Subject.of(3, 1, 1, 2));

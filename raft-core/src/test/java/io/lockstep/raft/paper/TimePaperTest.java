@@ -144,7 +144,7 @@ class TimePaperTest {
     assertEquals(90_000, lastStamp(subject));
   }
 
-  /** At least one entry per interval. */
+  /** The leader appends at least one entry per interval. */
   @Test
   void anIdleLeaderAppendsEntriesWhileALeaseCanExpire() {
     Subject subject = due(70_000, 500_000);
@@ -156,7 +156,7 @@ class TimePaperTest {
     assertEquals(6, subject.status().lastLog().index());
   }
 
-  /** Nothing can expire. */
+  /** No entries are needed while nothing can expire. */
   @Test
   void aQuietClusterWritesNothing() {
     Subject subject = leader(70_000);
@@ -164,7 +164,7 @@ class TimePaperTest {
     assertEquals(2, subject.status().lastLog().index());
   }
 
-  /** Once, and strictly after the due time. */
+  /** The leader appends one entry, strictly after the due time. */
   @Test
   void anEntryIsAppendedToLetALeaseExpire() {
     Subject subject = due(70_000, 70_500);
@@ -188,7 +188,7 @@ class TimePaperTest {
     assertEquals(4, subject.status().lastLog().index());
   }
 
-  /** Messages of the leader may be waiting. */
+  /** Messages from the leader may have queued up during the pause. */
   @Test
   void aFollowerWaitsAfterAPause() {
     Subject subject = Subject.fresh();
@@ -202,7 +202,7 @@ class TimePaperTest {
     assertEquals(RoleName.PRE_CANDIDATE, subject.role());
   }
 
-  /** It may have been replaced. */
+  /** The leader may have been replaced during the pause. */
   @Test
   void aLeaderWaitsForAnswersAfterAPause() {
     Subject subject = leader(0);
@@ -213,7 +213,7 @@ class TimePaperTest {
     assertEquals(RoleName.LEADER, subject.role());
   }
 
-  /** 6.2: but not for longer than a minimum election timeout. */
+  /** 6.2: the leader waits for answers no longer than a minimum election timeout. */
   @Test
   void aLeaderWithoutAnswersAfterAPauseStepsDown() {
     Subject subject = leader(0);
@@ -234,7 +234,7 @@ class TimePaperTest {
     assertEquals(RoleName.FOLLOWER, subject.role());
   }
 
-  /** It does so although the followers commit without it. */
+  /** The leader steps down although the followers can commit without its disk. */
   @Test
   void aLeaderWithAStalledDiskStepsDown() {
     Subject subject = leader(0);

@@ -53,7 +53,7 @@ class TransferPaperTest {
     assertTrue(subject.sent(B, Message.TimeoutNow.class).isEmpty());
   }
 
-  /** 3.10, step 3: TimeoutNow lets the target campaign at once. */
+  /** 3.10, step 3: TimeoutNow makes the target campaign at once. */
   @Test
   void anUpToDateTargetIsSentTimeoutNowAtOnce() {
     Subject subject = leader();
@@ -61,7 +61,7 @@ class TransferPaperTest {
     assertEquals(new Message.TimeoutNow(1), subject.lastSent(B, Message.TimeoutNow.class));
   }
 
-  /** 3.10: without an election timeout, and without a pre-vote. */
+  /** 3.10: the target neither waits for an election timeout nor runs a pre-vote. */
   @Test
   void theTargetCampaignsAtOnce() {
     Subject subject = Subject.fresh();
@@ -83,7 +83,9 @@ class TransferPaperTest {
     assertEquals(new HardState(2, B), subject.host.disk().hardState());
   }
 
-  /** 3.10: not done after about an election timeout, the prior leader aborts and resumes. */
+  /**
+   * 3.10: if the transfer takes about an election timeout, the prior leader aborts it and resumes.
+   */
   @Test
   void aTransferThatTakesTooLongIsAborted() {
     Subject subject = leader();
@@ -104,7 +106,7 @@ class TransferPaperTest {
     assertEquals(new Message.TimeoutNow(1), subject.lastSent(B, Message.TimeoutNow.class));
   }
 
-  /** The leader itself, or a node that is no voter. */
+  /** The leader itself and nodes that are not voters cannot be targets. */
   @Test
   void anImpossibleTargetIsIgnored() {
     Subject subject = leader();
@@ -114,7 +116,7 @@ class TransferPaperTest {
     assertNull(subject.outcome(subject.propose("x")));
   }
 
-  /** It may be lost, so it is repeated with the heartbeats. */
+  /** TimeoutNow may be lost, so the leader repeats it with each heartbeat. */
   @Test
   void timeoutNowIsRepeated() {
     Subject subject = leader();
@@ -123,7 +125,7 @@ class TransferPaperTest {
     assertTrue(subject.sent(B, Message.TimeoutNow.class).size() >= 2);
   }
 
-  /** Only the current leader of the term may send it. */
+  /** Only the leader of the current term may send TimeoutNow. */
   @Test
   void timeoutNowOfOtherNodesIsIgnored() {
     Subject subject = Subject.fresh();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Votes: Raft thesis 3.4, 3.6.1, 3.8 and 4.2.3. */
 class VotePaperTest {
-  /** 3.4: a server votes for at most one candidate a term, the first to come. */
+  /** 3.4: a server votes for at most one candidate per term, first come, first served. */
   @Test
   void aServerVotesOnceATerm() {
     Subject subject = Subject.fresh();
@@ -30,7 +30,9 @@ class VotePaperTest {
     assertTrue(subject.granted(C), "a new term, a new vote");
   }
 
-  /** 3.6.1: no vote for a log less up to date; first the last terms are compared. */
+  /**
+   * 3.6.1: a server refuses a candidate with a less up-to-date log; it compares last terms first.
+   */
   @Test
   void aLogWithALaterLastTermIsMoreUpToDate() {
     Subject subject = Subject.of(3, 3, 1, 3);
@@ -40,7 +42,7 @@ class VotePaperTest {
     assertTrue(subject.granted(C));
   }
 
-  /** 3.6.1: if they are equal the longer log is more up to date. */
+  /** 3.6.1: if the last terms are equal, the longer log is more up to date. */
   @Test
   void withEqualLastTermsTheLongerLogIsMoreUpToDate() {
     Subject subject = Subject.of(3, 3, 1, 3);
@@ -60,7 +62,7 @@ class VotePaperTest {
     assertTrue(subject.granted(B));
   }
 
-  /** 3.8: so that it does not vote twice in a term, not after a restart either. */
+  /** 3.8: a server must not vote twice in a term, even after a restart. */
   @Test
   void aVoteIsRememberedAfterARestart() {
     Subject subject = Subject.fresh();
@@ -71,7 +73,7 @@ class VotePaperTest {
     assertFalse(subject.granted(C));
   }
 
-  /** 3.8: the vote that the crash undid was not sent. */
+  /** 3.8: this is safe because the vote that the crash erased was never sent. */
   @Test
   void aVoteThatWasNotDurableIsGivenAgain() {
     Subject subject = Subject.fresh().slowDisk();
@@ -85,7 +87,7 @@ class VotePaperTest {
     assertTrue(subject.sent(B, Message.VoteReply.class).isEmpty());
   }
 
-  /** 3.8: messages that wait for the disk are dropped in a later term. */
+  /** 3.8: messages that are waiting for the disk are dropped when the term changes. */
   @Test
   void aVoteOfAnEarlierTermIsNotSent() {
     Subject subject = Subject.fresh().slowDisk();
@@ -106,7 +108,7 @@ class VotePaperTest {
     assertEquals(RoleName.FOLLOWER, subject.role());
   }
 
-  /** Figure 3.1, Followers: else refused candidates could prevent an election. */
+  /** Figure 3.1, Followers: otherwise refused candidates could prevent an election. */
   @Test
   void aRefusedVoteDoesNotRestartTheElectionTimeout() {
     Subject subject = Subject.of(3, 3, 1, 3);
@@ -131,7 +133,7 @@ class VotePaperTest {
     assertTrue(subject.granted(C));
   }
 
-  /** 4.2.3: the same for the leader itself. */
+  /** 4.2.3: a leader with a quorum neither raises its term nor votes. */
   @Test
   void aCandidateCannotDisturbALeaderWithAQuorum() {
     Subject subject = Subject.leader(3, 1);

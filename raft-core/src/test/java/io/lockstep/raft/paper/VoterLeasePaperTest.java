@@ -42,7 +42,7 @@ class VoterLeasePaperTest {
     return membership(index, 1, OFF.withLease(leaseMillis));
   }
 
-  /** Passes time with messages of B, until the start of the node no longer matters. */
+  /** Advances time, with messages from B, until the voter's wait after its start is over. */
   private static void pastStart(Subject subject) {
     for (int i = 0; i < 40; i++) {
       subject.pass(50);
@@ -62,7 +62,7 @@ class VoterLeasePaperTest {
     return subject.lastSent(C, Message.PreVoteReply.class).granted();
   }
 
-  /** The other paper tests show the same without lease reads. */
+  /** The other paper tests cover this rule without lease reads. */
   @Test
   void aVoterElectsNobodyWhileALeaseMayHold() {
     Subject subject = follower(500);
@@ -109,7 +109,7 @@ class VoterLeasePaperTest {
     assertFalse(preVotes(subject));
   }
 
-  /** It may have answered a leader just before its restart. */
+  /** The voter may have answered a leader just before its restart. */
   @Test
   void aRestartedVoterElectsNobodyForAMaximumElectionTimeout() {
     Subject subject = follower(500);
@@ -132,7 +132,7 @@ class VoterLeasePaperTest {
     assertFalse(votes(subject, false));
   }
 
-  /** It may have answered a leader that was removed since. */
+  /** The voter may have answered a leader that has since been removed. */
   @Test
   void aRestartedLoneVoterWaitsToo() {
     Subject subject = Subject.of(1, 0);
@@ -155,7 +155,7 @@ class VoterLeasePaperTest {
     assertEquals(RoleName.CANDIDATE, target.role());
   }
 
-  /** The answer to the message with that entry renews the lease. */
+  /** The voter's answer to the message with the lease entry already renews the lease. */
   @Test
   void theLeaseCountsOnceItsEntryIsAppended() {
     Subject subject = follower(0);
@@ -164,7 +164,7 @@ class VoterLeasePaperTest {
     assertFalse(preVotes(subject));
   }
 
-  /** A leader without the entry that ends it may still hold it. */
+  /** A leader that lacks the entry that ends the lease may still hold the lease. */
   @Test
   void aLeaseCountsUntilItsEndIsCommitted() {
     Subject subject = follower(800);

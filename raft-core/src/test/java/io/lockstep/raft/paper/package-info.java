@@ -1,6 +1,6 @@
 /**
- * What one node does, a rule at a time: most are sentences of the Raft thesis. Its peers are played
- * by the tests.
+ * Tests a single node, one rule at a time. Most rules are sentences of the Raft thesis. The tests
+ * play the node's peers.
  */
 @NullMarked
 package io.lockstep.raft.paper;

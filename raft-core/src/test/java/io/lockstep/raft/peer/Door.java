@@ -28,7 +28,7 @@ public final class Door {
   }
 
   /** Whether this node may send messages to {@code listener}. */
-  @SuppressWarnings("ReferenceEquality") // Each change makes another roster.
+  @SuppressWarnings("ReferenceEquality") // Each change creates a new roster.
   public boolean opens(Door listener) {
     Verdict before = known.get(listener);
     if (before == null

@@ -141,7 +141,7 @@ class FirstStartOverSocketsTest {
     assertEquals(CLUSTER, one.transport.identity().cluster());
   }
 
-  /** It has no peers to probe, but the members keep dialing it. */
+  /** The founder has no peers to probe, but the members of the existing cluster keep dialing it. */
   @Test
   void aSingleFounderIsVetoedByMembersOfAnExistingCluster() {
     nodes.add(TestNode.started(vertx, Members.member(N2, 1, 2, 3), ports));

@@ -56,7 +56,8 @@ class FrameTest {
       reader.feed(Buffer.buffer(damaged));
       RejectionReason found = null;
       try {
-        // A length that became greater waits for more bytes; whatever comes, the checksum is wrong.
+        // If the flip increased the length, the reader waits for more bytes. The checksum then
+        // fails for any bytes that follow.
         assertNull(reader.next(), "bit " + bit);
         reader.feed(Buffer.buffer(new byte[64]));
         reader.next();

@@ -26,21 +26,22 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A TCP proxy to put between two nodes, or a client and a node: it cuts, holds, delays and loses
- * what passes, each way by itself. As a node sends to a peer on its own connection only, a proxy in
- * one node's {@code --cluster} list stands in one direction of the two nodes' talk. All methods may
- * be called from any thread.
+ * A TCP proxy between two nodes, or between a client and a node. It can cut connections, and hold,
+ * delay or lose data in each direction separately. A node sends to a peer only on the connection
+ * that it dialed, so a proxy in one node's {@code --cluster} list affects only that node's messages
+ * to the peer. Thread-safe.
  *
- * <p>Over TCP no byte of a connection is lost, doubled or overtaken: loss shows as bytes that come
- * later, all behind them waiting ({@link #lose}). What can be doubled or overtaken are connections:
- * one whose dialer has given it up delivers its last bytes after its successor's ({@link #strand}),
- * and all that one said is said again on another ({@link #replay}).
+ * <p>TCP never loses, duplicates or reorders bytes within a connection. Packet loss only delays
+ * some bytes and all bytes after them ({@link #lose}). Whole connections, however, can be reordered
+ * or duplicated. An abandoned connection can deliver its last bytes after those of a newer one
+ * ({@link #strand}), and the bytes of one connection can be sent again on another
+ * ({@link #replay}).
  */
 public final class LinkProxy implements AutoCloseable {
   private static final int PIECES_MAX = 256;
   private static final int BEGINNING_BYTES_MAX = 256 << 10;
 
-  /** The first time after which TCP sends again what nobody acknowledged; it doubles (RFC 6298). */
+  /** The initial retransmission timeout of TCP. It doubles with each attempt (RFC 6298). */
   private static final int RESEND_MILLIS = 200;
 
   private static final int RESENDS_MAX = 4;
@@ -51,7 +52,7 @@ public final class LinkProxy implements AutoCloseable {
   private final Map<Way, Valve> valves = new EnumMap<>(Way.class);
   private volatile boolean cut;
 
-  /** What was read at once, empty at the end of the stream, and when it may go on. */
+  /** The bytes of one read, empty at the end of the stream, and the time to forward them. */
   private record Piece(byte[] bytes, long dueNanos) {}
 
   /** One connection through the proxy. */
@@ -76,11 +77,11 @@ public final class LinkProxy implements AutoCloseable {
     }
   }
 
-  /** Which way bytes go. */
+  /** The direction of the data. */
   public enum Way {
-    /** From who dialed to the target. */
+    /** From the dialer to the target. */
     TO_TARGET,
-    /** From the target to who dialed. */
+    /** From the target to the dialer. */
     FROM_TARGET
   }
 
@@ -101,23 +102,23 @@ public final class LinkProxy implements AutoCloseable {
   }
 
   /**
-   * A proxy on a free port, before a target on loopback that need not be there yet. A port that was
-   * free may not be for a moment: a process that is started just then inherits the socket by which
-   * that was found out.
+   * Creates a proxy on a free port for a loopback target, which need not be listening yet. Retries
+   * if the port is taken: a child process that starts at that moment can briefly inherit the socket
+   * that probed the port.
    */
   public static LinkProxy to(int targetPort) {
     while (true) {
       try {
         return new LinkProxy(Ports.free(), targetPort);
       } catch (BindException taken) {
-        // The next one is tried; there is an end of them.
+        // Try the next port. The number of ports is finite.
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
     }
   }
 
-  /** Where to dial instead of the target. */
+  /** The port to dial instead of the target's. */
   public int port() {
     return server.getLocalPort();
   }
@@ -128,45 +129,45 @@ public final class LinkProxy implements AutoCloseable {
     resetAll();
   }
 
-  /** Resets all connections; new ones pass. */
+  /** Resets all open connections. New connections are still accepted. */
   public void reset() {
     resetAll();
   }
 
-  /** Drops the bytes of both directions without closing connections, like a cut cable. */
+  /** Holds back the bytes of both directions without closing connections, like a cut cable. */
   public void hold() {
     for (Way way : Way.values()) {
       hold(way);
     }
   }
 
-  /** Drops the bytes of one direction without closing connections. */
+  /** Holds back the bytes of one direction without closing connections. */
   public void hold(Way way) {
     valve(way).set(true, 0, 0, 0);
   }
 
-  /** Every piece that goes this way arrives later by a random time; order is kept. */
+  /** Delays each piece in this direction by a random time, without reordering. */
   public void delay(Way way, long millisMin, long millisMax) {
     valve(way).set(false, millisMin, millisMax, 0);
   }
 
   /**
-   * Of what goes this way so many percent are lost, and arrive when TCP has sent them again; what
-   * is behind them waits.
+   * Simulates the loss of {@code percent} percent of the pieces in this direction. A lost piece
+   * arrives after TCP's retransmission timeout, and later pieces wait for it.
    */
   public void lose(Way way, int percent) {
     valve(way).set(false, 0, 0, percent);
   }
 
-  /** On each connection no more than so many bytes a second go this way, until {@link #heal}. */
+  /** Limits each connection to {@code bytesPerSecond} in this direction, until {@link #heal}. */
   public void narrow(Way way, int bytesPerSecond) {
     valve(way).narrow(bytesPerSecond);
   }
 
   /**
-   * Resets every connection at its dialer's side only. What the dialer had sent and the proxy still
-   * holds reaches the target on {@link #release}, after what came by newer connections: so {@link
-   * #hold} a while before, and {@link #heal} after.
+   * Resets every connection on the dialer's side only. The bytes that the proxy still holds reach
+   * the target on {@link #release}, after the bytes of newer connections. Call {@link #hold} some
+   * time before this method, and {@link #heal} after it.
    */
   public void strand() {
     for (Link link : links) {
@@ -175,7 +176,7 @@ public final class LinkProxy implements AutoCloseable {
     }
   }
 
-  /** Delivers the last bytes of stranded connections, then ends these. */
+  /** Delivers the last bytes of stranded connections, then closes them. */
   public void release() {
     for (Link link : links) {
       if (link.stranded) {
@@ -185,8 +186,8 @@ public final class LinkProxy implements AutoCloseable {
   }
 
   /**
-   * Says to the target on new connections what was said on each open one since its beginning;
-   * returns how many there were. The target should not care.
+   * Resends the bytes of each open connection, from its beginning, to the target on a new
+   * connection. Returns the number of connections. The replay should have no effect on the target.
    */
   public int replay() throws IOException {
     int replayed = 0;
@@ -198,14 +199,14 @@ public final class LinkProxy implements AutoCloseable {
         again.setSoTimeout(2_000);
         again.getInputStream().readAllBytes();
       } catch (SocketException | SocketTimeoutException refused) {
-        // The target hung up in the middle of it, or says nothing: both are its right.
+        // The target may close the connection early or send no answer.
       }
       replayed++;
     }
     return replayed;
   }
 
-  /** All passes again, at once; what was held goes on. */
+  /** Ends all faults immediately and forwards the bytes that were held. */
   public void heal() {
     cut = false;
     for (Way way : Way.values()) {
@@ -213,12 +214,12 @@ public final class LinkProxy implements AutoCloseable {
     }
   }
 
-  /** Pieces that came from dialers and have not gone on to the target. */
+  /** The number of pieces received from dialers and not yet forwarded to the target. */
   public int waiting() {
     return links.stream().mapToInt(link -> link.waiting.get()).sum();
   }
 
-  /** Open connections. */
+  /** The number of open connections. */
   public int connections() {
     return links.size();
   }
@@ -273,7 +274,7 @@ public final class LinkProxy implements AutoCloseable {
     Thread.ofVirtual().start(() -> pump(link, Way.FROM_TARGET));
   }
 
-  /** Reads ahead of the writer, so that a delay does not narrow the link. */
+  /** Reads ahead of the writer, so that a delay does not reduce the bandwidth. */
   private void pump(Link link, Way way) {
     Socket from = way == Way.TO_TARGET ? link.dialer : link.target;
     BlockingQueue<Piece> under = new ArrayBlockingQueue<>(PIECES_MAX);
@@ -300,7 +301,10 @@ public final class LinkProxy implements AutoCloseable {
     }
   }
 
-  /** The writer of a stranded connection still has to write what it holds, and the end of it. */
+  /**
+   * Resets a broken connection. If it is stranded, lets its writer deliver the queued bytes and the
+   * end of the stream instead.
+   */
   private void broken(BlockingQueue<Piece> under, Link link, Thread writer) {
     if (link.stranded && under.offer(new Piece(new byte[0], System.nanoTime()))) {
       return;
@@ -324,7 +328,7 @@ public final class LinkProxy implements AutoCloseable {
       pass(link, way, piece);
       to.shutdownOutput();
     } catch (IOException broken) {
-      // Answers to a dialer that has gone are nothing to a stranded connection.
+      // A stranded connection survives a failure to write to its dialer, which is gone.
       if (!link.stranded || way == Way.TO_TARGET) {
         reset(link);
       }
@@ -364,14 +368,17 @@ public final class LinkProxy implements AutoCloseable {
     reset(link.target);
   }
 
-  /** Closes with a reset, as a crashed process does, unless all was sent and the end was said. */
+  /**
+   * Closes with a TCP reset, like a crashed process, unless all data and the end of the stream were
+   * sent.
+   */
   private static void reset(Socket socket) {
     try {
       if (!socket.isOutputShutdown()) {
         socket.setSoLinger(true, 0);
       }
     } catch (IOException alreadyGone) {
-      // Then it is closed all the same.
+      // The socket is closed anyway.
     }
     close(socket);
   }
@@ -384,9 +391,12 @@ public final class LinkProxy implements AutoCloseable {
     }
   }
 
-  /** What bytes of one way go through. */
+  /** Applies the faults of one direction. */
   private static final class Valve {
-    /** A thread that wakes up late makes up for it: else a busy machine would narrow the link. */
+    /**
+     * The most time that a thread may catch up after waking late. Without this, a busy machine
+     * would reduce the bandwidth.
+     */
     private static final long LATE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -427,7 +437,7 @@ public final class LinkProxy implements AutoCloseable {
       }
     }
 
-    /** Returns when so many bytes have come through; nothing more is read before. */
+    /** Blocks the reader until the bandwidth limit allows {@code bytes} more bytes. */
     void squeeze(int bytes) throws InterruptedException {
       lock.lockInterruptibly();
       try {
@@ -444,7 +454,7 @@ public final class LinkProxy implements AutoCloseable {
       }
     }
 
-    /** When a piece that arrives now may go on, at the earliest. */
+    /** Returns the earliest time to forward a piece that arrives now. */
     long due() {
       lock.lock();
       try {
@@ -455,7 +465,7 @@ public final class LinkProxy implements AutoCloseable {
       }
     }
 
-    /** How long it takes until a piece comes through, after as many losses as chance wills. */
+    /** Returns the delay in milliseconds that a random number of retransmissions causes. */
     private long resends() {
       long late = 0;
       long next = RESEND_MILLIS;
@@ -466,7 +476,7 @@ public final class LinkProxy implements AutoCloseable {
       return late;
     }
 
-    /** Returns when a piece may go on. */
+    /** Blocks until a piece may be forwarded. */
     void pass(long dueNanos) throws InterruptedException {
       lock.lockInterruptibly();
       try {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Faults between two nodes: a proxy in the direction from n1 to n2 only. */
+/** Tests faults between two nodes, with a proxy only in the direction from n1 to n2. */
 @OverSockets
 class LinkProxyTest {
   private Vertx vertx;

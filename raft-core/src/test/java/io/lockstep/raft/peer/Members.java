@@ -20,7 +20,7 @@ final class Members {
     return new StorageId(String.format("%032x", number));
   }
 
-  /** The directories of n1, n2, ... in the order given. */
+  /** Assigns the storage ids {@code numbers} to n1, n2, ... in order. */
   static SortedMap<NodeId, StorageId> storages(int... numbers) {
     TreeMap<NodeId, StorageId> storages = new TreeMap<>();
     for (int i = 0; i < numbers.length; i++) {

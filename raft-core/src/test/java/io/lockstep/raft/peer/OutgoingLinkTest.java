@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Other processes at the address of a peer. */
+/** Tests a link that finds another process at the address of its peer. */
 @OverSockets
 class OutgoingLinkTest {
   private static final Identity OWN = member(N1, 1, 2);

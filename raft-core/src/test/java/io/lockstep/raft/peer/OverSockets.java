@@ -8,9 +8,9 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Marks test classes that mostly wait for timeouts of real connections. They run in parallel to
- * other classes, but one after the other from the beginning, so that only one needs the processor
- * in time.
+ * Marks test classes that mostly wait for timeouts of real connections. They run in parallel with
+ * other classes. Among themselves they run sequentially, from the start of the test run, so that
+ * only one of them depends on timely scheduling.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

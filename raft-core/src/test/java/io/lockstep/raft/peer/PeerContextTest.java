@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When a node tells a peer that it is not a member. */
+/** Tests when a node rejects a peer as not being a member. */
 class PeerContextTest {
   private static Vertx vertx;
   private final SortedMap<NodeId, Integer> ports = new TreeMap<>();
@@ -49,8 +49,8 @@ class PeerContextTest {
   }
 
   /**
-   * The reason for rejecting a member with this id and storage id, which a later entry may have
-   * added.
+   * Returns the reason for rejecting a peer with this id and storage id, or null. A later log entry
+   * may have added that peer as a member.
    */
   private @Nullable RejectionReason says(NodeId id, int directory) {
     Identity first = own.identity();

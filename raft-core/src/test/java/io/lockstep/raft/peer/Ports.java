@@ -15,7 +15,7 @@ public final class Ports {
   private static final int FIRST = 10_000;
   private static final int COUNT = 20_000;
 
-  /** Processes that run at the same time begin with distant ports (golden section). */
+  /** Spreads the first ports of concurrent processes far apart (golden ratio). */
   private static final int STRIDE = 12_361;
 
   private static final AtomicInteger NEXT =
@@ -34,7 +34,10 @@ public final class Ports {
     throw new IllegalStateException("no free port");
   }
 
-  /** The first of {@code count} free ports in a row. The ports from 100 above it are free too. */
+  /**
+   * Returns the first of {@code count} consecutive free ports. The ports that are 100 higher are
+   * free too.
+   */
   public static int freeWithPeers(int count) {
     while (true) {
       int first = FIRST + Math.floorMod(NEXT.getAndAdd(100 + count), COUNT);

@@ -96,7 +96,8 @@ class SnapshotIntruderTest {
   }
 
   /**
-   * After two valid frames, the attack closes the connection for this reason and leaves no data.
+   * Sends two valid frames and then the attack. Checks that the connection is closed for
+   * {@code reason} and that no data remains.
    */
   private void assertEnds(RejectionReason reason, Attack attack) throws Exception {
     long before = node.refused(reason);
@@ -116,12 +117,12 @@ class SnapshotIntruderTest {
   private static void awaitClosed(RawPeer peer) {
     try {
       while (peer.receive() != null) {
-        // What was on its way.
+        // Discard the frames that were still in flight.
       }
     } catch (SocketTimeoutException e) {
       throw new AssertionError(e);
     } catch (IOException reset) {
-      // Closed, too.
+      // This also means that the connection is closed.
     }
   }
 
@@ -288,10 +289,13 @@ class SnapshotIntruderTest {
     assertAGoodOneComesIn();
   }
 
-  /** A receiver that answers the snapshot after a frame of this kind. */
+  /**
+   * Acts as a receiver that runs {@code answer} after a frame of kind {@code after}. Checks that
+   * the snapshot is reported as not delivered.
+   */
   private void assertNotDelivered(RejectionReason reason, FrameKind after, Consumer<RawPeer> answer)
       throws Exception {
-    // So much that it is not all sent before it is asked for.
+    // Use enough chunks that the sender cannot finish before the receiver answers.
     int chunks = after == FrameKind.SNAPSHOT ? 3000 : 3;
     long before = node.refused(reason);
     try (ServerSocket server = RawPeer.listen(ports.get(N2))) {

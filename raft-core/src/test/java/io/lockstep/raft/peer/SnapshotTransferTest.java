@@ -160,9 +160,8 @@ class SnapshotTransferTest {
       int notStored = i + 1;
       until(
           () -> {
-            // Told SNAPSHOT_IN_PROGRESS while the one before is still being dropped, which is no
-            // refusal of its
-            // own.
+            // Retry: the receiver answers SNAPSHOT_IN_PROGRESS while it still discards the previous
+            // snapshot, and that is not the refusal under test.
             assertFalse(outcome(send(sender, 7, new Source(30, 100_000, -1))));
             return receiver.refused(RejectionReason.NOT_STORED) == notStored;
           });
@@ -175,7 +174,7 @@ class SnapshotTransferTest {
 
   @Test
   void messagesPassWhileASnapshotIsStuck() throws Exception {
-    // Without the proxy, which holds a lot itself.
+    // Bypass the proxy, which buffers a lot of data itself.
     TestNode third = start(N3, TestNode.CALM);
     third.awaitConnected(N1);
     receiver.awaitConnected(N3);
@@ -280,7 +279,7 @@ class SnapshotTransferTest {
 
   @Test
   void theSenderWaitsForASlowReceiver() throws Exception {
-    // Without the proxy, which holds a lot itself.
+    // Bypass the proxy, which buffers a lot of data itself.
     TestNode third = start(N3, TestNode.FAST);
     receiver.snapshots.gate = new CountDownLatch(1);
     Source source = new Source(300, ChunkSink.CHUNK_BYTES_MAX, -1);

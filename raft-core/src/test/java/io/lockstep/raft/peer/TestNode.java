@@ -190,7 +190,7 @@ final class TestNode implements Receiver, AutoCloseable {
       closed = true;
       get(transport.close());
       snapshots.files.shutdown();
-      // The kernel lets go of the port when the loop next looks at its channels.
+      // The port is released only when the event loop next polls its channels.
       until(() -> Ports.isFree(port));
     }
   }

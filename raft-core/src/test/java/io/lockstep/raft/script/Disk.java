@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log, the hard state and the snapshots of one node, in memory. What was handed over is pending
- * until it is flushed; a crash keeps what was flushed and loses the rest, or keeps a part of it.
+ * The log, the hard state and the snapshots of one node, in memory. Writes are pending until they
+ * are flushed. A crash keeps all flushed writes and loses some or all pending ones.
  */
 public final class Disk {
   private final List<Entry> entries = new ArrayList<>();
@@ -26,7 +26,7 @@ public final class Disk {
   private boolean repairing;
   private @Nullable String joinedAs;
 
-  /** A snapshot: the state is the entries that made it. */
+  /** A snapshot. Its state is the list of applied entries. */
   public record Stored(SnapshotMeta meta, List<Entry> state) {}
 
   public void add(Effect operation) {
@@ -41,7 +41,7 @@ public final class Disk {
     return hardState;
   }
 
-  /** The place before the first entry. */
+  /** The id of the entry before the first one in the log. */
   public EntryId start() {
     return start;
   }
@@ -54,12 +54,12 @@ public final class Disk {
     return snapshot;
   }
 
-  /** A snapshot of this node's own state; durable at once. */
+  /** Saves a snapshot of this node's own state. It is durable immediately. */
   public void save(Stored taken) {
     snapshot = taken;
   }
 
-  /** A snapshot from another node; durable, and not installed. */
+  /** Stores a snapshot from another node durably, without installing it. */
   public void receive(Stored incoming) {
     received = incoming;
   }
@@ -79,14 +79,14 @@ public final class Disk {
     return flush(Integer.MAX_VALUE);
   }
 
-  /** Power goes: of what is pending the first {@code survivors} operations made it to the disk. */
+  /** Simulates a power cut. Only the first {@code survivors} pending operations reach the disk. */
   public void crash(int survivors) {
     flush(survivors);
     pending.clear();
     received = null;
   }
 
-  /** As {@link #crash}, in the middle of the next operation, if that is an installation. */
+  /** Like {@link #crash}, but if the next operation installs a snapshot, it is left half done. */
   public void crashWithin(int survivors) {
     flush(survivors);
     if (pending.peek() instanceof Effect.RestoreSnapshot) {
@@ -99,7 +99,7 @@ public final class Disk {
     return recovered(Integer.MAX_VALUE);
   }
 
-  /** What a start finds, with a tail of at most {@code tailMax} entries. */
+  /** Returns the log that a start recovers, with a tail of at most {@code tailMax} entries. */
   public RecoveredLog recovered(int tailMax) {
     Stored newest = snapshot;
     if (newest != null && !holds(newest.meta().last())) {
@@ -119,13 +119,16 @@ public final class Disk {
     return repairing ? found.underRepair() : found;
   }
 
-  /** Rot: what follows the first {@code kept} entries is gone, and a start has marked that. */
+  /**
+   * Simulates corruption: drops all but the first {@code kept} entries and marks the log for
+   * repair.
+   */
   public void loseAfter(int kept) {
     entries.subList(Math.min(kept, entries.size()), entries.size()).clear();
     repairing = true;
   }
 
-  /** Rot took it all: log and snapshot. */
+  /** Simulates corruption that destroys both the log and the snapshot. */
   public void loseAll() {
     snapshot = null;
     reset(EntryId.NONE);
@@ -136,19 +139,21 @@ public final class Disk {
     return repairing;
   }
 
-  /** A cluster took this disk's directory in, with this storage id. */
+  /** Records that this directory joined a cluster with the given storage id. */
   public void joinedAs(String storage) {
     joinedAs = storage;
   }
 
-  /** Puts a state there, as of an earlier life. */
+  /** Sets the contents of the disk, as if an earlier run had written them. */
   public void preset(HardState state, List<Entry> log) {
     hardState = state;
     entries.clear();
     entries.addAll(log);
   }
 
-  /** The same, with a snapshot of {@code state} and a log that goes on after {@code start}. */
+  /**
+   * Sets the contents of the disk to a snapshot and a log that continues after {@code logStart}.
+   */
   public void preset(HardState hard, Stored taken, EntryId logStart, List<Entry> log) {
     preset(hard, log);
     snapshot = taken;

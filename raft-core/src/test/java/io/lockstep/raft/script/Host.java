@@ -21,8 +21,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One core and what surrounds it: a {@link Disk}, a state machine that keeps what it applied, and
- * the lists of what was sent and completed. Nothing happens by itself.
+ * One core and its environment: a {@link Disk}, a state machine that records the applied entries,
+ * and lists of sent messages and completed requests. The caller drives every step.
  */
 public final class Host {
   private final NodeId id;
@@ -88,13 +88,13 @@ public final class Host {
     core = factory.create(start);
   }
 
-  /** Power goes; see {@link Disk#crash}. */
+  /** Simulates a power cut; see {@link Disk#crash}. */
   public void crash(int survivors) {
     disk.crash(survivors);
     forget();
   }
 
-  /** The same; see {@link Disk#crashWithin}. */
+  /** Simulates a power cut during an operation; see {@link Disk#crashWithin}. */
   public void crashWithin(int survivors) {
     disk.crashWithin(survivors);
     forget();
@@ -109,12 +109,12 @@ public final class Host {
     applied.clear();
   }
 
-  /** From the next start on the core is given at most so many entries of its log. */
+  /** Limits the number of log entries that the core receives at later starts. */
   public void tailMax(int entries) {
     tailMax = entries;
   }
 
-  /** What the state machine reports as due from now on. */
+  /** Sets the due time that the state machine reports from now on. */
   public void nextDue(long clusterMillis) {
     nextDueMillis = clusterMillis;
   }
@@ -153,7 +153,7 @@ public final class Host {
     return effects;
   }
 
-  /** What was applied before is finished; then the state is that of the snapshot. */
+  /** Finishes the pending applies, then replaces the state with that of the snapshot. */
   private void restoreState(long nowNanos) {
     applyAll(nowNanos);
     Disk.Stored snapshot = Objects.requireNonNull(disk.snapshot());
@@ -162,7 +162,7 @@ public final class Host {
     restoring = false;
   }
 
-  /** Takes a snapshot of what is applied; it is durable at once. */
+  /** Takes a snapshot of the applied state. It is durable immediately. */
   public List<Effect> takeSnapshot(long nowNanos, boolean tight) {
     Entry last = applied.getLast();
     List<Entry> changes = RecoveredLog.membershipsOf(applied);
@@ -173,7 +173,7 @@ public final class Host {
     return step(nowNanos, new Input.SnapshotStored(meta, tight));
   }
 
-  /** A snapshot from another node came in whole; false if it is refused. */
+  /** Delivers a complete snapshot from another node. Returns false if it is refused. */
   public boolean receiveSnapshot(long nowNanos, NodeId from, long term, Disk.Stored snapshot) {
     if (restoring) {
       return false;
@@ -183,7 +183,7 @@ public final class Host {
     return true;
   }
 
-  /** The wishes to send a snapshot since the last call. */
+  /** Returns the requests to send a snapshot since the last call. */
   public List<Effect.SendSnapshot> takeSending() {
     List<Effect.SendSnapshot> taken = List.copyOf(sending);
     sending.clear();
@@ -204,7 +204,7 @@ public final class Host {
     }
   }
 
-  /** Applies what was handed on, batch by batch. */
+  /** Applies all pending batches, one at a time. */
   public void applyAll(long nowNanos) {
     while (applyNext(nowNanos)) {}
   }
@@ -225,21 +225,21 @@ public final class Host {
     return true;
   }
 
-  /** What was sent since the last call. */
+  /** Returns the messages sent since the last call. */
   public List<Effect.Send> takeSent() {
     List<Effect.Send> taken = List.copyOf(sent);
     sent.clear();
     return taken;
   }
 
-  /** What became of membership changes since the last call. */
+  /** Returns the outcomes of membership changes since the last call. */
   public List<Effect.ChangeAnswered> takeChanges() {
     List<Effect.ChangeAnswered> taken = List.copyOf(changes);
     changes.clear();
     return taken;
   }
 
-  /** What was completed since the last call. */
+  /** Returns the requests completed since the last call. */
   public List<Effect.Complete> takeCompleted() {
     List<Effect.Complete> taken = List.copyOf(completed);
     completed.clear();

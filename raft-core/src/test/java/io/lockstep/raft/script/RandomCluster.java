@@ -23,8 +23,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Several cores over a network that loses, delays, repeats and reorders, with crashes, pauses, slow
- * disks and cut links, all from one seed; and what must hold all the time.
+ * Runs several cores and checks their invariants throughout. The network loses, delays, duplicates
+ * and reorders messages, and there are crashes, pauses, slow disks and cut links. One seed
+ * determines the whole run.
  */
 final class RandomCluster {
   private static final long MILLI = 1_000_000;
@@ -97,7 +98,7 @@ final class RandomCluster {
     return compactions;
   }
 
-  /** How often a disk lost what was on it. */
+  /** The number of times that a disk lost data. */
   int rotted() {
     return rotted;
   }
@@ -106,7 +107,7 @@ final class RandomCluster {
     return installed;
   }
 
-  /** Runs all operations among faults, then heals and demands progress. */
+  /** Runs all operations with faults, then ends the faults and checks for progress. */
   void run() {
     for (int i = 0; i < hosts.size(); i++) {
       hosts.get(i).start(now);
@@ -220,7 +221,10 @@ final class RandomCluster {
     compactions += effect instanceof Effect.CompactLog ? 1 : 0;
   }
 
-  /** On a way of its own: slow, and it may break off, or the news of its arrival get lost. */
+  /**
+   * Sends a snapshot over a separate, slow connection. The transfer may fail, and its
+   * acknowledgement may be lost.
+   */
   private void send(int from, Effect.SendSnapshot send) {
     Disk.Stored snapshot = Objects.requireNonNull(hosts.get(from).disk().snapshot());
     int to = indexOf(send.to());
@@ -275,7 +279,7 @@ final class RandomCluster {
     }
   }
 
-  /** While it is down its disk loses what is on it, from some entry on or altogether. */
+  /** Erases the disk of a stopped node, either from a random entry on or completely. */
   private void rot(Host host) {
     boolean spared = !rots || hosts.stream().anyMatch(each -> each.disk().repairing());
     if (spared || rot.nextInt(4) > 0) {

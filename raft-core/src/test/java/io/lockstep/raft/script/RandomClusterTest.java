@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.raft.core.RaftCore;
 import org.junit.jupiter.api.Test;
 
-/** Safety among faults and progress after them, for many seeds. */
+/** Tests safety during faults and progress after them, with many seeds. */
 class RandomClusterTest {
   @Test
   void staysSafeAndGoesOn() {

@@ -15,7 +15,7 @@ import io.lockstep.raft.codec.MembershipCodec;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** How transcripts write messages, effects and states. */
+/** Formats messages, effects and states for transcripts. */
 final class Show {
   private Show() {}
 
@@ -116,7 +116,7 @@ final class Show {
     return id(entry.id()) + payload;
   }
 
-  /** Voters, those of both sets while joint, and learners, as {@code [a b]+[a b c] learners d}. */
+  /** Formats the voters (both sets if joint) and learners, as {@code [a b]+[a b c] learners d}. */
   static String membership(Membership membership) {
     String joint = membership.joint() ? "+" + names(membership.outgoing()) : "";
     String learners =

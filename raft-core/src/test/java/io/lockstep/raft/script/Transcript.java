@@ -24,39 +24,40 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Plays a script over a cluster and writes what happens. In a script, lines that begin with {@code
- * >} are commands, those with {@code #} remarks; all others are what the command above printed.
+ * Runs a script on a cluster and records the output. In a script, lines that begin with {@code >}
+ * are commands and lines that begin with {@code #} are comments. All other lines are the output of
+ * the preceding command.
  *
  * <pre>
- *   cluster a b c          makes the nodes, not started
- *   preset a 3 1 1 2       of an earlier life: term 3, entries of terms 1, 1 and 2
+ *   cluster a b c          creates the nodes without starting them
+ *   preset a 3 1 1 2       fills a's disk: term 3, entries of terms 1, 1 and 2
  *   start a b c            starts nodes
- *   timeout a              time passes, for a alone, until it asks for votes
- *   pass 100               time passes for all, with a tick every 10 ms
- *   live 100               the same, and all that follows from it happens
- *   run                    messages, disks and state machines work until all is quiet
+ *   timeout a              advances time for a only, until it asks for votes
+ *   pass 100               advances time for all nodes, with a tick every 10 ms
+ *   live 100               like pass, and also processes all resulting work
+ *   run                    runs the network, disks and state machines until all are idle
  *   deliver a b            the oldest message from a to b arrives
- *   lose a b               the oldest message from a to b does not
- *   repeat a b             the oldest message from a to b arrives and stays on its way
- *   cut a, join a          nothing from or to a arrives from now on, and again
- *   part a b               nothing between a and b arrives from now on; until join of one of them
- *   disk a                 what a has asked of its disk is done, but for applying
+ *   lose a b               the oldest message from a to b is lost
+ *   repeat a b             the oldest message from a to b arrives, and a copy stays queued
+ *   cut a, join a          disconnects a from all nodes, or reconnects it
+ *   part a b               disconnects a from b until a join of either one
+ *   disk a                 completes a's pending disk operations without applying entries
  *   propose a x y          proposes commands under the next tickets
  *   read a                 reads under the next ticket
  *   transfer a b           a hands leadership to b
  *   snapshot a             a takes a snapshot of what it has applied and compacts its log
  *   carry a b              the snapshot that a sends to b arrives, and a learns that
- *   fail a b               it does not
- *   joiner d               makes a node that is no member yet, not started
- *   add a d, observe a d   a takes d in: as a voter to come, or to stay a learner
- *   promote a d, remove a d   a makes a voter of d, lets d go
- *   lease a on, lease a off   a has reads served by the leader's lease, or no longer
+ *   fail a b               the snapshot that a sends to b fails to arrive
+ *   joiner d               creates a node that is not a member yet, without starting it
+ *   add a d, observe a d   a adds d as a future voter, or as a permanent learner
+ *   promote a d, remove a d   a promotes d to voter, or removes d
+ *   lease a on, lease a off   a switches lease reads on or off
  *   gone a b               a learns that b's process has ended
- *   members                one line a node: what it goes by
- *   crash a                a stops, and what is not on its disk is lost
- *   rot a 3                what a has on its disk after its third entry is lost, and marked so
- *   status                 one line a node
- *   quiet ...              any of these, without what it prints
+ *   members                prints the membership that each node uses
+ *   crash a                a stops and loses its unflushed writes
+ *   rot a 3                a loses the entries after its third and is marked for repair
+ *   status                 prints the status of each node
+ *   quiet ...              runs any of these commands without output
  * </pre>
  */
 final class Transcript {
@@ -79,7 +80,7 @@ final class Transcript {
     }
   }
 
-  /** The script with what its commands print now. */
+  /** Runs the script and returns it with the current output of its commands. */
   static String play(String script) {
     Transcript transcript = new Transcript();
     for (String line : script.lines().toList()) {
@@ -329,7 +330,7 @@ final class Transcript {
     parted.removeIf(pair -> pair.contains(name));
   }
 
-  /** What follows from a message is set in below it. */
+  /** Runs {@code action} with its output indented, to show the effects of a message below it. */
   private void indented(Runnable action) {
     int start = out.length();
     action.run();

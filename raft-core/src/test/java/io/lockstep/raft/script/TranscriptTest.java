@@ -13,8 +13,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * The transcripts tell what happens, and it happens so. After a wanted change run with {@code
- * -Draft.transcripts=rewrite} and read the difference.
+ * Checks that each transcript matches the actual behaviour. After an intended change, run with
+ * {@code -Draft.transcripts=rewrite} and review the diff.
  */
 class TranscriptTest {
   private static final Path TRANSCRIPTS = Path.of("src", "test", "resources", "transcripts");

@@ -1,4 +1,7 @@
-/** Cores with a disk, a state machine and a network in memory, driven by hand, script or chance. */
+/**
+ * Cores with an in-memory disk, state machine and network, driven by a test, a script or a random
+ * seed.
+ */
 @NullMarked
 package io.lockstep.raft.script;
 

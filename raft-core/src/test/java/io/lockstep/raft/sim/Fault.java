@@ -53,12 +53,12 @@ public enum Fault {
   LOST_DISK,
   /** Hundreds of concurrent writes exceed the queues. */
   OVERLOAD,
-  /** Lease reads are switched on and off, and faults occur on which leases depend. */
+  /** Lease reads are switched on and off, and faults that endanger leases occur. */
   LEASE_READS;
 
   /**
-   * Whether a separate stream decides if a run has this class, so that the other draws stay the
-   * same.
+   * Whether this class is enabled from a separate random stream, so that it does not affect the
+   * other random choices.
    */
   boolean isDrawnSeparately() {
     return this == ROT

@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The classes of fault of a run. Each class is drawn separately (swarm testing): a run with few
- * classes can reach states that a run with all classes never reaches.
+ * The fault classes of a run. Each class is enabled independently at random (swarm testing): a run
+ * with few classes can reach states that a run with all classes never reaches.
  *
  * @param faults the enabled classes
  */

@@ -7,7 +7,7 @@ import io.lockstep.raft.node.RaftNode;
 import java.util.List;
 
 /**
- * Switches lease reads on and off, and causes faults on which leases depend. While the leader has a
+ * Switches lease reads on and off, and causes faults that endanger leases. While the leader has a
  * lease or is about to get one, it is disconnected and reported as ended, or paused. Voters that
  * have just answered the leader crash and restart at once. Leadership is transferred just before
  * the leader is disconnected.
@@ -141,8 +141,8 @@ final class LeaseNemesis<R> {
   }
 
   /**
-   * Returns a random node. Without transfers to it, nodes with fast clocks would lead nearly
-   * always.
+   * Returns a random node as a transfer target. Without such transfers, nodes with fast clocks
+   * would nearly always lead.
    */
   private NodeId randomNode() {
     return cluster.node(chance.below(cluster.nodes().size())).id();

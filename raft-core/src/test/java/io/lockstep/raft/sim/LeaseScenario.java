@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Runs that test lease reads, for every seed. */
+/** A scenario that tests lease reads with every seed. */
 final class LeaseScenario implements Scenario {
   /**
-   * Clock rates may differ from true time by 30 %, far beyond the 10 % that two clocks may differ.
+   * Lets clocks deviate from true time by 30 %, far more than the 10 % allowed between two clocks.
    */
   static final int WRONG_DRIFT_PPM = 300_000;
 

@@ -11,9 +11,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that members are added, promoted, replaced and removed, sometimes from a leader that is
- * about to crash. Machines that were never members start with an empty disk. Removed members keep
- * running, and may join again with their data.
+ * Requests membership changes that add, promote, replace and remove members. Some requests go to a
+ * leader that is about to crash. Machines that were never members start with an empty disk. Removed
+ * members keep running, and may join again with their data.
  */
 final class MembershipNemesis<R> {
   private static final long GAP_NANOS = 250_000_000;
@@ -61,7 +61,7 @@ final class MembershipNemesis<R> {
 
   /**
    * Removes members whose data directory is lost, as an operator would. A change in progress can
-   * add such a member even after the time of faults.
+   * add such a member even after the faults have ended.
    */
   private void removeLost() {
     Membership committed = cluster.invariants().membership();

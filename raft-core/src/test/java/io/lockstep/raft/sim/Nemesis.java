@@ -72,7 +72,7 @@ final class Nemesis<R> {
     }
   }
 
-  /** Counts the messages of a new leader, which suffers its fault after some of them. */
+  /** Counts the messages of a new leader, so that its fault occurs after it has sent a few. */
   void sent(int from) {
     SimNode<R> leader = newLeader;
     if (leader != null && leader.index() == from && messagesLeft-- <= 0) {

@@ -35,7 +35,7 @@ final class NightRun {
   private long beginNanos;
   private volatile boolean over;
 
-  /** {@code scenarios} are one or two. */
+  /** Creates a run of one or two {@code scenarios}. */
   NightRun(List<Scenario> scenarios, int threads, long progressNanos, PrintStream out) {
     this.scenarios = scenarios;
     this.threads = threads;
@@ -49,7 +49,7 @@ final class NightRun {
     record Finished(int scenario, RunReport report, long nanos, @Nullable String described)
         implements WorkerEvent {}
 
-    /** A worker has no further runs. */
+    /** Signals that a worker has no further runs. */
     record Ended() implements WorkerEvent {}
   }
 

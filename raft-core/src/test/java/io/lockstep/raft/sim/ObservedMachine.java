@@ -20,7 +20,7 @@ final class ObservedMachine<R> implements StateMachine<R> {
   private final boolean compares;
   private long applied;
 
-  /** Compares the states of the nodes too if {@code compares} is set. */
+  /** Wraps {@code machine}. If {@code compares} is set, also compares the states of the nodes. */
   ObservedMachine(StateMachine<R> machine, RaftInvariants invariants, int node, boolean compares) {
     this.machine = machine;
     this.invariants = invariants;

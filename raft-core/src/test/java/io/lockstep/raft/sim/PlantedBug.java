@@ -33,7 +33,7 @@ public interface PlantedBug {
   }
 
   /**
-   * Whether the invariants compare the states of the nodes, and not only the replicas themselves.
+   * Whether the invariants compare the nodes' states, in addition to the replicas' own comparison.
    */
   default boolean statesObserved() {
     return true;

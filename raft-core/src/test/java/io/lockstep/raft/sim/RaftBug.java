@@ -134,7 +134,7 @@ public enum RaftBug implements PlantedBug {
     }
   },
 
-  /** A snapshot has the state of the time at which it is written, not at which it was taken. */
+  /** A snapshot contains the state from when it is written, instead of from when it was taken. */
   SNAPSHOT_OF_A_MOVING_STATE(5, "states are the same at the same index") {
     @Override
     public <R> StateMachine<R> stateMachine(StateMachine<R> real) {

@@ -21,8 +21,8 @@ class RaftBugTest {
   private static final int THREADS = 2;
 
   /**
-   * The number of seeds to try from the recorded one on, because code changes can change the run of
-   * a seed.
+   * The number of seeds to try, starting at the recorded one. A code change can alter the run of a
+   * seed.
    */
   private static final int SEEDS_MAX = 1_500;
 

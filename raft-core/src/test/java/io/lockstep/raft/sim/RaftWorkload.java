@@ -28,7 +28,7 @@ import java.util.Set;
 final class RaftWorkload implements Workload<Long> {
   private static final int FLOOD = 200;
 
-  /** The number of a client that never waits for an answer. */
+  /** The id of a client that never waits for an answer. */
   private static final int CROWD = -1;
 
   private final SimCluster<Long> cluster;
@@ -186,7 +186,8 @@ final class RaftWorkload implements Workload<Long> {
             private boolean done;
 
             /**
-             * Records the answer. Returns whether its process has ended, so that no client gets it.
+             * Marks the call as answered. Returns whether the node's process has ended, in which
+             * case the client does not receive the answer.
              */
             private boolean isFromEndedProcess() {
               if (done) {

@@ -3,8 +3,7 @@ package io.lockstep.raft.sim;
 import io.lockstep.raft.node.NodeClock;
 
 /**
- * The monotonic clock of one machine. It has a start value of its own, and runs slightly fast or
- * slow.
+ * The monotonic clock of one machine. It has its own start value and runs slightly fast or slow.
  */
 public final class SimClock implements NodeClock {
   private final Simulation simulation;
@@ -14,8 +13,8 @@ public final class SimClock implements NodeClock {
   /**
    * Creates a clock.
    *
-   * @param zero any value that it shows when the run begins
-   * @param driftPpm parts in a million by which it runs fast, negative for slow
+   * @param zero the arbitrary reading of the clock when the run begins
+   * @param driftPpm how fast the clock runs, in parts per million; negative if it runs slow
    */
   public SimClock(Simulation simulation, long zero, long driftPpm) {
     this.simulation = simulation;

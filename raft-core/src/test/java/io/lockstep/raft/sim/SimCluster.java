@@ -74,7 +74,7 @@ public final class SimCluster<R> {
     onSend = sender;
   }
 
-  /** Calls {@code flooded} with each node that should get more calls than it accepts. */
+  /** Calls {@code flooded} with each node that the workload should overload with calls. */
   void onFlood(Consumer<SimNode<R>> flooded) {
     onFlood = flooded;
   }
@@ -135,7 +135,7 @@ public final class SimCluster<R> {
     return founders;
   }
 
-  /** Whether the time of faults is over. */
+  /** Whether the faults have ended. */
   public boolean isHealed() {
     return healed;
   }

@@ -55,12 +55,12 @@ final class SimDirectory {
     return number == 0 && founders.contains(id);
   }
 
-  /** The storage id with which it joined the cluster; null for the directory of a founder. */
+  /** The storage id that this directory joined the cluster with; null for a founder's directory. */
   @Nullable String joinedAs() {
     return isFounders() ? null : storage();
   }
 
-  /** Whether a node may start with it: once the {@code committed} membership lists it. */
+  /** Whether a node may start with this directory, which {@code committed} must list first. */
   boolean mayStart(Membership committed) {
     if (identity == null && committed.lists(id, storage())) {
       SortedMap<NodeId, StorageId> members = new TreeMap<>();
@@ -80,7 +80,7 @@ final class SimDirectory {
     return Identity.empty(id, storage(id, number)).join(cluster, members);
   }
 
-  /** Returns the handshake for a process that starts with it. */
+  /** Returns the handshake for a process that starts with this directory. */
   Door door() {
     return new Door(java.util.Objects.requireNonNull(identity));
   }

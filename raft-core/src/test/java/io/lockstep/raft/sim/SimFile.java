@@ -89,7 +89,7 @@ final class SimFile {
     System.arraycopy(stable, 0, bytes, 0, bytes.length);
   }
 
-  /** Writes none, all, the first, or any of the unsettled sectors; some are torn. */
+  /** Persists none, all, a prefix or a random subset of the unsettled sectors. Some are torn. */
   private void keepSome(Chance chance, boolean[] unsettled) {
     int way = chance.below(4);
     int first = chance.below(8);

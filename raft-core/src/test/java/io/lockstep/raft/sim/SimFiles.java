@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Named files of a simulated disk, as processes see them and as they are on the disk. Changes of
- * names become durable in their order. A power cut keeps any number of the changes since the last
+ * The named files of a simulated disk, both as processes see them and as they are stored. Changes
+ * to file names become durable in order. A power cut keeps any number of the changes since the last
  * {@link #forceNames}.
  */
 final class SimFiles {
@@ -20,7 +20,7 @@ final class SimFiles {
   private SortedMap<String, Content> visible = new TreeMap<>();
   private SortedMap<String, Content> durable = new TreeMap<>();
 
-  /** One change of names. */
+  /** One change to the file names. */
   @FunctionalInterface
   private interface NameChange {
     void apply(SortedMap<String, Content> names);

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the state machine's result
  */
 public final class SimNode<R> {
-  /** Above the terms of the previous cluster. */
+  /** A term higher than all terms of the previous cluster. */
   private static final long RESTORED_TERM = 2 << 20;
 
   private static final long START_RETRY_NANOS = 20_000_000;
@@ -70,7 +70,7 @@ public final class SimNode<R> {
   }
 
   /**
-   * Prepares a restored data directory, with the state of a previous cluster that had so many
+   * Prepares a restored data directory with the state of a previous cluster after {@code entries}
    * entries.
    */
   void restore(long entries) {
@@ -372,7 +372,7 @@ public final class SimNode<R> {
 
   private @Nullable RaftStatus seen;
 
-  @SuppressWarnings("ReferenceEquality") // Each turn of the node publishes a record of its own.
+  @SuppressWarnings("ReferenceEquality") // Each turn of the node publishes a new record.
   private void observe() {
     RaftNode<R> raft = raft();
     if (raft == null) {

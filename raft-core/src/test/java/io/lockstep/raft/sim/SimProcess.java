@@ -2,7 +2,7 @@ package io.lockstep.raft.sim;
 
 /** A process of a node, as its loops see it. It can be paused, and it ends. */
 final class SimProcess {
-  /** The number of this process among those of its node. */
+  /** The sequence number of this process on its node. */
   final long life;
 
   private final int node;

@@ -11,9 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out what a start would read from a damaged disk, and so whether damage can be distinguished
- * from a torn tail. This is impossible if the damage covers the last forced batch and all later
- * records that prove the force; see the recovery of the log.
+ * Determines what a start would read from a damaged disk, and thus whether it can tell the damage
+ * from a torn tail. It cannot if the damage covers the last forced batch and all later records that
+ * prove the force; see the recovery of the log.
  */
 final class SimRot {
   private SimRot() {}

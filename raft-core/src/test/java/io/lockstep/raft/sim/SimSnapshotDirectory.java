@@ -39,7 +39,7 @@ final class SimSnapshotDirectory implements SnapshotDirectory {
 
       @Override
       public void read(ByteBuffer target) {
-        // A file may have been cut since: there is nothing behind its end.
+        // The file may have been truncated in the meantime, so do not read past its end.
         int rest = Math.max(0, content.bytes().length - position);
         int length = Math.min(target.remaining(), rest);
         if (length == 0) {

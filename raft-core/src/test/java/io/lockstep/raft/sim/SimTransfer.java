@@ -154,7 +154,7 @@ final class SimTransfer {
         });
   }
 
-  /** Breaks the transfer. Both ends notice it, each in its own time. */
+  /** Aborts the transfer. The two ends notice this at different times. */
   private void breakOff() {
     if (over) {
       return;

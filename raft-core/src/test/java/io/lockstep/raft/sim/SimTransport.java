@@ -45,7 +45,7 @@ final class SimTransport implements Transport {
     return Objects.requireNonNull(snapshotLoop);
   }
 
-  /** Decides which peers it communicates with; null for all. */
+  /** Decides which peers this transport communicates with; null allows all peers. */
   @Nullable Door door() {
     return door;
   }

@@ -14,7 +14,7 @@ import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The steps of docs/how-to/rotate-certificates.md, at each of which members must reach others. */
+/** Tests that members can reach each other at every step of docs/how-to/rotate-certificates.md. */
 class ChangeOfAuthorityTest {
   private static final int BUFFER_BYTES = 1 << 16;
 

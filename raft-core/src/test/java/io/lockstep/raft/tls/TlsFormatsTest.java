@@ -118,7 +118,7 @@ class TlsFormatsTest {
     }
   }
 
-  /** The default of cert-manager. */
+  /** By default, cert-manager issues certificates for server authentication only. */
   @Test
   void aCertificateForServersAloneIsRefused() throws Exception {
     Path ca = directory.resolve("ca");

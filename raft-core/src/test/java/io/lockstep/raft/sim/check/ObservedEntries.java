@@ -70,9 +70,9 @@ final class ObservedEntries {
   }
 
   /**
-   * Whether all earlier entries of the same term were recorded. To a new member, a leader may send
-   * entries that follow one which it has not written to its own disk yet and has sent to no other
-   * node.
+   * Whether all earlier entries of the same term were recorded. They may be missing when a leader
+   * sends entries to a new member: the preceding entry may be neither on the leader's disk nor on
+   * any other node yet.
    */
   boolean hasAllBefore(Entry entry) {
     OfTerm term = byTerm.get(entry.term());

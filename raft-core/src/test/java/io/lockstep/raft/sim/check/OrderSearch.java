@@ -145,7 +145,7 @@ final class OrderSearch<S, C, R> {
     return new Frame<>(candidates, state);
   }
 
-  /** Calls made before any call that is not ordered yet returned; answered ones first. */
+  /** Returns the calls that began before any unordered call returned, answered calls first. */
   private int[] candidatesInRealTime() {
     Candidates candidates = new Candidates();
     long returnedMin = Long.MAX_VALUE;
@@ -161,7 +161,8 @@ final class OrderSearch<S, C, R> {
   }
 
   /**
-   * Calls whose client has no earlier answered call that is not ordered yet; answered ones first.
+   * Returns the calls whose client has no earlier call that is answered but still unordered.
+   * Answered calls come first.
    */
   private int[] candidatesInProgramOrder() {
     Candidates candidates = new Candidates();

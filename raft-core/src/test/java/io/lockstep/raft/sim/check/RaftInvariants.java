@@ -516,7 +516,8 @@ public final class RaftInvariants {
   /**
    * Checks that the entry at {@code index} is on the disks of a majority, and records it as
    * committed. The commit index does not identify the entry: the node may now be in a later term
-   * than the leader that committed it. So the log of the newest leader with such an entry counts.
+   * than the leader that committed it. So this uses the log of the newest leader whose entry at
+   * that index is on a majority.
    */
   private void committed(int node, long term, long index) {
     for (long leader : observed.termsUpTo(term)) {

@@ -30,7 +30,7 @@ public final class WatchCompleteness {
   public record Watcher(
       String name, long from, Predicate<String> matches, List<Frame> frames, long completeUpTo) {}
 
-  /** Takes the actual changes. Each revision must occur once. */
+  /** Creates a checker from the actual changes. Each revision must occur once. */
   public WatchCompleteness(List<Frame> changes) {
     for (Frame frame : changes) {
       if (changesByRevision.put(frame.revision(), frame.changes()) != null) {
