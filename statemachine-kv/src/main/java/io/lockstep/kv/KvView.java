@@ -367,9 +367,9 @@ public final class KvView {
   }
 
   /**
-   * Passes the {@link Waiter#futureLease} of each newly unconfirmed waiter to {@code leases}. Such
-   * a waiter is being confirmed or is disconnected, and got this status from an entry after {@code
-   * index}.
+   * Finds the waiters that became {@link WaiterStatus.Confirming} or {@link
+   * WaiterStatus.Disconnected} after log entry {@code index} and still have that status. Passes the
+   * {@link Waiter#futureLease} of each to {@code leases}.
    */
   public void unconfirmedSince(long index, Consumer<LeaseId> leases) {
     state.tickets().unconfirmedSince(index, waiter -> leases.accept(waiter.futureLease()));
@@ -386,12 +386,12 @@ public final class KvView {
   }
 
   /**
-   * Returns the waiter that will get the lock when the referenced grant ends, provided that the
-   * waiter must be confirmed first.
+   * Returns the waiter to confirm before the leader proposes a release: the next in the queue,
+   * whose node must confirm that its client is still connected.
    *
-   * <p>Returns null if the end of the grant does not free the lock, or if the holder's lease
-   * outlives the grant and so could take the lock again. Also returns null if the next waiter needs
-   * no confirmation or waits for other locks too.
+   * <p>Returns null if the release does not free the lock, or if the holder's lease outlives the
+   * grant, because the holder could then acquire the lock again. Also returns null if the next
+   * waiter needs no confirmation or waits for several locks.
    */
   public @Nullable Waiter nextWaiter(LockName name, GrantReference reference) {
     Lock lock = state.locks().get(name);
@@ -463,7 +463,7 @@ public final class KvView {
     return ReplayedAnswer.ticket(state, ticket, latestMillis);
   }
 
-  /** The state of a sequence, which says how far its ids are reserved. */
+  /** The state of a sequence, including the ids reserved so far. */
   public Sequence sequence(Bytes name) {
     return state.sequencesAndFences().sequence(name);
   }

@@ -48,8 +48,10 @@ final class TicketStream {
   }
 
   /**
-   * Polls the ticket, and continues the stream with the result. If {@code last} is the known status
-   * of the ticket, waits up to {@code waitMillis} for a different status.
+   * Polls the ticket and sends the result to the client. Waits up to {@code waitMillis} for the
+   * ticket to be granted or to end.
+   *
+   * @param last the result of the previous poll; null to poll at once
    */
   private void poll(SubmissionResult.@Nullable Done last, long waitMillis) {
     long deadline = exchange.deadlineNanos(0);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param idPrefix the start of generated request ids, which differs in each run of each node
  * @param ids counts the generated request ids
  * @param unsent limits the data that clients leave unread
- * @param retainedStates limits the compacted states that slow clients retain
+ * @param retainedStates limits how many old states slow clients keep in memory after compaction
  * @param tls null if the port uses plain HTTP
  * @param access null while the node is starting and serves no data yet
  * @param audit null if there is no audit log

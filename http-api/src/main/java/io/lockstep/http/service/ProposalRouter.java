@@ -86,8 +86,8 @@ final class ProposalRouter {
 
   /**
    * Whether the leader inspects this command before proposing it. The leader batches renewals,
-   * allocates ids from memory, and lets the commands that pass on a lock share a commit. It also
-   * adds its wall clock time to commands that concern worker ids.
+   * allocates ids from memory, and commits a lock's release together with the handover to the next
+   * waiter. It also adds its wall-clock time to commands that concern worker ids.
    */
   static boolean inspects(Command command) {
     return command instanceof Renew

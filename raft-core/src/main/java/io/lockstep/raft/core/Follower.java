@@ -154,7 +154,10 @@ non-sealed class Follower extends Role {
     reportState();
   }
 
-  /** Sends the leader the latest digest that has no verdict yet. */
+  /**
+   * Sends this node's latest state hash to the leader, unless the leader has already reported
+   * whether it matches the majority's.
+   */
   private void reportState() {
     StateDigest own = member.stateCheck.unanswered();
     if (own != null) {

@@ -19,10 +19,13 @@ final class StepDownPolicy {
   private final LeadershipTransfer transfer;
   private boolean removed;
 
-  /** The last time that a flush completed or that nothing was left to flush. */
+  /** When the log last completed a flush or had nothing to flush. */
   private long flushNanos;
 
-  /** Whether the process was paused, and no quorum has answered since. */
+  /**
+   * True from the end of a process pause until a quorum responds again. The leader then transfers
+   * its leadership.
+   */
   private boolean resumed;
 
   private long resumedNanos;
@@ -75,7 +78,10 @@ final class StepDownPolicy {
     return diskStalled(member.electionNanosMin / 2) ? Action.TRANSFER_IF_COMPLETE : Action.LEAD;
   }
 
-  /** A lone voter does not step down, because no other member could lead. */
+  /**
+   * Whether the disk has stalled for longer than the maximum election timeout. Always false for the
+   * cluster's only voter, because no other member could lead.
+   */
   private boolean diskLost() {
     return diskStalled(member.electionNanosMax) && !member.alone();
   }

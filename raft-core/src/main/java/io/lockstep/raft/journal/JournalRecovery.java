@@ -29,16 +29,17 @@ import org.jspecify.annotations.Nullable;
  * segment 1, and the log continues with entry 501. If the node crashes before the reset header is
  * durable, the next start reads the old log and resets it again.
  *
- * <p>Without a reset header the log begins with the oldest segment. Older segments were compacted
- * or lost. Only the newest snapshot shows which of the two is true; see {@link
- * io.lockstep.raft.spi.LogStore#firstIndex}.
+ * <p>Without a reset header the log begins with the oldest segment. Recovery cannot tell whether
+ * older segments were compacted or lost, so the node compares {@link
+ * io.lockstep.raft.spi.LogStore#firstIndex} with its newest snapshot.
  *
  * <h2>What stays ambiguous</h2>
  *
- * Damage looks like a torn tail if it destroys the last forced batch and every record after it,
- * because only later records state that the batch was forced. When the log is idle, it appends a
- * mark, which is a record that only states this. The mark is not forced except at a clean shutdown,
- * so a power cut can remove it. Then damage to the last batch alone looks like a torn tail.
+ * Only a later record proves that a batch was forced. So if damage destroys the last forced batch
+ * and every record after it, recovery mistakes the damage for a torn tail. To make this less
+ * likely, an idle log appends a mark: a record with a {@code forcedUpTo} and no entry. The log
+ * forces the mark only at a clean shutdown. If a power cut loses the mark, damage to the last batch
+ * alone looks like a torn tail.
  *
  * <h2>Repair</h2>
  *

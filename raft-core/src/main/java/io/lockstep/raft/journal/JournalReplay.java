@@ -28,7 +28,7 @@ final class JournalReplay {
   private @Nullable Segment lastSegment;
   private int lastEnd;
 
-  /** A position in the last segment. Accepted records at or after it may not have been forced. */
+  /** The position in the last segment from which accepted records may not be durable. */
   private int unprovenFrom;
 
   /** The sequence number of the last record, and the chain hash of all records so far. */
@@ -190,14 +190,17 @@ final class JournalReplay {
   }
 
   /**
-   * Drops all entries read so far and continues after {@code before}. Example: segment 1 has
-   * entries 1 to 5, segment 2 has 6 to 10, and segment 3 replaces them from 4 on. Compaction
-   * deletes segments 1 and 2, but the process crashes after deleting only segment 1. The log then
-   * seems to begin with entry 6, until the replay finds that segment 3 continues after entry 3.
-   * Entries 1 to 3 are in a snapshot, or segment 1 would have been kept.
+   * Drops all entries read so far and continues after {@code before}. This handles a crash during
+   * compaction.
    *
-   * @param before the predecessor of the next entry. Its term is 0 if no record contains that term;
-   *     then only the snapshot has it.
+   * <p>Example: segment 1 has entries 1 to 5, segment 2 has 6 to 10, and segment 3 overwrites the
+   * log from entry 4 on. Compaction deletes segment 1, and the process crashes before it deletes
+   * segment 2. The replay first reads entries 6 to 10, then finds that segment 3 continues after
+   * entry 3, and drops them. Entries 1 to 3 are in a snapshot, or compaction would have kept
+   * segment 1.
+   *
+   * @param before the predecessor of the next entry. Its term is 0 if only the snapshot records
+   *     that term.
    */
   private void restartAfterCompaction(EntryId before) {
     entries.restart(before);

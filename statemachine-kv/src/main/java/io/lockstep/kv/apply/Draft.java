@@ -77,7 +77,10 @@ final class Draft {
    */
   @Nullable TicketId confirmedTicket;
 
-  /** How far the queue of each lock was searched; null except while {@link Expiry} runs. */
+  /**
+   * Where the search for each lock's next holder stopped, so that the next search can resume there.
+   * Null except while {@link Expiry} runs.
+   */
   @Nullable SkippedWaiters skipped;
 
   /**
@@ -298,10 +301,11 @@ final class Draft {
   }
 
   /**
-   * Returns why the state may not grow by {@code bytes}; null if it may. History above its share of
-   * the quota does not count, because it can be compacted. If the quota would still be exceeded,
-   * this method removes old stored answers to make room. It removes none if even removing all of
-   * them would not be enough.
+   * Checks whether {@code bytes} more fit into the quota. Returns null if they do, otherwise {@link
+   * QuotaExceeded}. The check ignores {@link #spareHistoryBytes}, which compaction can free.
+   *
+   * <p>To make room, this method removes old stored answers, unless the shortfall is larger than
+   * all of them together.
    */
   @Nullable Failure growthRefusal(long bytes) {
     if (limits.quotaBytes() == 0) {

@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class IdempotentRequests {
   /**
-   * The maximum number of answers that one call of {@link #removeAnswers} removes. This many
-   * answers free enough space for the largest request.
+   * The maximum number of stored answers that one call of {@link #removeAnswers} removes. It is
+   * high enough to make room for the largest request.
    */
   private static final int REMOVALS_MAX = 4_096;
 
   private IdempotentRequests() {}
 
   /**
-   * Answers a request without executing it, if it is a retry or if there is no room to store its
-   * answer. Otherwise makes room for the answer and returns null. The caller must then execute the
-   * request.
+   * Returns the result for a request that must not be executed: a retry, or a request whose answer
+   * there is no room to store. For any other request, makes room for its answer and returns null;
+   * the caller must then execute it.
    */
   static @Nullable AppliedResult replay(Draft draft, RequestKey key, Command command) {
     StoredAnswer stored = firstAnswer(draft, key);
@@ -114,12 +114,12 @@ final class IdempotentRequests {
   }
 
   /**
-   * Removes old answers until there is room for another one. Returns false if there is no room,
-   * because the limits allow no answers or because the oldest answer is too young to be removed.
-   * After {@link Expiry#REMOVALS_MAX} removals it returns true in any case.
+   * Removes the oldest answers until one more fits. Returns false if the limits allow no answers,
+   * or if the oldest answer is too recent to remove. Stops after {@link Expiry#REMOVALS_MAX}
+   * removals and returns true, even if the answers still exceed their limits.
    *
-   * <p>For a command that does not grow the state, the answers may take twice their usual share of
-   * the quota.
+   * <p>Stored answers may use a quarter of the quota, or half of it if {@code command} does not
+   * grow the state.
    */
   private static boolean makeRoom(Draft draft, Command command) {
     long max = draft.limits.storedAnswersMax();

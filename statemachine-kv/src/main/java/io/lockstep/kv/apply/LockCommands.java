@@ -162,8 +162,9 @@ final class LockCommands {
   }
 
   /**
-   * Handles a poll: extends the ticket's wait if the ticket is still queued. A disconnected waiter
-   * becomes connected again, unless its node must confirm the client.
+   * Handles a poll: extends the ticket's wait if the ticket is still queued. Also marks a
+   * disconnected waiter as connected, except where {@link Waiter#mustConfirm} leaves that to the
+   * client's node.
    *
    * @param freed collects the locks that the caller must pass to {@link LockGrants#grantNext}
    */

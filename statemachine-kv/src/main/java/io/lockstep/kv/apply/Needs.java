@@ -58,9 +58,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Lists the permissions that each command needs. If a client may write an object, results and
- * errors may reveal anything about that object. The exception is the value of a key, which requires
- * read permission.
+ * Lists the permissions that each command needs. Write permission on an object also lets the client
+ * see that object in results and errors. Only the value of a key needs read permission as well.
  *
  * <p>The switches have no default, so that a new command does not compile until its permissions are
  * listed here.

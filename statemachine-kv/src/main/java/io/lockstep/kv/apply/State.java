@@ -114,8 +114,9 @@ public record State(
   }
 
   /**
-   * The earliest cluster time at which something expires. This covers leases, waits, confirmations,
-   * lock delays, public keys, and the silence timeout of nodes with waiting clients.
+   * The earliest cluster time at which something expires: a lease, a wait, the confirmation of a
+   * waiter, a lock delay, a public key, or the acquire requests of a node that has stopped
+   * reporting ({@link Limits#serverSilenceMillis}).
    */
   public long nextDueMillis() {
     var lease = leases.firstDue();
@@ -148,7 +149,11 @@ public record State(
     return Math.max(byWeight, Math.min(byAge, floorByCount()));
   }
 
-  /** The last revision that may be compacted. */
+  /**
+   * The highest revision that a {@code Compact} command may remove. The newest {@link
+   * Limits#historyRevisionsMin} revisions stay, as far as they fit into {@link
+   * Limits#historyBytesMax}.
+   */
   public long compactionLimit() {
     return Math.max(log.floorByWeight(limits.historyBytesMax()), floorByCount());
   }

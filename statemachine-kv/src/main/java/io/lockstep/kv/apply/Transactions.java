@@ -36,9 +36,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Executes one transaction. First checks that no key is written twice, then checks the guards, then
- * evaluates the conditions, and finally executes the operations. The first failure is the result,
- * and then nothing changes.
+ * Executes one transaction. First checks that no key is written twice, then checks the lock guards
+ * ({@code If-Lock}), then evaluates the conditions, and finally executes the operations. If a step
+ * fails, the transaction changes nothing and returns that failure.
  */
 final class Transactions {
   private final Draft draft;

@@ -70,13 +70,13 @@ final class WorkerCommands {
 
   /**
    * Records the leader's wall-clock time when the lease of a worker id is renewed, released or
-   * revoked. Does nothing for other leases. The next holder must use later times in the ids that it
-   * generates.
+   * revoked. Does nothing for other leases. Holders put timestamps into the ids that they generate,
+   * and the next holder must start after the recorded time.
    *
    * <p>If the term has changed, the holder may have generated ids while there was no leader.
-   * Cluster time does not advance without a leader, and wall clocks may have been set back since,
-   * so neither clock bounds the timestamps that the holder used. But a holder stops at most one TTL
-   * after the last response it received. So the last recorded time plus the TTL is an upper bound.
+   * Neither clock bounds those timestamps: cluster time stops without a leader, and a wall clock
+   * can be set back. But a holder stops within one TTL of its last response, so this method uses
+   * the last recorded time plus the TTL as the upper bound.
    */
   static void recordTime(Draft draft, Lease lease) {
     Held held = draft.wallMillis == 0 ? null : draft.workers.heldBy(lease.id());

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The binary encoding of requests, which are the payloads of log entries. The first byte is the
- * format, and each request uses the oldest format that can encode its command. So during an
- * upgrade, a node with an earlier version applies entries until it reaches a command that it does
- * not know, and then stops.
+ * format version. Each request uses the oldest version that can encode its command. During an
+ * upgrade, an older node can therefore apply every command that it knows, and stops at the first
+ * one that it does not know.
  */
 public final class RequestCodec {
   /** The latest format. */
