@@ -97,8 +97,8 @@ enum SystemBug implements PlantedBug {
   TOGETHER_STARVES(18, "the first waiter gets its locks when all are free"),
   DELAY_IGNORED(9, "nobody is granted a lock in its delay"),
   /**
-   * Voters that learn that the leader is gone elect a new one, while the old leader can still
-   * serve lease reads.
+   * Voters that learn that the leader is gone elect a new one, while the old leader can still serve
+   * lease reads.
    */
   LEASE_READS_DESPITE_HINTS(
       145,

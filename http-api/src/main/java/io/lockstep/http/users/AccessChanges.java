@@ -60,7 +60,7 @@ public final class AccessChanges {
       throw new ProblemException(
           Problem.of(
               ProblemCode.NOT_ALLOWED,
-              "the name of a user or a role has 1 to 200 bytes, without spaces, slashes and"
+              "the name of a user or a role must have 1 to 200 bytes, without spaces, slashes and"
                   + " question marks"));
     }
     return name;

@@ -69,7 +69,7 @@ final class StepDownPolicy {
     long silence = replication.quorumSilenceNanos();
     boolean answered = resumed && silence <= member.since(resumedNanos);
     resumed &= !answered;
-    if (removed && !transfer.pending() || diskLost() || quorumLost(silence)) {
+    if (removed && !transfer.pending() || diskStalled() || quorumLost(silence)) {
       return Action.STEP_DOWN;
     }
     if (answered || member.stateCheck.diverged() && !transfer.pending()) {
@@ -82,7 +82,7 @@ final class StepDownPolicy {
    * Whether the disk has stalled for longer than the maximum election timeout. Always false for the
    * cluster's only voter, because no other member could lead.
    */
-  private boolean diskLost() {
+  private boolean diskStalled() {
     return diskStalled(member.electionNanosMax) && !member.alone();
   }
 

@@ -72,8 +72,8 @@ public final class Subject {
   }
 
   /**
-   * Starts one of three voters with a snapshot up to {@code last}, followed by entries of
-   * {@code entryTerms}.
+   * Starts one of three voters with a snapshot up to {@code last}, followed by entries of {@code
+   * entryTerms}.
    */
   static Subject restored(long term, EntryId last, long... entryTerms) {
     return restored(OPTIONS, term, last, entryTerms);

@@ -34,8 +34,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>TCP never loses, duplicates or reorders bytes within a connection. Packet loss only delays
  * some bytes and all bytes after them ({@link #lose}). Whole connections, however, can be reordered
  * or duplicated. An abandoned connection can deliver its last bytes after those of a newer one
- * ({@link #strand}), and the bytes of one connection can be sent again on another
- * ({@link #replay}).
+ * ({@link #strand}), and the bytes of one connection can be sent again on another ({@link
+ * #replay}).
  */
 public final class LinkProxy implements AutoCloseable {
   private static final int PIECES_MAX = 256;

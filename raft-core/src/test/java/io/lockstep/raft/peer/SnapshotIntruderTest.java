@@ -96,8 +96,8 @@ class SnapshotIntruderTest {
   }
 
   /**
-   * Sends two valid frames and then the attack. Checks that the connection is closed for
-   * {@code reason} and that no data remains.
+   * Sends two valid frames and then the attack. Checks that the connection is closed for {@code
+   * reason} and that no data remains.
    */
   private void assertEnds(RejectionReason reason, Attack attack) throws Exception {
     long before = node.refused(reason);

@@ -109,8 +109,8 @@ final class SimNetwork {
   }
 
   /**
-   * Disconnects the process of {@code node}, which has ended. Its peers notice soon or, if
-   * {@code silently} is set, only because its messages stop.
+   * Disconnects the process of {@code node}, which has ended. Its peers notice soon or, if {@code
+   * silently} is set, only because its messages stop.
    */
   void detach(int node, boolean silently) {
     ends[node] = null;
