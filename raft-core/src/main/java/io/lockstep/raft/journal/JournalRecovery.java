@@ -277,7 +277,10 @@ final class JournalRecovery {
           place + " was written by a later version: " + e.getMessage());
     }
     if (!header.owner().equals(options.owner())) {
-      throw new ForeignJournalException(place + " belongs to another member or data directory");
+      throw new ForeignJournalException(
+          place
+              + " belongs to another member or data directory. Put this member's own log back, or"
+              + " replace the member with an empty directory and --join");
     }
     return header;
   }
