@@ -11,7 +11,6 @@ import io.lockstep.http.server.OriginCheck;
 import io.lockstep.http.server.RequestDispatcher;
 import io.lockstep.http.server.Router;
 import io.lockstep.http.server.ServerContext;
-import io.netty.channel.Channel;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -57,12 +56,9 @@ final class HttpServerVerticle implements Deployable {
   private final Supplier<String> clientUrl;
   private final SocketAddress address;
   private final AtomicInteger openConnections = new AtomicInteger();
+  private final ListeningSocket listeningSocket = new ListeningSocket();
   private @Nullable HttpServer server;
   private @Nullable HttpLoop loop;
-
-  /** The listening socket, which all loops share. Null until the first client connects. */
-  private volatile @Nullable Channel listeningSocket;
-
   private long sweepTimer;
 
   /**
@@ -106,7 +102,7 @@ final class HttpServerVerticle implements Deployable {
             .connectionHandler(
                 client -> {
                   countUntilClosed(client);
-                  keepListeningSocket(client);
+                  listeningSocket.accepted(client);
                   dispatcher.connected(client);
                 })
             .invalidRequestHandler(dispatcher::malformed)
@@ -148,25 +144,9 @@ final class HttpServerVerticle implements Deployable {
     return openConnections.get();
   }
 
-  private void keepListeningSocket(HttpConnection client) {
-    if (listeningSocket == null && client instanceof VertxConnection connection) {
-      listeningSocket = connection.channelHandlerContext().channel().parent();
-    }
-  }
-
-  /**
-   * Closes the listening socket. Open connections stay open; closing the socket through Vert.x
-   * would close them too. Completes when new connections are refused, or at once if no client has
-   * ever connected to this server. Callable from any thread.
-   */
+  /** Closes the listening socket, which all loops share. Callable from any thread. */
   Future<Void> refuseConnections() {
-    Channel socket = listeningSocket;
-    if (socket == null) {
-      return Future.succeededFuture();
-    }
-    Promise<Void> refused = Promise.promise();
-    socket.close().addListener(closed -> refused.complete());
-    return refused.future();
+    return listeningSocket.close();
   }
 
   /**
