@@ -1,7 +1,6 @@
 package io.lockstep.raft.node;
 
 import io.lockstep.raft.ChangeOutcome;
-import io.lockstep.raft.Effect;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.MemberInfo;
@@ -19,7 +18,6 @@ import io.lockstep.raft.core.RaftCore;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.spi.SnapshotSink;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -31,10 +29,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of the cluster: feeds {@link RaftCore} with inputs and carries out its effects. It
- * runs on the loops in {@link NodeParts} and starts no thread. Unless a comment says otherwise,
- * public methods may be called from any thread and return at once, and private methods run on the
- * raft loop, which never blocks.
+ * One member of the cluster: feeds {@link RaftCore} with inputs, and passes its effects to {@link
+ * EffectPerformer}. It runs on the loops in {@link NodeParts} and starts no thread. Unless a
+ * comment says otherwise, public methods may be called from any thread and return at once, and
+ * private methods run on the raft loop, which never blocks.
  *
  * <h2>Order of inputs within a turn</h2>
  *
@@ -71,11 +69,10 @@ public final class RaftNode<R> implements RaftHandle<R> {
   private volatile int proposalsOpen;
 
   private final PendingCompletions<R> completions = new PendingCompletions<>();
-  private final ArrayDeque<Effect.Complete> confirmedReads = new ArrayDeque<>();
+  private final EffectPerformer<R> effects;
   private @Nullable RaftCore core;
   private Room room = Room.AMPLE;
   private boolean transferDue;
-  private boolean restoring;
   private boolean tickDue;
   private boolean closed;
 
@@ -93,6 +90,8 @@ public final class RaftNode<R> implements RaftHandle<R> {
     this.proposals = new ProposalQueue<>(parts.nodeOptions(), clock, nextTurn::scheduleAfter);
     this.reads = new ReadQueue(parts.nodeOptions());
     this.messages = new MessageQueue(parts.nodeOptions());
+    this.effects =
+        new EffectPerformer<>(parts, log, applier, transfers, completions, reads, changes);
     this.status = statusBeforeStart(parts.self(), parts.founders());
   }
 
@@ -345,7 +344,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
       log.wakeUp();
       applier.wakeUp();
       publish(started.status());
-      completeReads();
+      effects.completeReads();
     } catch (Throwable cause) {
       failure.fail("raft loop", cause);
       failRequests();
@@ -458,68 +457,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
         && status.isLeader()) {
       completions.flushed(upTo.index(), nowNanos);
     }
-    for (Effect effect : started.step(nowNanos, input)) {
-      perform(effect, nowNanos);
-    }
-    if (input instanceof Input.SnapshotReceived && !restoring
-        || input instanceof Input.SnapshotRestored) {
-      restoring = false;
-      transfers.release();
-    }
-  }
-
-  private void perform(Effect effect, long nowNanos) {
-    switch (effect) {
-      case Effect.SaveHardState save -> log.add(new LogOperation.Save(save.hardState()));
-      case Effect.TruncateLog truncate -> log.add(new LogOperation.Truncate(truncate.fromIndex()));
-      case Effect.AppendLog append ->
-          log.add(LogOperation.Append.of(append.leaderTerm(), append.entries()));
-      case Effect.ReadLog read ->
-          log.add(new LogOperation.Read(read.from(), read.toExclusive(), read.bytesMax()));
-      case Effect.CompactLog compact -> log.add(new LogOperation.Compact(compact.firstKept()));
-      case Effect.EndRepair _ -> log.add(new LogOperation.EndRepair());
-      case Effect.RestoreSnapshot restore -> restore(restore.meta(), restore.keepsLog());
-      case Effect.SendSnapshot send ->
-          parts.loops().snapshots().execute(() -> transfers.send(send.to(), send.term()));
-      case Effect.Send send -> parts.transport().send(send.to(), send.message());
-      case Effect.Apply apply ->
-          applier.add(
-              apply.entries(),
-              completions.takeCommitted(
-                  apply.entries().getFirst().index(), apply.entries().size()));
-      case Effect.MembershipChanged(EntryId since, Membership membership, List<NodeId> others) -> {
-        parts.transport().members(since, membership, others);
-        parts.listener().membershipChanged(membership);
-      }
-      case Effect.StateDiverged diverged ->
-          parts.listener().stateDiverged(diverged.own(), diverged.majority());
-      case Effect.ChangeAnswered answered ->
-          changes.answered(answered.ticket(), answered.outcome());
-      case Effect.Complete complete when complete.outcome() instanceof Outcome.ReadAt ->
-          confirmedReads.add(complete);
-      case Effect.Complete complete -> complete(complete, nowNanos);
-    }
-  }
-
-  private void complete(Effect.Complete complete, long nowNanos) {
-    reads.answered(completions.complete(complete.ticket(), complete.outcome(), nowNanos));
-  }
-
-  /**
-   * Runs after the status is published, because readers take the cluster time of their read from
-   * the status.
-   */
-  private void completeReads() {
-    Effect.Complete read;
-    while ((read = confirmedReads.poll()) != null) {
-      complete(read, clock.nanoTime());
-    }
-  }
-
-  private void restore(SnapshotMeta meta, boolean keepsLog) {
-    restoring = true;
-    completions.failCommittedUpTo(meta.last().index());
-    log.add(new LogOperation.Restore(meta, keepsLog, false, () -> applier.restore(meta)));
+    effects.perform(input, started.step(nowNanos, input), nowNanos);
   }
 
   private void publish(RaftStatus now) {
@@ -541,7 +479,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
 
   private void failRequests() {
     results.clear();
-    confirmedReads.clear();
+    effects.dropReads();
     changes.closeAll();
     reads.answered(completions.closeAll());
     List<ReadCompletion> readers = reads.takeAll();
