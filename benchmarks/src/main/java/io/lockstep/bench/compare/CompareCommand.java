@@ -34,9 +34,9 @@ final class CompareCommand implements Callable<Integer> {
 
   @Option(
       names = "--rounds",
-      defaultValue = "3",
-      description = "new clusters for the first puts and for the failover (default: 3)")
-  private int rounds = 3;
+      defaultValue = "5",
+      description = "repetitions of the first puts, the failover and the restart (default: 5)")
+  private int rounds = 5;
 
   @Option(
       names = "--only",
@@ -56,9 +56,9 @@ final class CompareCommand implements Callable<Integer> {
     List<Cluster> clusters = availableClusters();
     List<String> products = new ArrayList<>(clusters.stream().map(Cluster::product).toList());
     boolean jraft =
-        isWanted(JraftPuts.PRODUCT) && only.stream().anyMatch(JraftPuts.CLIENTS::containsKey);
+        isWanted(JraftProcess.PRODUCT) && only.stream().anyMatch(JraftProcess.CLIENTS::containsKey);
     if (jraft) {
-      products.add(JraftPuts.PRODUCT);
+      products.add(JraftProcess.PRODUCT);
     }
     ComparisonTable table = new ComparisonTable(products);
     Comparison comparison = new Comparison(options, clusters, table);
@@ -67,17 +67,13 @@ final class CompareCommand implements Callable<Integer> {
     boolean restarts = inTurns.removeAll(Set.of(Work.RESTART, Work.MEMORY));
     // This also warms up the clients, whose compiler would slow down the first new cluster.
     if (!inTurns.isEmpty() || newClusters) {
-      comparison.measureInTurns(inTurns, turns, seconds);
-    }
-    if (jraft) {
-      JraftPuts.measure(options.data(), options.warmup, turns * seconds)
-          .forEach((work, figure) -> comparison.report(work, JraftPuts.PRODUCT, figure));
+      comparison.measureInTurns(inTurns, jraft, turns, seconds);
     }
     if (newClusters) {
       comparison.measureNewClusters(EnumSet.copyOf(only), rounds);
     }
     if (restarts) {
-      comparison.measureRestarts();
+      comparison.measureRestarts(rounds);
     }
     Path plot = Files.writeString(options.data().resolve("compare.svg"), ComparisonPlot.of(table));
     options.print("\n" + table.text() + "\nPlot: " + plot);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Starts the clusters of a comparison, gives them their work, and fills the table. */
 final class Comparison {
@@ -28,26 +29,38 @@ final class Comparison {
     this.table = table;
   }
 
-  /** All clusters run at the same time, and one of them has work at any moment. */
-  void measureInTurns(Set<Work> works, int turns, int seconds) throws IOException {
-    List<RunningCluster> started = new ArrayList<>();
-    try {
-      Map<String, Workloads> products = new LinkedHashMap<>();
+  /**
+   * All clusters run at the same time, and one of them has work at any moment.
+   *
+   * @param jraft whether SOFAJRaft takes part in the works that it has
+   */
+  void measureInTurns(Set<Work> works, boolean jraft, int turns, int seconds) throws IOException {
+    try (StartedClusters started = new StartedClusters()) {
+      Map<String, WorkloadFactory> products = new LinkedHashMap<>();
       for (Cluster cluster : clusters) {
-        RunningCluster running = RunningCluster.start(cluster, options.data());
-        started.add(running);
-        warmUp(running);
-        products.put(cluster.product(), new Workloads(running));
+        RunningCluster running = started.start(cluster);
+        printWarmUp(cluster.product(), running.puts(0, options.warmup));
+        products.put(cluster.product(), new Workloads(running)::create);
       }
-      works.forEach(work -> measureInTurns(work, products, turns, seconds));
-    } finally {
-      for (RunningCluster running : started) {
-        running.close();
+      List<Work> remaining = new ArrayList<>(works);
+      if (jraft) {
+        // The process ends after its works, so that its log compaction disturbs no other work.
+        try (JraftProcess process = new JraftProcess(options.data())) {
+          printWarmUp(JraftProcess.PRODUCT, process.puts(64, options.warmup));
+          Map<String, WorkloadFactory> all = new LinkedHashMap<>(products);
+          all.put(JraftProcess.PRODUCT, process::create);
+          works.stream()
+              .filter(JraftProcess.CLIENTS::containsKey)
+              .forEach(work -> measureInTurns(work, all, turns, seconds));
+        }
+        remaining.removeAll(JraftProcess.CLIENTS.keySet());
       }
+      remaining.forEach(work -> measureInTurns(work, products, turns, seconds));
     }
   }
 
-  private void measureInTurns(Work work, Map<String, Workloads> products, int turns, int seconds) {
+  private void measureInTurns(
+      Work work, Map<String, WorkloadFactory> products, int turns, int seconds) {
     Map<String, Workload> workloads = new LinkedHashMap<>();
     try {
       products.forEach(
@@ -65,16 +78,14 @@ final class Comparison {
     }
   }
 
-  private void warmUp(RunningCluster running) {
-    Measurement puts = running.puts(0, options.warmup);
+  private void printWarmUp(String product, Measurement puts) {
     String rates =
         IntStream.iterate(0, from -> from < options.warmup, from -> from + FRESH_SECONDS)
             .mapToDouble(
                 from -> puts.perSecond(from, Math.min(options.warmup, from + FRESH_SECONDS)))
             .mapToObj(rate -> String.format(Locale.ROOT, "%,.0f", rate))
             .collect(Collectors.joining("; "));
-    options.print(
-        running.cluster.product() + ", puts per second in each 10 s of the warm-up: " + rates);
+    options.print(product + ", puts per second in each 10 s of the warm-up: " + rates);
   }
 
   /** Measures the first puts of new clusters, and then kills their leaders. */
@@ -112,19 +123,52 @@ final class Comparison {
     }
   }
 
-  /** Uses new clusters, so that the history of the other work does not count. */
-  void measureRestarts() throws IOException {
-    for (Cluster cluster : clusters) {
-      try (RunningCluster running = RunningCluster.start(cluster, options.data())) {
+  /**
+   * Uses new clusters, so that the history of the other work does not count. They restart in turn,
+   * and the others are down meanwhile.
+   */
+  void measureRestarts(int rounds) throws IOException {
+    try (StartedClusters started = new StartedClusters()) {
+      for (Cluster cluster : clusters) {
+        RunningCluster running = started.start(cluster);
         running.fill(0, KEYS_AT_RESTART);
-        report(Work.RESTART, cluster.product(), new Figure(running.restart(), ""));
-        report(Work.MEMORY, cluster.product(), new Figure(running.nodes.memoryMebibytes(), ""));
+        running.nodes.close();
+      }
+      for (int round = 0; round < rounds; round++) {
+        for (RunningCluster running : started.all) {
+          String product = running.cluster.product();
+          report(Work.RESTART, product, new Figure(running.restart(), ""));
+          report(Work.MEMORY, product, new Figure(running.nodes.memoryMebibytes(), ""));
+          running.nodes.close();
+        }
       }
     }
   }
 
-  void report(Work work, String product, Figure figure) {
+  private void report(Work work, String product, Figure figure) {
     table.add(work, product, figure);
     options.print(product + ", " + work.text + ": " + figure);
+  }
+
+  private interface WorkloadFactory {
+    /** Returns null if the product has nothing like this work. */
+    @Nullable Workload create(Work work);
+  }
+
+  /** Clusters that are closed together. */
+  private final class StartedClusters implements AutoCloseable {
+    final List<RunningCluster> all = new ArrayList<>();
+
+    RunningCluster start(Cluster cluster) throws IOException {
+      all.add(RunningCluster.start(cluster, options.data()));
+      return all.getLast();
+    }
+
+    @Override
+    public void close() throws IOException {
+      for (RunningCluster running : all) {
+        running.close();
+      }
+    }
   }
 }

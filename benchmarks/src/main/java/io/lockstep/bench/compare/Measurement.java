@@ -1,6 +1,10 @@
 package io.lockstep.bench.compare;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -38,6 +42,32 @@ record Measurement(
         runs.stream().mapToLong(Measurement::failures).sum(),
         runs.stream().mapToLong(Measurement::totalCpuMicros).sum(),
         runs.stream().mapToLong(Measurement::longestGapMillis).max().orElse(0));
+  }
+
+  /** Encodes the result for another process, which reads it with {@link #fromLine}. */
+  String toLine() {
+    ByteBuffer histogram = ByteBuffer.allocate(latencies.getNeededByteBufferCapacity());
+    int size = latencies.encodeIntoByteBuffer(histogram);
+    return String.join(
+        " ",
+        Double.toString(seconds),
+        Base64.getEncoder().encodeToString(Arrays.copyOf(histogram.array(), size)),
+        bySecond.stream().map(Object::toString).collect(Collectors.joining(",")),
+        Long.toString(failures),
+        Long.toString(totalCpuMicros),
+        Long.toString(longestGapMillis));
+  }
+
+  static Measurement fromLine(String line) {
+    String[] fields = line.split(" ", -1);
+    ByteBuffer histogram = ByteBuffer.wrap(Base64.getDecoder().decode(fields[1]));
+    return new Measurement(
+        Double.parseDouble(fields[0]),
+        Histogram.decodeFromByteBuffer(histogram, HIGHEST_MICROS),
+        Arrays.stream(fields[2].split(",", -1)).map(Long::valueOf).toList(),
+        Long.parseLong(fields[3]),
+        Long.parseLong(fields[4]),
+        Long.parseLong(fields[5]));
   }
 
   double perSecond() {
