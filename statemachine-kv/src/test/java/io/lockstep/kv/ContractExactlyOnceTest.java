@@ -269,7 +269,7 @@ class ContractExactlyOnceTest {
       AppliedResult replay = newest.submit(key, acquireOwn("l", 5_000, 1_000));
       assertTrue(replay.replayed());
       assertEquals(token, assertInstanceOf(LockHeld.class, replay.result()).holder().token());
-      assertEquals(FirstOutcome.AS_ANSWERED, replay.first());
+      assertEquals(FirstOutcome.SHOWN_BY_RESULT, replay.first());
     }
     AppliedResult ended = newest.submit("ended", acquireKept("l", ending, 50_000));
     assertEquals(ending, assertInstanceOf(LeaseEnded.class, ended.result()).lease());
@@ -310,7 +310,7 @@ class ContractExactlyOnceTest {
     assertReplay(FirstOutcome.APPLIED, queued, cluster.submit("r1", acquire("l", lease, 9_000)));
     assertReplay(FirstOutcome.UNKNOWN, queued, cluster.submit("r2", acquire("l", lease, 9_000)));
     assertReplay(
-        FirstOutcome.AS_ANSWERED, timedOut, cluster.submit("r3", acquireOwn("l", 5_000, 100)));
+        FirstOutcome.SHOWN_BY_RESULT, timedOut, cluster.submit("r3", acquireOwn("l", 5_000, 100)));
   }
 
   private static void assertReplay(FirstOutcome first, LockQueued queued, AppliedResult replay) {

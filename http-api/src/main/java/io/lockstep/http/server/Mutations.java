@@ -120,7 +120,7 @@ public final class Mutations {
       AppliedResult applied, Failure failure, @Nullable KeyCondition condition) {
     Problem problem = Problems.of(failure, condition);
     return switch (applied.first()) {
-      case AS_ANSWERED -> problem;
+      case SHOWN_BY_RESULT -> problem;
       case APPLIED -> problem.withOutcome(RequestOutcome.APPLIED);
       case UNKNOWN -> problem.withOutcome(RequestOutcome.UNKNOWN);
     };

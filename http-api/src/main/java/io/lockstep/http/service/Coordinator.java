@@ -70,9 +70,9 @@ public final class Coordinator {
             SERVICE_PRINCIPAL);
     reads = new LinearizableReads(parts.raft(), parts.clock(), sweeper, options);
     IdAllocator ids = new IdAllocator(parts, reads, SERVICE_PRINCIPAL);
-    ReleaseCoalescer releases = new ReleaseCoalescer(parts, this::confirmEarly);
+    HandOverCoalescer handOvers = new HandOverCoalescer(parts, this::confirmEarly);
     router =
-        new ProposalRouter(parts, admission, sweeper, renewals, ids, releases, forwards, stamper);
+        new ProposalRouter(parts, admission, sweeper, renewals, ids, handOvers, forwards, stamper);
     forwardedProposals = new ForwardedProposals(parts, admission, router, sweeper);
     revisionWaits = new RevisionWaits(parts.views(), sweeper, options);
     latchWaits = new LatchWaits(parts.views(), sweeper, options);

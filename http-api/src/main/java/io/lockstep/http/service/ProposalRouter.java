@@ -30,7 +30,7 @@ final class ProposalRouter {
   private final Sweeper sweeper;
   private final RenewalBatcher renewals;
   private final IdAllocator ids;
-  private final ReleaseCoalescer releases;
+  private final HandOverCoalescer handOvers;
   private final PendingForwards forwards;
   private final WallClockStamper stamper;
 
@@ -40,7 +40,7 @@ final class ProposalRouter {
       Sweeper sweeper,
       RenewalBatcher renewals,
       IdAllocator ids,
-      ReleaseCoalescer releases,
+      HandOverCoalescer handOvers,
       PendingForwards forwards,
       WallClockStamper stamper) {
     raft = parts.raft();
@@ -50,7 +50,7 @@ final class ProposalRouter {
     this.sweeper = sweeper;
     this.renewals = renewals;
     this.ids = ids;
-    this.releases = releases;
+    this.handOvers = handOvers;
     this.forwards = forwards;
   }
 
@@ -136,11 +136,11 @@ final class ProposalRouter {
     } else if (request != null && request.command() instanceof TakeIds take) {
       ids.allocate(proposal, request, take);
     } else if (request != null && request.command() instanceof LockAcquire acquire) {
-      releases.acquire(proposal, acquire);
+      handOvers.acquire(proposal, acquire);
     } else if (request != null && request.command() instanceof LockRelease release) {
-      releases.release(proposal, release);
+      handOvers.release(proposal, release);
     } else if (request != null && request.command() instanceof ConfirmWaiter confirmation) {
-      releases.confirm(proposal, confirmation);
+      handOvers.confirm(proposal, confirmation);
     } else if (proposal.begin()) {
       raft.propose(request == null ? proposal.payload : stamper.encode(request), proposal);
     }

@@ -23,7 +23,7 @@
  * GrantWaits           finds the waits that a newly published state may affect
  * ConfirmationReplies  reports to the log whether a waiter's client is connected
  * OrphanedAcquires     finds applied requests whose clients got "outcome unknown"
- * ReleaseCoalescer     commits a release together with the next waiter's confirmation
+ * HandOverCoalescer    lets the commands of a lock hand-over share one commit
  * DisconnectReports    removes the waiters of a node whose process has ended
  * </pre>
  *

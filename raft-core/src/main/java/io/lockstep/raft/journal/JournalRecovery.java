@@ -79,7 +79,7 @@ final class JournalRecovery {
    *     header of the next segment is durable.
    * @param nextNumber higher than the number of any segment found
    * @param entriesBefore for each segment, the index of the last entry before it
-   * @param sum the last sequence number and the chain hash of the records in {@code segments}
+   * @param chainEnd the last sequence number and the chain hash of the records in {@code segments}
    * @param damage the damage that was found; null if there is none
    * @param seenUpTo the highest index in any record
    */
@@ -90,7 +90,7 @@ final class JournalRecovery {
       long nextNumber,
       EntryTable entries,
       NavigableMap<Long, Long> entriesBefore,
-      JournalReplay.Sum sum,
+      JournalReplay.ChainEnd chainEnd,
       @Nullable DamagedJournalException damage,
       long seenUpTo) {}
 
@@ -134,24 +134,24 @@ final class JournalRecovery {
     }
 
     JournalReplay replay = new JournalReplay(store, codec);
-    JournalReplay.Sum sum = replay.sum();
+    JournalReplay.ChainEnd chainEnd = replay.chainEnd();
     List<Segment> unused = new ArrayList<>();
     // The segments without content at the end of the log so far. They are dropped unless a later
     // segment has content.
     List<Segment> trailingEmpty = new ArrayList<>();
     for (Segment segment : segments.values()) {
-      JournalReplay.Sum before = replay.sum();
+      JournalReplay.ChainEnd before = replay.chainEnd();
       long limit = validUpTo.getOrDefault(segment.number(), Long.MAX_VALUE);
       if (segment.number() < damagedFrom && !tryReplay(replay, segment, limit)) {
         damagedFrom = segment.number();
       }
-      if (replay.sum().equals(before)) {
+      if (replay.chainEnd().equals(before)) {
         unused.add(segment);
       } else if (replay.lastSegmentWithContent() < segment.number()) {
         trailingEmpty.add(segment);
       } else {
         trailingEmpty.clear();
-        sum = replay.sum();
+        chainEnd = replay.chainEnd();
       }
     }
     if (damage == null) {
@@ -169,7 +169,7 @@ final class JournalRecovery {
         nextNumber,
         replay.entries(),
         replay.entriesBefore(),
-        sum,
+        chainEnd,
         damage,
         replay.seenUpTo());
   }

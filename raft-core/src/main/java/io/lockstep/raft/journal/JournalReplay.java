@@ -32,7 +32,7 @@ final class JournalReplay {
   private int unprovenFrom;
 
   /** The sequence number of the last record, and the chain hash of all records so far. */
-  record Sum(long lastSequence, long chain) {}
+  record ChainEnd(long lastSequence, long chain) {}
 
   JournalReplay(SegmentStore store, RecordCodec codec) {
     this.store = store;
@@ -48,8 +48,8 @@ final class JournalReplay {
     return entries;
   }
 
-  Sum sum() {
-    return new Sum(lastSequence, chain);
+  ChainEnd chainEnd() {
+    return new ChainEnd(lastSequence, chain);
   }
 
   /** The highest index in any record, accepted or not. */
@@ -77,8 +77,8 @@ final class JournalReplay {
     while (scan.next()) {
       JournalRecord record = scan.record();
       seenUpTo = Math.max(seenUpTo, record.index());
-      boolean provesMore = limit == Long.MAX_VALUE && record.forcedUpTo() > highestForced;
-      highestForced = provesMore ? record.forcedUpTo() : highestForced;
+      boolean raisesForced = limit == Long.MAX_VALUE && record.forcedUpTo() > highestForced;
+      highestForced = raisesForced ? record.forcedUpTo() : highestForced;
       if (record.sequence() > limit) {
         continue;
       }
@@ -91,7 +91,7 @@ final class JournalReplay {
       gapless &= record.sequence() == lastSequence + 1;
       if (gapless) {
         accept(segment, scan, record);
-        unprovenFrom = provesMore ? scan.position() : unprovenFrom;
+        unprovenFrom = raisesForced ? scan.position() : unprovenFrom;
       }
     }
   }

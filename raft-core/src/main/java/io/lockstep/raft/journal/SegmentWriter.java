@@ -41,7 +41,10 @@ final class SegmentWriter {
   private long stated;
 
   SegmentWriter(
-      JournalOptions options, RecordCodec codec, EntryTable entries, JournalReplay.Sum recovered) {
+      JournalOptions options,
+      RecordCodec codec,
+      EntryTable entries,
+      JournalReplay.ChainEnd recovered) {
     this.options = options;
     this.codec = codec;
     this.entries = entries;

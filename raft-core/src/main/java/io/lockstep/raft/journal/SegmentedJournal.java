@@ -84,7 +84,7 @@ public final class SegmentedJournal implements LogStore {
     this.entries = recovered.entries();
     this.entriesBefore = recovered.entriesBefore();
     this.reader = new JournalReader(store, codec, segments, entries);
-    this.writer = new SegmentWriter(options, codec, entries, recovered.sum());
+    this.writer = new SegmentWriter(options, codec, entries, recovered.chainEnd());
     this.nextNumber = recovered.nextNumber();
     this.next = prepare(options.firstSegmentBytes());
   }

@@ -80,8 +80,8 @@ final class IdempotentRequests {
           case LockQueued queued when !queued.wasGranted() -> FirstOutcome.UNKNOWN;
           case Result.Success _ -> FirstOutcome.APPLIED;
           case Result.OutcomeOnly(boolean applied) ->
-              applied ? FirstOutcome.APPLIED : FirstOutcome.AS_ANSWERED;
-          case Failure _ -> FirstOutcome.AS_ANSWERED;
+              applied ? FirstOutcome.APPLIED : FirstOutcome.SHOWN_BY_RESULT;
+          case Failure _ -> FirstOutcome.SHOWN_BY_RESULT;
         };
     return new AppliedResult(draft.index, draft.revision(), true, first, refusal);
   }

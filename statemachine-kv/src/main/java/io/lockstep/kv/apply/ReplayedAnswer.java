@@ -58,10 +58,10 @@ public final class ReplayedAnswer {
   private static FirstOutcome firstOutcome(StoredAnswer stored, Result current) {
     Result first = stored.result();
     if (first instanceof Renewed before && current instanceof Renewed after) {
-      return refused(after) > refused(before) ? FirstOutcome.APPLIED : FirstOutcome.AS_ANSWERED;
+      return refused(after) > refused(before) ? FirstOutcome.APPLIED : FirstOutcome.SHOWN_BY_RESULT;
     }
     if (!(first instanceof Result.Success && current instanceof Failure)) {
-      return FirstOutcome.AS_ANSWERED;
+      return FirstOutcome.SHOWN_BY_RESULT;
     }
     return first instanceof LockQueued queued ? waitOutcome(stored, queued) : FirstOutcome.APPLIED;
   }
@@ -76,7 +76,7 @@ public final class ReplayedAnswer {
       return FirstOutcome.APPLIED;
     }
     return queued.ticket().index() == stored.index()
-        ? FirstOutcome.AS_ANSWERED
+        ? FirstOutcome.SHOWN_BY_RESULT
         : FirstOutcome.UNKNOWN;
   }
 

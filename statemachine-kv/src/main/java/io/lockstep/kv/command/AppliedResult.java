@@ -17,12 +17,12 @@ public record AppliedResult(
 
   public AppliedResult {
     Invariant.check(
-        replayed || first == FirstOutcome.AS_ANSWERED,
+        replayed || first == FirstOutcome.SHOWN_BY_RESULT,
         "only a replayed result can differ from the first outcome");
   }
 
-  /** Creates a result with {@link FirstOutcome#AS_ANSWERED}. */
+  /** Creates a result with {@link FirstOutcome#SHOWN_BY_RESULT}. */
   public AppliedResult(long index, long revision, boolean replayed, Result result) {
-    this(index, revision, replayed, FirstOutcome.AS_ANSWERED, result);
+    this(index, revision, replayed, FirstOutcome.SHOWN_BY_RESULT, result);
   }
 }

@@ -7,7 +7,7 @@ package io.lockstep.kv.command;
  */
 public enum FirstOutcome {
   /** The result shows the outcome. */
-  AS_ANSWERED,
+  SHOWN_BY_RESULT,
   /** The request took effect, although the result is a failure. */
   APPLIED,
   /** The result is a failure, but the request may have taken effect. */

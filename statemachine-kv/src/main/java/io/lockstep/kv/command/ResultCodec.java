@@ -58,7 +58,7 @@ public final class ResultCodec {
 
   private static int replayCode(AppliedResult applied) {
     return switch (applied.first()) {
-      case AS_ANSWERED -> applied.replayed() ? REPLAYED : FRESH;
+      case SHOWN_BY_RESULT -> applied.replayed() ? REPLAYED : FRESH;
       case APPLIED -> REPLAYED_FIRST_APPLIED;
       case UNKNOWN -> REPLAYED_FIRST_UNKNOWN;
     };
@@ -79,7 +79,7 @@ public final class ResultCodec {
     int replay = in.u8();
     FirstOutcome first =
         switch (replay) {
-          case FRESH, REPLAYED -> FirstOutcome.AS_ANSWERED;
+          case FRESH, REPLAYED -> FirstOutcome.SHOWN_BY_RESULT;
           case REPLAYED_FIRST_APPLIED -> FirstOutcome.APPLIED;
           case REPLAYED_FIRST_UNKNOWN -> FirstOutcome.UNKNOWN;
           default -> throw new Malformed("unknown replay code " + replay);

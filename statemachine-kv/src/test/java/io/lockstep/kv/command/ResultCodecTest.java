@@ -237,7 +237,7 @@ class ResultCodecTest {
     for (Result result : RESULTS) {
       boolean failed = result instanceof Failure;
       for (FirstOutcome first : FirstOutcome.values()) {
-        boolean replayed = failed || first != FirstOutcome.AS_ANSWERED;
+        boolean replayed = failed || first != FirstOutcome.SHOWN_BY_RESULT;
         AppliedResult applied = new AppliedResult(12, 300, replayed, first, result);
         assertEquals(applied, ResultCodec.decode(ResultCodec.encode(applied)));
       }

@@ -205,8 +205,8 @@ public final class ModelAccess {
     FirstOutcome first =
         switch (stored.result()) {
           case LockQueued queued when queued.position() > 0 -> FirstOutcome.UNKNOWN;
-          case Result.OutcomeOnly(boolean applied) when !applied -> FirstOutcome.AS_ANSWERED;
-          case Failure _ -> FirstOutcome.AS_ANSWERED;
+          case Result.OutcomeOnly(boolean applied) when !applied -> FirstOutcome.SHOWN_BY_RESULT;
+          case Failure _ -> FirstOutcome.SHOWN_BY_RESULT;
           default -> FirstOutcome.APPLIED;
         };
     return new AppliedResult(model.index, model.revision(), true, first, forbidden);

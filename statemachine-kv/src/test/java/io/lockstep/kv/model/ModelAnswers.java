@@ -227,10 +227,10 @@ public final class ModelAnswers {
           return FirstOutcome.APPLIED;
         }
       }
-      return FirstOutcome.AS_ANSWERED;
+      return FirstOutcome.SHOWN_BY_RESULT;
     }
     if (stored instanceof Failure || !(current instanceof Failure)) {
-      return FirstOutcome.AS_ANSWERED;
+      return FirstOutcome.SHOWN_BY_RESULT;
     }
     if (!(stored instanceof LockQueued queued)) {
       return FirstOutcome.APPLIED;
@@ -239,7 +239,7 @@ public final class ModelAnswers {
       return FirstOutcome.APPLIED;
     }
     boolean createdTheTicket = queued.ticket().index() == answer.index();
-    return createdTheTicket ? FirstOutcome.AS_ANSWERED : FirstOutcome.UNKNOWN;
+    return createdTheTicket ? FirstOutcome.SHOWN_BY_RESULT : FirstOutcome.UNKNOWN;
   }
 
   private Result current(Result first) {

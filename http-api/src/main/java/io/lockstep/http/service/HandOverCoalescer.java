@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  * message from the same node could overtake it. For example, a client's retry could overtake the
  * report that this client has disconnected.
  */
-final class ReleaseCoalescer {
+final class HandOverCoalescer {
   /** How long a release is held back at most: many times the usual round trip between nodes. */
   private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -49,7 +49,7 @@ final class ReleaseCoalescer {
    * @param confirmLocally confirms a waiter whose client is connected to this node; callable from
    *     any thread
    */
-  ReleaseCoalescer(CoordinatorParts parts, Consumer<Waiter> confirmLocally) {
+  HandOverCoalescer(CoordinatorParts parts, Consumer<Waiter> confirmLocally) {
     this.parts = parts;
     this.confirmLocally = confirmLocally;
   }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A leader proposes a release together with the confirmation of the next waiter. */
-class ReleaseCoalescerTest {
+class HandOverCoalescerTest {
   private static final Bytes LOCK = Bytes.utf8("l");
   private static final Server ELSEWHERE = new Server(OTHER, 3);
   private final CoordinatorFixture node = new CoordinatorFixture();
