@@ -27,7 +27,10 @@ final class FakeCheckout {
       #!/bin/bash
       for argument in "$@"; do
         case "$argument" in
-          -XX:AOTCacheOutput=*) echo "${@: -2}" > "${argument#*=}"; exit ${REHEARSAL_STATUS:-0} ;;
+          -XX:AOTCacheOutput=*)
+            echo "${@: -2}" > "${argument#*=}"
+            printf '%s' "${REHEARSAL_OUTPUT:-}"
+            exit ${REHEARSAL_STATUS:-0} ;;
           rehearse) exit ;;
         esac
       done

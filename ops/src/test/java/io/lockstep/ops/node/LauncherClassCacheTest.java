@@ -68,6 +68,21 @@ class LauncherClassCacheTest {
   }
 
   @Test
+  void reportOfFailedRehearsalHasItsCauseAndNotTheLaterLinesOfTheJvm() throws Exception {
+    checkout.build();
+    String output =
+        "java.net.SocketTimeoutException: Read timed out\n"
+            + "\tat java.base/java.net.Socket.read(Socket.java:1)\n".repeat(30)
+            + "[17.029s][warning][aot] Skipping a/B: Unlinked class\n".repeat(30)
+            + "AOTCache creation is complete: lockstep.aot.new 75059200 bytes\n"
+            + "Removed temporary AOT configuration file lockstep.aot.new.config\n";
+    Run prepare =
+        checkout.launch(Map.of("REHEARSAL_STATUS", "1", "REHEARSAL_OUTPUT", output), "prepare");
+    assertTrue(prepare.output().contains("Read timed out"), prepare.output());
+    assertFalse(prepare.output().contains("creation is complete"), prepare.output());
+  }
+
+  @Test
   void unknownOptionOfPrepareIsRefused() throws Exception {
     Run prepare = checkout.launch(Map.of(), "prepare", "--fast");
     assertEquals(ExitCode.USAGE.status(), prepare.status(), prepare.output());

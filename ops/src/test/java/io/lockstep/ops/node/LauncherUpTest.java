@@ -77,8 +77,7 @@ class LauncherUpTest {
             .orElse(null);
     Assumptions.assumeTrue(library != null, "needs libfaketime");
     checkout.build();
-    checkout.fakeProgram(
-        "java", FakeCheckout.JAVA.replace("printf '%s", "exec sleep infinity\nprintf '%s"));
+    checkout.fakeProgram("java", FakeCheckout.JAVA + "exec sleep infinity\n");
     checkout.fakeProgram(
         "curl",
         """
