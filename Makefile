@@ -1,5 +1,5 @@
 # Shortcuts for common commands. The POM defines the build, and `mvn verify` runs all checks.
-.PHONY: build check test format sim
+.PHONY: build check test lint format sim
 
 build: ## compile and package without tests
 	mvn -B -DskipTests package
@@ -9,6 +9,9 @@ check: ## run all tests and checks
 
 test: ## unit tests only
 	mvn -B test
+
+lint: ## the formatter's check, Error Prone and NullAway, without tests
+	mvn -B -DskipTests verify
 
 format: ## rewrite every source file with google-java-format
 	mvn -B -q -N verify -Dformat.mode=apply

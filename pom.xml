@@ -53,12 +53,8 @@
     <tlatools.version>1.1.0</tlatools.version>
     <vertx.version>5.0.12</vertx.version>
 
-    <!-- Error Prone checks that are off, with the reason.
-         OperatorPrecedence: `a && b || c && d` is read as it is bound. UnnecessaryParentheses: its contrary. -->
-    <errorprone.off>-Xep:OperatorPrecedence:OFF -Xep:UnnecessaryParentheses:OFF</errorprone.off>
-    <!-- In tests: ArrayRecordComponent, records there are tables of cases, never compared;
-         MissingSummary, a test's name is its summary. -->
-    <errorprone.off.tests>-Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF</errorprone.off.tests>
+    <!-- true leaves out Error Prone and NullAway, for example to repeat one integration test. -->
+    <lint.skip>false</lint.skip>
 
     <!-- check fails on a misformatted file, apply rewrites it (`make format`), report names it. -->
     <format.mode>check</format.mode>
@@ -350,6 +346,56 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.3</version>
+          <executions>
+            <!-- Error Prone and NullAway. ops and benchmarks bind this to a phase, and name the modules. -->
+            <execution>
+              <id>lint</id>
+              <goals>
+                <goal>exec</goal>
+              </goals>
+              <configuration>
+                <skip>${lint.skip}</skip>
+                <executable>java</executable>
+                <!-- The class path has the dependencies of this plugin, and none of the module. -->
+                <includePluginDependencies>true</includePluginDependencies>
+                <classpathScope>system</classpathScope>
+                <arguments>
+                  <argument>-XX:+UseParallelGC</argument>
+                  <argument>-Xms1g</argument>
+                  <argument>-Xmn512m</argument>
+                  <argument>-XX:+UseTransparentHugePages</argument>
+                  <argument>-XX:InlineSmallCode=500</argument>
+                  <argument>-XX:MaxRecursiveInlineLevel=0</argument>
+                  <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
+                  <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
+                  <argument>--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</argument>
+                  <argument>--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</argument>
+                  <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
+                  <argument>--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</argument>
+                  <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
+                  <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
+                  <argument>--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
+                  <argument>--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</argument>
+                  <argument>--sun-misc-unsafe-memory-access=allow</argument>
+                  <argument>-cp</argument>
+                  <classpath/>
+                  <argument>${project.basedir}/../.ci/Lint.java</argument>
+                </arguments>
+              </configuration>
+            </execution>
+          </executions>
+          <dependencies>
+            <dependency>
+              <groupId>com.google.errorprone</groupId>
+              <artifactId>error_prone_core</artifactId>
+              <version>${errorprone.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>com.uber.nullaway</groupId>
+              <artifactId>nullaway</artifactId>
+              <version>${nullaway.version}</version>
+            </dependency>
+          </dependencies>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -466,74 +512,37 @@
           <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
           <compilerArgs>
-            <!-- javac runs for seconds only, so its optimizing JIT compiler inlines little. -->
-            <arg>-J-XX:InlineSmallCode=500</arg>
-            <arg>-J-XX:MaxRecursiveInlineLevel=0</arg>
+            <!-- javac runs for seconds only, so the optimizing JIT compiler would not pay off. -->
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
             <!-- Few collections and few page faults. -->
             <arg>-J-XX:+UseParallelGC</arg>
-            <arg>-J-Xms768m</arg>
-            <arg>-J-Xmn512m</arg>
+            <arg>-J-Xms512m</arg>
             <arg>-J-XX:+UseTransparentHugePages</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
             <!-- path: manifests of third-party jars name neighbours that a repository does not lay side by side. -->
             <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
             <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-Xplugin:ErrorProne ${errorprone.off} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-Xplugin:ErrorProne ${errorprone.off} ${errorprone.off.tests} -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
-      <!-- Once for all modules, in the top project: it comes first in the reactor, so `mvn verify` fails
-           within seconds, while `mvn test` lets one work on a file that is not pretty yet. -->
+
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <inherited>false</inherited>
         <executions>
           <execution>
+            <id>lint-classpath</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/lint.classpath</outputFile>
+            </configuration>
+          </execution>
+          <execution>
             <id>fetch-formatter</id>
+            <inherited>false</inherited>
             <phase>verify</phase>
             <goals>
               <goal>copy</goal>
@@ -553,6 +562,8 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The formatter runs once for all modules, in the top project, which comes first in the reactor.
+           So `mvn verify` fails within seconds, while `mvn test` accepts unformatted files. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>

@@ -227,11 +227,24 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Without the class cache, the first nodes of the process tests would wait until it is made, and time out on a busy machine. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <!-- All modules of the product in one JVM, before the slow process tests. -->
+          <execution>
+            <id>lint</id>
+            <phase>pre-integration-test</phase>
+            <configuration>
+              <arguments combine.children="append">
+                <argument>${project.basedir}/../raft-core</argument>
+                <argument>${project.basedir}/../statemachine-kv</argument>
+                <argument>${project.basedir}/../http-api</argument>
+                <argument>${project.basedir}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <!-- Without the class cache, the first nodes of the process tests would wait until it is made, and time out on a busy machine. -->
           <execution>
             <id>class-cache</id>
             <phase>pre-integration-test</phase>
