@@ -110,10 +110,17 @@ final class FakeCheckout {
     builder.environment().put("JAVA_HOME", jdk.toString());
     builder.environment().put("PATH", jdk.resolve("bin") + ":" + System.getenv("PATH"));
     builder.environment().putAll(environment);
-    Process process = builder.start();
+    // A read from a pipe would block for as long as a launcher hangs.
+    Path log = Files.createTempFile(checkout.getParent(), "output", ".log");
+    Process process = builder.redirectOutput(log.toFile()).start();
     process.getOutputStream().close();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertTrue(process.waitFor(60, TimeUnit.SECONDS), output);
+    boolean ended = process.waitFor(60, TimeUnit.SECONDS);
+    if (!ended) {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+    String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+    assertTrue(ended, () -> command + " did not end within 60 s:\n" + output);
     return new Run(process.exitValue(), output);
   }
 }
