@@ -351,7 +351,10 @@ public abstract class LogStoreContract {
             own.segmentBytes(),
             own.recordBytesMax(),
             true);
-    assertThrows(ForeignJournalException.class, () -> fixture.open(others));
+    String refusal =
+        assertThrows(ForeignJournalException.class, () -> fixture.open(others)).getMessage();
+    assertTrue(refusal.contains("belongs to another member"), refusal);
+    assertTrue(refusal.contains("Put this member's own log back"), refusal);
     assertFalse(fixture.recovered().isEmpty(), "the log is unchanged");
   }
 }
