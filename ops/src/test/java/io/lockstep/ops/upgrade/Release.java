@@ -43,6 +43,7 @@ public final class Release {
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow",
           "-Dchronicle.analytics.disable=true",
+          "-Dio.netty.jfr.enabled=false",
           "-Xmx384m",
           "-Xms64m",
           "-XX:TieredStopAtLevel=1");
