@@ -204,53 +204,70 @@ class AccessTest {
   void auditLogNamesTheUserAndTheObjectsButNoValue() throws Exception {
     String app = users.user("app", keys("app/"));
     users.mode(AuthMode.ENFORCE);
-    node.audit.clear();
-    http.put("/v1/kv/app/x", "secret value", app);
-    http.get("/v1/kv/app/x", app);
-    http.get("/v1/kv/other", app);
-    Waiting.until("the write and the refused read are logged", () -> node.audit.size() == 2);
-    JsonNode write = new ObjectMapper().readTree(node.audit.remove());
+    JsonNode write = awaitAuditLine(http.put("/v1/kv/app/x", "secret value", app));
     assertEquals("app", write.get("user").asText());
     assertEquals("127.0.0.1", write.get("from").asText());
     assertEquals("app/x", write.at("/objects/0/name").asText());
     assertEquals("applied", write.get("outcome").asText());
     assertFalse(write.toString().contains("secret"), write::toString);
-    JsonNode read = new ObjectMapper().readTree(node.audit.remove());
-    assertEquals(403, read.get("status").asInt());
+  }
+
+  @Test
+  void auditLogHasRefusedReadsButNoAllowedOnes() throws Exception {
+    String app = users.user("app", keys("app/"));
+    users.mode(AuthMode.ENFORCE);
+    // The lines of one connection keep their order, so a line of the first read would be there.
+    try (RawHttpClient.Connection connection = http.connect()) {
+      connection.send("GET", "/v1/kv/app/?prefix", new byte[0], app);
+      assertEquals(200, connection.answer(false).status());
+      connection.send("GET", "/v1/kv/other", new byte[0], app);
+      assertEquals(403, awaitAuditLine(connection.answer(false)).get("status").asInt());
+    }
+    assertEquals(1, node.audit.size(), node.audit::toString);
   }
 
   @Test
   void auditLineOfARefusedRequestNamesTheRefusedObjectFirst() throws Exception {
     String app = users.user("app", keys("app/"));
     users.mode(AuthMode.ENFORCE);
-    node.audit.clear();
-    assertEquals(403, http.get("/v1/kv/other", app).status());
-    assertEquals(403, http.put("/v1/kv/other", "1", app).status());
+    assertAuditedAsRefused("other", 1, http.get("/v1/kv/other", app));
+    assertAuditedAsRefused("other", 1, http.put("/v1/kv/other", "1", app));
     String steps = "{\"put\":\"app/x\",\"value\":\"1\"},{\"put\":\"other\",\"value\":\"1\"}";
-    assertEquals(403, http.post("/v1/txn", "{\"then\":[" + steps + "]}", app).status());
-    Waiting.until("three lines", () -> node.audit.size() == 3);
-    for (int objects : new int[] {1, 1, 2}) {
-      JsonNode line = new ObjectMapper().readTree(node.audit.remove());
-      assertEquals("other", line.at("/objects/0/name").asText(), line::toString);
-      assertEquals(objects, line.get("objects").size(), line::toString);
-    }
+    assertAuditedAsRefused("other", 2, http.post("/v1/txn", "{\"then\":[" + steps + "]}", app));
+    assertEquals(3, node.audit.size(), node.audit::toString);
+  }
+
+  private void assertAuditedAsRefused(String first, int objects, Response response)
+      throws IOException {
+    assertEquals(403, response.status());
+    JsonNode line = awaitAuditLine(response);
+    assertEquals(first, line.at("/objects/0/name").asText(), line::toString);
+    assertEquals(objects, line.get("objects").size(), line::toString);
   }
 
   @Test
   void auditLogNamesLoginsAndBackups() throws Exception {
     users.mode(AuthMode.ENFORCE);
-    http.put("/v1/users/app", "{\"roles\":[],\"password\":\"right\"}", administrator);
-    Waiting.until("the change is logged", () -> node.audit.size() == 1);
-    node.audit.clear();
-    http.post("/v3/auth/authenticate", "{\"name\":\"app\",\"password\":\"wrong\"}");
-    http.post("/v3/auth/authenticate", "{\"name\":\"app\",\"password\":\"right\"}");
-    http.get("/v1/backup", administrator);
-    Waiting.until("three lines", () -> node.audit.size() == 3);
-    String wrong = node.audit.remove();
-    assertTrue(wrong.contains("\"login\":\"app\"") && wrong.contains("not_applied"), wrong);
-    String right = node.audit.remove();
-    assertTrue(right.contains("\"login\":\"app\"") && right.contains("\"applied\""), right);
-    assertTrue(node.audit.remove().contains("\"on\":\"backup\""));
+    awaitAuditLine(
+        http.put("/v1/users/app", "{\"roles\":[],\"password\":\"right\"}", administrator));
+    String login = "/v3/auth/authenticate";
+    JsonNode wrong = awaitAuditLine(http.post(login, "{\"name\":\"app\",\"password\":\"wrong\"}"));
+    assertEquals("app", wrong.path("login").asText());
+    assertEquals("not_applied", wrong.path("outcome").asText());
+    JsonNode right = awaitAuditLine(http.post(login, "{\"name\":\"app\",\"password\":\"right\"}"));
+    assertEquals("app", right.path("login").asText());
+    assertEquals("applied", right.path("outcome").asText());
+    JsonNode backup = awaitAuditLine(http.get("/v1/backup", administrator));
+    assertEquals("backup", backup.at("/objects/0/on").asText());
+    assertEquals(4, node.audit.size(), node.audit::toString);
+  }
+
+  /** A node writes the line after the response, so the line of a later request may come first. */
+  private JsonNode awaitAuditLine(Response response) throws IOException {
+    String id = "\"request_id\":\"" + response.header("Request-Id") + "\"";
+    Waiting.until("a line has " + id, () -> node.audit.stream().anyMatch(l -> l.contains(id)));
+    String line = node.audit.stream().filter(l -> l.contains(id)).findFirst().orElseThrow();
+    return new ObjectMapper().readTree(line);
   }
 
   @Test
