@@ -13,6 +13,8 @@ import io.lockstep.raft.sim.Scenario;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,7 +27,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SystemPlantedBugsTest {
   private static final Path PAGE = Path.of("..", "docs", "internals", "simulator.md");
   private static final int SEEDS_MAX = 200;
-  private static final int THREADS = 2;
+
+  /** The recorded seed usually shows the bug, so a second thread would run the next one in vain. */
+  private static final int THREADS = 1;
+
+  /** The runs without a bug, by seed. Many bugs share a seed. */
+  private static final Map<Long, RunReport> CORRECT_RUNS = new TreeMap<>();
 
   private final Scenario scenario = new SystemScenario();
 
@@ -38,7 +45,7 @@ class SystemPlantedBugsTest {
     RunReport found = hunt.found();
     assertNotNull(found, () -> bug + " is not found from seed " + bug.seed() + " to " + last);
     assertTrue(hunt.violatesRecordedProperty(), () -> hunt + ": " + found.violation());
-    RunReport without = scenario.run(found.seed());
+    RunReport without = CORRECT_RUNS.computeIfAbsent(found.seed(), scenario::run);
     assertTrue(without.passed(), () -> "seed " + found.seed() + ": " + without.violation());
   }
 

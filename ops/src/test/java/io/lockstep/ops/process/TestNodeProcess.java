@@ -183,7 +183,9 @@ final class TestNodeProcess {
     try {
       Awaitility.await(id + " is ready")
           .atMost(atMost)
-          .pollInterval(Duration.ofMillis(50))
+          .pollDelay(Duration.ofMillis(50))
+          // Each poll takes processor time from the node that is starting.
+          .pollInterval(Duration.ofMillis(150))
           .until(() -> !alive() || isReady());
     } catch (ConditionTimeoutException late) {
       throw new AssertionError(late.getMessage() + "\n" + accounts.get(), late);

@@ -97,6 +97,8 @@ class JournalKillTest {
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(argument -> argument.startsWith("--") || argument.startsWith("-Dchronicle"))
         .forEach(command::add);
+    // The process runs for a second or two, so the optimizing compiler would not pay off.
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     command.addAll(List.of("-Xmx200m", "-cp", System.getProperty("java.class.path")));
     command.addAll(
         List.of(KilledAppender.class.getName(), data.toString(), kind.name(), Long.toString(seed)));

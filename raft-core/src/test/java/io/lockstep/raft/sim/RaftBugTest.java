@@ -18,7 +18,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Execution(ExecutionMode.CONCURRENT)
 class RaftBugTest {
   private static final Path PAGE = Path.of("..", "docs", "internals", "simulator.md");
-  private static final int THREADS = 2;
+
+  /** The recorded seed usually shows the bug, so a second thread would run the next one in vain. */
+  private static final int THREADS = 1;
 
   /**
    * The number of seeds to try, starting at the recorded one. A code change can alter the run of a
