@@ -82,13 +82,19 @@ final class WatchLatencies {
       writes = writes.compose(ignored -> publish(dueNanos));
       if (--remaining == 0) {
         vertx.cancelTimer(timer);
-        writes
-            .compose(
-                ignored ->
-                    lastValueDelivered.future().timeout(LAST_EVENTS_SECONDS, TimeUnit.SECONDS))
-            .map(ignored -> result())
-            .onComplete(done);
+        writes.compose(ignored -> awaitLastValue()).map(ignored -> result()).onComplete(done);
       }
+    }
+
+    private Future<Void> awaitLastValue() {
+      return lastValueDelivered
+          .future()
+          .timeout(LAST_EVENTS_SECONDS, TimeUnit.SECONDS)
+          .recover(
+              late ->
+                  Future.failedFuture(
+                      "only %d of %d watchers got the last value within %d s"
+                          .formatted(watchersWithLastValue, WATCHERS, LAST_EVENTS_SECONDS)));
     }
 
     private Future<Void> publish(long dueNanos) {

@@ -158,11 +158,19 @@ final class Workloads {
     Clients watchers = running.connect(WatchLatencies.WATCHERS);
     running.await(() -> watches.watch(watchers.all));
     return new Workload(
-        seconds -> running.await(() -> watches.measure(writesPerSecond, seconds * timeFactor)),
+        seconds ->
+            running.await(
+                () -> watches.measure(writesPerSecond, seconds * timeFactor).recover(this::failed)),
         figure,
         () -> {
           watchers.close();
           writer.close();
         });
+  }
+
+  /** Adds the product's name to a failure, because the products take turns. */
+  private Future<Measurement> failed(Throwable cause) {
+    String message = running.cluster.product() + ": " + cause.getMessage();
+    return Future.failedFuture(new IllegalStateException(message, cause));
   }
 }

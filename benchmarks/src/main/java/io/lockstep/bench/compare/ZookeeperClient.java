@@ -196,6 +196,10 @@ final class ZookeeperClient implements ClusterClient {
           if (code == Code.OK.intValue()) {
             String text = new String(data, StandardCharsets.US_ASCII);
             loop.runOnContext(on -> values.accept(text));
+          } else if (code == Code.CONNECTIONLOSS.intValue() && zookeeper.getState().isAlive()) {
+            // A failed read sets no watch. The client sends this one after it has reconnected.
+            watch(values).onComplete(done);
+            return;
           }
           end(done, code);
         },
