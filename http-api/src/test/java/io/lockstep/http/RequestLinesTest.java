@@ -19,9 +19,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** Tests which requests are logged, and that the log lines contain their trace and no secret. */
+@Isolated("the nodes of all tests write to the same logger")
 class RequestLinesTest {
   private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
   private static final String PARENT = "traceparent: 00-" + TRACE + "-00f067aa0ba902b7-01";

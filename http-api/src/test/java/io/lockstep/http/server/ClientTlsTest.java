@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -63,6 +64,8 @@ class ClientTlsTest {
 
   @BeforeEach
   void listen() {
+    // The nodes of other tests write to this logger too, while this test reads the list.
+    log.list = new CopyOnWriteArrayList<>();
     log.start();
     LOGGER.addAppender(log);
   }
