@@ -27,12 +27,15 @@ public final class BenchConnection {
   /** The handlers of the requests that have no response yet, in the order of the requests. */
   private final ArrayDeque<Consumer<RawResponse>> handlers = new ArrayDeque<>();
 
+  private Runnable onEnd = () -> {};
+
   private BenchConnection(NetClient client, String node, NetSocket socket) {
     this.client = client;
     this.node = node;
     this.socket = socket;
     ResponseParser parser = new ResponseParser(answer -> handlers.remove().accept(answer));
     socket.handler(parser::accept);
+    socket.closeHandler(closed -> onEnd.run());
     socket.exceptionHandler(failure -> {}); // Vert.x calls the close handler next
   }
 
@@ -53,7 +56,7 @@ public final class BenchConnection {
 
   /** Calls {@code ended} when either side closes the connection. */
   public void onEnd(Runnable ended) {
-    socket.closeHandler(ignored -> ended.run());
+    onEnd = ended;
   }
 
   /** Sends a request; {@code then} gets the response. */
@@ -81,7 +84,8 @@ public final class BenchConnection {
   /**
    * Requests a stream of JSON lines. {@code pieces} gets all bytes that arrive, including the
    * headers and the chunk framing. The future completes when the stream begins. It fails if the
-   * status is not 200, or if the node closes the connection first.
+   * status is not 200, or if the node closes the connection first. The connection ends with the
+   * stream.
    */
   public Future<Void> stream(String method, String path, String body, Handler<Buffer> pieces) {
     Promise<Void> begun = Promise.promise();
@@ -96,8 +100,13 @@ public final class BenchConnection {
           }
           pieces.handle(piece);
         });
-    socket.closeHandler(closed -> begun.tryFail(node + " closed the connection"));
-    socket.write(request(method, path, body, "Accept: application/x-ndjson\r\n"));
+    socket.closeHandler(
+        closed -> {
+          begun.tryFail(node + " closed the connection");
+          onEnd.run();
+        });
+    socket.write(
+        request(method, path, body, "Accept: application/x-ndjson\r\nConnection: close\r\n"));
     return begun.future();
   }
 

@@ -37,8 +37,11 @@ interface ClusterClient {
   /** Writes the key that {@link #watch} observes. */
   Future<Void> publish(String value);
 
-  /** Passes each new value of one key to {@code values}. Completes when the watch is active. */
-  Future<Void> watch(Consumer<String> values);
+  /**
+   * Passes each new value of one key to {@code values}. Completes when the watch is active. If the
+   * watch ends, {@code ended} gets the reason.
+   */
+  Future<Void> watch(Consumer<String> values, Consumer<String> ended);
 
   /** Writes the keys from {@code first} on with one request. */
   Future<Void> fill(int first);

@@ -77,7 +77,8 @@ final class CompareCommand implements Callable<Integer> {
     }
     Path plot = Files.writeString(options.data().resolve("compare.svg"), ComparisonPlot.of(table));
     options.print("\n" + table.text() + "\nPlot: " + plot);
-    return 0;
+    comparison.failures().forEach(options::print);
+    return comparison.failures().isEmpty() ? 0 : 1;
   }
 
   private List<Cluster> availableClusters() throws IOException {

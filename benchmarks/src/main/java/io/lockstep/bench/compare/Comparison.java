@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ final class Comparison {
   private final ClusterOptions options;
   private final List<Cluster> clusters;
   private final ComparisonTable table;
+  private final List<String> failures = new ArrayList<>();
 
   Comparison(ClusterOptions options, List<Cluster> clusters, ComparisonTable table) {
     this.options = options;
@@ -73,9 +76,18 @@ final class Comparison {
           });
       Workload.alternate(List.copyOf(workloads.values()), turns, seconds);
       workloads.forEach((product, workload) -> report(work, product, workload.figure()));
+    } catch (CompletionException failed) {
+      String cause = Objects.requireNonNullElse(failed.getCause(), failed).toString();
+      failures.add("Not measured: " + work.text + ": " + cause);
+      options.print(failures.getLast());
     } finally {
       workloads.values().forEach(Workload::close);
     }
+  }
+
+  /** A line for each work that failed in a turn. The table has no row for such a work. */
+  List<String> failures() {
+    return List.copyOf(failures);
   }
 
   private void printWarmUp(String product, Measurement puts) {

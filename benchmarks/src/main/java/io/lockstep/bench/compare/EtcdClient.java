@@ -85,15 +85,17 @@ final class EtcdClient implements ClusterClient {
   }
 
   @Override
-  public Future<Void> watch(Consumer<String> values) {
+  public Future<Void> watch(Consumer<String> values, Consumer<String> ended) {
     return calls.stream(
         "POST",
         "/v3/watch",
         "{\"create_request\":{\"key\":\"" + WATCHED + "\"}}",
-        "value",
-        value ->
-            values.accept(
-                new String(Base64.getDecoder().decode(value), StandardCharsets.US_ASCII)));
+        new FieldReader(
+            "value",
+            value ->
+                values.accept(
+                    new String(Base64.getDecoder().decode(value), StandardCharsets.US_ASCII))),
+        ended);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.lockstep.bench.RawResponse;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClientOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,9 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends one request at a time over a connection. The future of a request without success fails. */
 final class HttpCalls {
+  /** The length of the empty chunk that ends a response. */
+  private static final int LAST_CHUNK_BYTES = "0\r\n\r\n".length();
+
   private final BenchConnection connection;
   private @Nullable Promise<RawResponse> response;
   private boolean closed;
+  private Buffer lastPiece = Buffer.buffer();
 
   private HttpCalls(BenchConnection connection) {
     this.connection = connection;
@@ -65,11 +70,20 @@ final class HttpCalls {
   }
 
   /**
-   * Requests a stream of lines, and passes the values of a JSON field in them to {@code values}.
+   * Requests a stream of lines, and passes it to {@code values}. If the stream ends, {@code ended}
+   * gets its last bytes, which usually give the reason.
    */
   Future<Void> stream(
-      String method, String path, String body, String field, Consumer<String> values) {
-    return connection.stream(method, path, body, new FieldReader(field, values));
+      String method, String path, String body, FieldReader values, Consumer<String> ended) {
+    connection.onEnd(() -> ended.accept("the stream ended after: " + lastPiece));
+    return connection.stream(
+        method,
+        path,
+        body,
+        piece -> {
+          lastPiece = piece.length() > LAST_CHUNK_BYTES ? piece : lastPiece;
+          values.handle(piece);
+        });
   }
 
   void close() {

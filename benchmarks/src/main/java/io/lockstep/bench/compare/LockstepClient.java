@@ -97,8 +97,8 @@ final class LockstepClient implements ClusterClient {
   }
 
   @Override
-  public Future<Void> watch(Consumer<String> values) {
-    return calls.stream("GET", "/v1/watch/" + WATCHED, "", "value", values);
+  public Future<Void> watch(Consumer<String> values, Consumer<String> ended) {
+    return calls.stream("GET", "/v1/watch/" + WATCHED, "", new FieldReader("value", values), ended);
   }
 
   /** Lockstep's transactions have the same limits by either API. */

@@ -24,6 +24,10 @@ final class WatchLatencies {
   private final Vertx vertx;
   private final ClusterClient writer;
   private final LongSupplier cpuMicros;
+
+  /** Fails when a watch ends, also between two runs. */
+  private final Promise<Void> watchEnded = Promise.promise();
+
   private @Nullable Run run;
 
   WatchLatencies(Vertx vertx, ClusterClient writer, LongSupplier cpuMicros) {
@@ -38,18 +42,26 @@ final class WatchLatencies {
         .publish(Long.toString(System.nanoTime()))
         .compose(
             ignored ->
-                Future.all(watchers.stream().map(one -> one.watch(this::delivered)).toList()));
+                Future.all(
+                    watchers.stream()
+                        .map(one -> one.watch(this::delivered, this::ended))
+                        .toList()));
   }
 
   /**
    * Runs until each watcher has the last value. The operations of the result are events, and its
-   * failures are the events that a product has left out.
+   * failures are the events that a product has left out. The run fails if a watch has ended.
    */
   Future<Measurement> measure(int writesPerSecond, int seconds) {
     Run started = new Run(writesPerSecond * seconds, seconds);
     run = started;
     vertx.setPeriodic(1_000 / writesPerSecond, started::write);
+    watchEnded.future().onFailure(started.done::tryFail);
     return started.done.future();
+  }
+
+  private void ended(String reason) {
+    watchEnded.tryFail("a watch ended: " + reason);
   }
 
   private void delivered(String value) {
@@ -82,7 +94,11 @@ final class WatchLatencies {
       writes = writes.compose(ignored -> publish(dueNanos));
       if (--remaining == 0) {
         vertx.cancelTimer(timer);
-        writes.compose(ignored -> awaitLastValue()).map(ignored -> result()).onComplete(done);
+        writes
+            .compose(ignored -> awaitLastValue())
+            .map(ignored -> result())
+            .onSuccess(done::tryComplete)
+            .onFailure(done::tryFail);
       }
     }
 

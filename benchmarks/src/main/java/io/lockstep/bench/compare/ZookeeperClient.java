@@ -183,13 +183,15 @@ final class ZookeeperClient implements ClusterClient {
 
   /** An event of ZooKeeper does not contain the value, so it is read again after each event. */
   @Override
-  public Future<Void> watch(Consumer<String> values) {
+  public Future<Void> watch(Consumer<String> values, Consumer<String> ended) {
     Promise<Void> done = Promise.promise();
     zookeeper.getData(
         WATCHED,
         event -> {
           if (event.getType() == Watcher.Event.EventType.NodeDataChanged) {
-            watch(values);
+            watch(values, ended).onFailure(failure -> ended.accept(failure.toString()));
+          } else if (event.getState() == Watcher.Event.KeeperState.Expired) {
+            loop.runOnContext(on -> ended.accept("the session expired"));
           }
         },
         (code, ignored, context, data, stat) -> {
@@ -198,7 +200,7 @@ final class ZookeeperClient implements ClusterClient {
             loop.runOnContext(on -> values.accept(text));
           } else if (code == Code.CONNECTIONLOSS.intValue() && zookeeper.getState().isAlive()) {
             // A failed read sets no watch. The client sends this one after it has reconnected.
-            watch(values).onComplete(done);
+            watch(values, ended).onComplete(done);
             return;
           }
           end(done, code);
