@@ -1,11 +1,14 @@
-# Shortcuts for common commands. The POM defines the build, and `mvn verify` runs all checks.
-.PHONY: build check test lint format sim
+# Shortcuts for common commands. The POM defines the build, and `mvn verify` runs the checks.
+.PHONY: build check check-long test lint format sim
 
 build: ## compile and package without tests
 	mvn -B -DskipTests package
 
-check: ## run all tests and checks
+check: ## run the tests and checks
 	mvn -B verify
+
+check-long: ## the same, and the slowest process tests
+	mvn -B verify -Dtests.long
 
 test: ## unit tests only
 	mvn -B test

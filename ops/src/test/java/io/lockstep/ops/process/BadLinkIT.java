@@ -51,11 +51,13 @@ class BadLinkIT {
   }
 
   @Test
+  @LongRun
   void theLinkToOneFollowerFlaps(FaultyCluster cluster) throws Exception {
     phase(cluster, "flapping link", List.of(), () -> LinkFaults.flappingLink(cluster));
   }
 
   @Test
+  @LongRun
   void theLinkToOneFollowerFailsInOneDirection(FaultyCluster cluster) throws Exception {
     TestNodeProcess leader = cluster.leader();
     TestNodeProcess follower = anotherThan(cluster, leader);

@@ -81,6 +81,7 @@ class BitRotIT {
    * its old data again, all writes are there.
    */
   @Test
+  @LongRun
   void whatAMajorityLosesNobodyReplaces(@TempDir Path directory) throws Exception {
     try (LocalCluster cluster = LocalCluster.started(3, directory)) {
       TestNodeProcess first = cluster.nodes.getFirst();

@@ -63,6 +63,7 @@ class FullDiskIT {
   }
 
   @Test
+  @LongRun
   void aStoppedNodeCatchesUpFromTheLog() throws Exception {
     TestNodeProcess away = cluster.some(1, cluster.local.except(cluster.leader())).getFirst();
     long had = Kv.at(away).appliedRevision();
@@ -83,6 +84,7 @@ class FullDiskIT {
   }
 
   @Test
+  @LongRun
   void theClusterServesWhileTheDiskOfAFollowerIsFull() throws Exception {
     TestNodeProcess follower = cluster.some(1, cluster.local.except(cluster.leader())).getFirst();
     cluster.disk(follower).fill();

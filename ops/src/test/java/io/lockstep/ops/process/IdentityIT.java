@@ -110,6 +110,7 @@ class IdentityIT {
   }
 
   @Test
+  @LongRun
   void anEmptiedNodeDoesNotStopAHealthyOne() throws Exception {
     for (TestNodeProcess node : cluster.nodes) {
       node.kill9();
@@ -128,6 +129,7 @@ class IdentityIT {
   }
 
   @Test
+  @LongRun
   void theDenialOfOnePeerDoesNotStopANode() throws Exception {
     assertEquals(201, put(cluster.leader(), "before-the-word"));
     for (TestNodeProcess node : cluster.nodes) {

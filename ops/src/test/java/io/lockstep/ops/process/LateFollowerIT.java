@@ -116,6 +116,7 @@ class LateFollowerIT {
   }
 
   @Test
+  @LongRun
   void aNewNodeJoinsUnderLoadAndNoWriteFails() throws Exception {
     TestNodeProcess joiner = cluster.joiner(cluster.newName());
     LinkProxy entrance = cluster.proxy(cluster.leader(), joiner);
@@ -207,6 +208,7 @@ class LateFollowerIT {
   }
 
   @Test
+  @LongRun
   void aNodeKilledWhileItCatchesUpStartsAgain() throws Exception {
     TestNodeProcess victim = cluster.some(1, cluster.local.except(cluster.leader())).getFirst();
     Path snapshots = victim.data.resolve("snapshots");

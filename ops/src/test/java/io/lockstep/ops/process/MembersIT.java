@@ -54,6 +54,7 @@ class MembersIT {
   }
 
   @Test
+  @LongRun
   void fromThreeToFiveToThreeUnderLoadWithLeaderCrashes(@TempDir Path directory) throws Exception {
     try (LocalCluster cluster = LocalCluster.started(3, directory);
         AckedWriters writers = new AckedWriters(cluster, 4, 50)) {
@@ -117,6 +118,7 @@ class MembersIT {
 
   /** Only the log lists the members that joined later, and reading it takes a while. */
   @Test
+  @LongRun
   void afterARestartOfAllNobodyIsTurnedAwayWhileLogsAreRead(@TempDir Path directory)
       throws Exception {
     try (LocalCluster cluster = LocalCluster.of(3, directory)) {

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Patroni uses its configured nodes instead of those that Lockstep lists. The test prints how long
  * each failover took.
  */
+@LongRun
 @Isolated("with its shortest times, Patroni waits only one second for a response")
 class PatroniIT {
   private static final int ROUNDS = Integer.getInteger("patroni.rounds", 1);
