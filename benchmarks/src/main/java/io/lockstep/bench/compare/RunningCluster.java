@@ -93,9 +93,13 @@ final class RunningCluster implements AutoCloseable {
     }
   }
 
-  /** Runs a step on the event loop, and waits for its result. */
+  /** Runs a step on the event loop, and waits for its result. A step that throws fails. */
   <T> T await(Supplier<Future<T>> step) {
-    return Future.<T>future(result -> loop.runOnContext(ignored -> step.get().onComplete(result)))
+    return Future.<T>future(
+            result ->
+                loop.runOnContext(
+                    ignored ->
+                        Future.succeededFuture().compose(begun -> step.get()).onComplete(result)))
         .toCompletionStage()
         .toCompletableFuture()
         .join();
