@@ -16,8 +16,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Contract (Durability and availability): if one link of five nodes is bad, writes continue, and
- * the leader changes at most once in a phase. {@code -Dstories.seconds=300 -Dstories.rate=500} runs
- * phases of full length, and also checks the times of writes.
+ * the leader changes at most once in a phase. {@code -Dtests.long -Dstories.seconds=300
+ * -Dstories.rate=500} runs phases of full length, and also checks the times of writes.
  */
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(5)

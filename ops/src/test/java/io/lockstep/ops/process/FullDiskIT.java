@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Contract (Durability and availability), without snapshots: a node that was stopped for a while
- * catches up from the log. A full disk stops its node, but not the cluster. {@code
+ * catches up from the log. A full disk stops its node, but not the cluster. {@code -Dtests.long
  * -Dstories.rate=1000 -Dstories.seconds=60} for the full length.
  */
 @Execution(ExecutionMode.SAME_THREAD)

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * Contract (Durability and availability), with snapshots: a new node joins under load over a bad
  * link, a stopped node returns late, and a node is killed repeatedly while it catches up. {@code
- * -Dstories.rate=1000 -Dstories.rounds=50} for the full length.
+ * -Dtests.long -Dstories.rate=1000 -Dstories.rounds=50} for the full length.
  */
 @Execution(ExecutionMode.SAME_THREAD)
 class LateFollowerIT {
