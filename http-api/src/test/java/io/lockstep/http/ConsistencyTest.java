@@ -11,6 +11,8 @@ import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.LeaseId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -156,33 +158,35 @@ class ConsistencyTest {
    */
   @Test
   void noReadReportsMoreTimeThanALeaseHasLeft() throws Exception {
-    String lease = leader.client().post("/v1/leases", "{\"ttl\":\"4s\"}").json().get("id").asText();
+    String lease = leader.client().post("/v1/leases", "{\"ttl\":\"1m\"}").json().get("id").asText();
     String body = "{\"lease\":\"" + lease + "\"}";
-    Response renewed = leader.client().post("/v1/leases/" + lease + ":renew", "");
-    // The lease ends at this time at the latest.
-    final long endNanosMax = System.nanoTime() + 4_001_000_000L;
-    assertEquals(200, renewed.status(), renewed.text());
     leader.client().post("/v1/locks/left:acquire", body);
     leader.client().post("/v1/elections/left:campaign", body);
     leader.client().post("/v1/semaphores/left:acquire", "{\"limit\":2," + body.substring(1));
+    KvView granted = leader.coordinator.view();
+    long beginMillis = granted.clusterTimeMillis();
+    long deadlineMillis = beginMillis + granted.lease(LeaseId.parse(lease), 0).expiresInMillis();
     long smallestError = Long.MAX_VALUE;
-    long remaining;
     do {
       for (HttpTestNode node : trio.nodes) {
         for (String kind : new String[] {"locks", "elections", "semaphores", "leases"}) {
-          long sent = System.nanoTime();
+          long leftMax = deadlineMillis - leaderTimeMillis();
           String path = "/v1/" + kind + (kind.equals("leases") ? "" : "/left");
-          long leftNanos = leftMillis(node.client().get(path).json()) * 1_000_000;
-          assertTrue(
-              sent + leftNanos <= endNanosMax,
-              kind + " " + (sent + leftNanos - endNanosMax) + " ns too long");
-          smallestError = Math.min(smallestError, endNanosMax - sent - leftNanos);
+          long left = leftMillis(node.client().get(path).json());
+          assertTrue(left <= leftMax, kind + " reports " + left + " ms instead of " + leftMax);
+          smallestError = Math.min(smallestError, leftMax - left);
         }
       }
-      remaining = endNanosMax - System.nanoTime();
-    } while (remaining > 2_000_000_000L);
-    assertTrue(
-        smallestError < 200_000_000L, "the reported times are too short by " + smallestError);
+    } while (leaderTimeMillis() < beginMillis + 2_000);
+    assertTrue(smallestError < 200, "the reported times are too short by " + smallestError + " ms");
+  }
+
+  /**
+   * A cluster time that the leader has reached. This test's own clock cannot tell it, because
+   * cluster time falls behind when the leader is paused.
+   */
+  private long leaderTimeMillis() {
+    return leader.coordinator.status().confirmedClusterTimeMillis();
   }
 
   private static long leftMillis(JsonNode answer) {

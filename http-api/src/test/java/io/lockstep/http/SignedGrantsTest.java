@@ -15,6 +15,9 @@ import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.locks.SigningKey;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.LockName;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.Base64;
 import java.util.List;
 import javax.crypto.Mac;
@@ -172,24 +175,36 @@ class SignedGrantsTest {
   void replayedGrantIsSignedForTheRemainingTime() throws Exception {
     String body = "{\"ttl\":\"1h\",\"owner\":\"r\",\"signed\":true}";
     Response first = post("/v1/locks/replay:acquire", body, "Idempotency-Key: g1");
-    long endsMillis = System.currentTimeMillis() + 3_600_000;
-    long receivedNanos = System.nanoTime();
+    assertExpiresJustBefore(System.currentTimeMillis() + 3_600_000, first);
+    LeaseId lease = LeaseId.parse(first.json().get("lease").asText());
     // The times in a signed grant are whole seconds.
     Waiting.until(
-        "more than a second has passed", () -> System.nanoTime() - receivedNanos > 1_200_000_000);
+        "the lease has used more than a second", () -> remainingMillis(lease) < 3_598_800);
+    long remainingMillis = remainingMillis(lease);
     Response again = post("/v1/locks/replay:acquire", body, "Idempotency-Key: g1");
     assertEquals("true", again.header("Idempotency-Replayed"));
-    for (Response response : List.of(first, again)) {
-      long expiresMillis = verifiedClaims(response).get("exp").asLong() * 1_000;
-      assertTrue(expiresMillis <= endsMillis, expiresMillis + " is after " + endsMillis);
-      assertTrue(expiresMillis > endsMillis - 60_000, expiresMillis + " of " + endsMillis);
-    }
+    assertExpiresJustBefore(System.currentTimeMillis() + remainingMillis, again);
     assertEquals(verifiedClaims(first).get("token"), verifiedClaims(again).get("token"));
     String token = "{\"token\":" + first.json().get("token") + "}";
     post("/v1/locks/replay:release", token);
     Response late = LONE.http().post("/v1/locks/replay:acquire", body, "Idempotency-Key: g1");
     assertTrue(late.status() >= 400, late.text());
     assertFalse(late.json().has("grant"), "an ended grant is not signed");
+  }
+
+  /**
+   * The remaining time at the last log entry. The wall clock cannot tell it, because cluster time
+   * falls behind when the leader is paused.
+   */
+  private static long remainingMillis(LeaseId lease) {
+    LockName name = LockName.lock(Bytes.utf8("replay"));
+    return LONE.node().coordinator.view().grant(name, lease).expiresInMillis();
+  }
+
+  private static void assertExpiresJustBefore(long endsMillis, Response signed) throws Exception {
+    long expiresMillis = verifiedClaims(signed).get("exp").asLong() * 1_000;
+    assertTrue(expiresMillis <= endsMillis, expiresMillis + " is after " + endsMillis);
+    assertTrue(expiresMillis > endsMillis - 60_000, expiresMillis + " of " + endsMillis);
   }
 
   @Test
