@@ -35,7 +35,7 @@ final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--rounds",
       defaultValue = "5",
-      description = "repetitions of the first puts, the failover and the restart (default: 5)")
+      description = "each has a failover, a restart, and twice the first puts (default: 5)")
   private int rounds = 5;
 
   @Option(
@@ -64,17 +64,12 @@ final class CompareCommand implements Callable<Integer> {
     Comparison comparison = new Comparison(options, clusters, table);
     Set<Work> inTurns = EnumSet.copyOf(only);
     boolean newClusters = inTurns.removeAll(Set.of(Work.FRESH, Work.FAILOVER));
-    boolean restarts = inTurns.removeAll(Set.of(Work.RESTART, Work.MEMORY));
+    inTurns.removeAll(Set.of(Work.RESTART, Work.MEMORY));
     // This also warms up the clients, whose compiler would slow down the first new cluster.
     if (!inTurns.isEmpty() || newClusters) {
       comparison.measureInTurns(inTurns, jraft, turns, seconds);
     }
-    if (newClusters) {
-      comparison.measureNewClusters(EnumSet.copyOf(only), rounds);
-    }
-    if (restarts) {
-      comparison.measureRestarts(rounds);
-    }
+    comparison.measureInRounds(EnumSet.copyOf(only), rounds);
     Path plot = Files.writeString(options.data().resolve("compare.svg"), ComparisonPlot.of(table));
     options.print("\n" + table.text() + "\nPlot: " + plot);
     comparison.failures().forEach(options::print);

@@ -100,18 +100,44 @@ final class Comparison {
     options.print(product + ", puts per second in each 10 s of the warm-up: " + rates);
   }
 
-  /** Measures the first puts of new clusters, and then kills their leaders. */
-  void measureNewClusters(Set<Work> works, int rounds) throws IOException {
-    for (int round = 0; round < rounds; round++) {
-      for (Cluster cluster : clusters) {
-        try (RunningCluster running = RunningCluster.start(cluster, options.data())) {
-          Figure fresh = Figure.perSecond(running.puts(0, FRESH_SECONDS));
-          if (works.contains(Work.FRESH)) {
-            report(Work.FRESH, cluster.product(), fresh);
-          }
-          if (works.contains(Work.FAILOVER)) {
-            report(Work.FAILOVER, cluster.product(), failover(running));
-          }
+  /**
+   * Measures the works that start or kill nodes. The first puts react strongly to the speed of the
+   * machine, so they are measured twice in each round, and the restarts spread them over time.
+   */
+  void measureInRounds(Set<Work> works, int rounds) throws IOException {
+    try (StartedClusters filled = new StartedClusters()) {
+      if (works.contains(Work.RESTART) || works.contains(Work.MEMORY)) {
+        // These clusters are new, so that the history of the other work does not count.
+        for (Cluster cluster : clusters) {
+          RunningCluster running = filled.start(cluster);
+          running.fill(0, KEYS_AT_RESTART);
+          running.nodes.close();
+        }
+      }
+      boolean fresh = works.contains(Work.FRESH);
+      for (int round = 0; round < rounds; round++) {
+        measureNewClusters(2 * round, fresh, works.contains(Work.FAILOVER));
+        for (RunningCluster running : Workload.inTurn(filled.all, round)) {
+          measureRestart(running);
+        }
+        measureNewClusters(2 * round + 1, fresh, false);
+      }
+    }
+  }
+
+  /** Measures the first puts of a new cluster of each product, and then may kill its leader. */
+  private void measureNewClusters(int turn, boolean fresh, boolean failover) throws IOException {
+    if (!fresh && !failover) {
+      return;
+    }
+    for (Cluster cluster : Workload.inTurn(clusters, turn)) {
+      try (RunningCluster running = RunningCluster.start(cluster, options.data())) {
+        Figure puts = Figure.perSecond(running.puts(0, FRESH_SECONDS));
+        if (fresh) {
+          report(Work.FRESH, cluster.product(), puts);
+        }
+        if (failover) {
+          report(Work.FAILOVER, cluster.product(), failover(running));
         }
       }
     }
@@ -135,26 +161,12 @@ final class Comparison {
     }
   }
 
-  /**
-   * Uses new clusters, so that the history of the other work does not count. They restart in turn,
-   * and the others are down meanwhile.
-   */
-  void measureRestarts(int rounds) throws IOException {
-    try (StartedClusters started = new StartedClusters()) {
-      for (Cluster cluster : clusters) {
-        RunningCluster running = started.start(cluster);
-        running.fill(0, KEYS_AT_RESTART);
-        running.nodes.close();
-      }
-      for (int round = 0; round < rounds; round++) {
-        for (RunningCluster running : started.all) {
-          String product = running.cluster.product();
-          report(Work.RESTART, product, new Figure(running.restart(), ""));
-          report(Work.MEMORY, product, new Figure(running.nodes.memoryMebibytes(), ""));
-          running.nodes.close();
-        }
-      }
-    }
+  /** The nodes are down before and afterwards, so that they disturb no other cluster. */
+  private void measureRestart(RunningCluster running) throws IOException {
+    String product = running.cluster.product();
+    report(Work.RESTART, product, new Figure(running.restart(), ""));
+    report(Work.MEMORY, product, new Figure(running.nodes.memoryMebibytes(), ""));
+    running.nodes.close();
   }
 
   private void report(Work work, String product, Figure figure) {

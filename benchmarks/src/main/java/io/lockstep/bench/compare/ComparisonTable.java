@@ -1,7 +1,6 @@
 package io.lockstep.bench.compare;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -37,19 +36,10 @@ final class ComparisonTable {
     return List.copyOf(figures.keySet());
   }
 
-  /**
-   * The median of all rounds, with the details of the round at or just below it. Null without any
-   * round.
-   */
+  /** The median of all rounds. Null without any round. */
   @Nullable Figure median(Work work, String product) {
     List<Figure> rounds = figures.getOrDefault(work, Map.of()).getOrDefault(product, List.of());
-    List<Figure> sorted = rounds.stream().sorted(Comparator.comparing(Figure::value)).toList();
-    if (sorted.isEmpty()) {
-      return null;
-    }
-    Figure lower = sorted.get((sorted.size() - 1) / 2);
-    Figure upper = sorted.get(sorted.size() / 2);
-    return new Figure((lower.value() + upper.value()) / 2, lower.details());
+    return rounds.isEmpty() ? null : Figure.median(rounds);
   }
 
   /** The table in Markdown, with the details below it. */

@@ -1,5 +1,7 @@
 package io.lockstep.bench.compare;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -25,6 +27,14 @@ record Figure(double value, String details) {
   /** A percentile of the latencies, with the same details. */
   static Figure millis(Measurement result, double percentile) {
     return new Figure(result.millis(percentile), perSecond(result).details());
+  }
+
+  /** The median of one or more figures, with the details of the figure at or just below it. */
+  static Figure median(List<Figure> figures) {
+    List<Figure> sorted = figures.stream().sorted(Comparator.comparing(Figure::value)).toList();
+    Figure lower = sorted.get((sorted.size() - 1) / 2);
+    Figure upper = sorted.get(sorted.size() / 2);
+    return new Figure((lower.value() + upper.value()) / 2, lower.details());
   }
 
   /** The value with three or more significant digits. */

@@ -47,7 +47,7 @@ final class JraftProcess implements AutoCloseable {
     Integer clients = CLIENTS.get(work);
     return clients == null
         ? null
-        : new Workload(seconds -> puts(clients, seconds), Figure::perSecond, () -> {});
+        : Workload.of(seconds -> puts(clients, seconds), Figure::perSecond, () -> {});
   }
 
   /** Measures puts in a closed loop. If the process ends, the exception contains its output. */

@@ -1,6 +1,7 @@
 package io.lockstep.bench.compare;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -11,31 +12,57 @@ import java.util.function.IntFunction;
  */
 final class Workload implements AutoCloseable {
   private final IntFunction<Measurement> run;
-  private final Function<Measurement, Figure> figure;
+  private final Function<List<Measurement>, Figure> figure;
   private final Runnable disconnect;
   private final List<Measurement> turns = new ArrayList<>();
 
-  /**
-   * Creates a workload without turns.
-   *
-   * @param run measures for the given number of seconds
-   * @param figure selects the value for the table
-   */
-  Workload(
-      IntFunction<Measurement> run, Function<Measurement, Figure> figure, Runnable disconnect) {
+  private Workload(
+      IntFunction<Measurement> run,
+      Function<List<Measurement>, Figure> figure,
+      Runnable disconnect) {
     this.run = run;
     this.figure = figure;
     this.disconnect = disconnect;
   }
 
-  /** Runs the workloads in the order A B C, B C A, C A B, so that none always follows a pause. */
+  /**
+   * Creates a workload whose figure covers all turns together, with their pauses and snapshots.
+   *
+   * @param run measures for the given number of seconds
+   * @param figure selects the value for the table
+   */
+  static Workload of(
+      IntFunction<Measurement> run, Function<Measurement, Figure> figure, Runnable disconnect) {
+    return new Workload(run, turns -> figure.apply(Measurement.combine(turns)), disconnect);
+  }
+
+  /**
+   * Creates a workload whose figure is the median of the p99 of each turn. At a low rate, a single
+   * stall of the machine decides the p99 of all turns together, so that one is only in the details.
+   */
+  static Workload ofMedianP99(IntFunction<Measurement> run, Runnable disconnect) {
+    return new Workload(run, Workload::medianP99, disconnect);
+  }
+
+  private static Figure medianP99(List<Measurement> turns) {
+    double median =
+        Figure.median(turns.stream().map(turn -> Figure.millis(turn, 99)).toList()).value();
+    return new Figure(
+        median, "all turns: " + Figure.perSecond(Measurement.combine(turns)).details());
+  }
+
+  /** Runs each workload {@code turns} times. */
   static void alternate(List<Workload> workloads, int turns, int seconds) {
     for (int turn = 0; turn < turns; turn++) {
-      for (int i = 0; i < workloads.size(); i++) {
-        Workload next = workloads.get((turn + i) % workloads.size());
-        next.turns.add(next.run.apply(seconds));
-      }
+      inTurn(workloads, turn).forEach(next -> next.turns.add(next.run.apply(seconds)));
     }
+  }
+
+  /** The order of a turn: A B C, then B C A, then C A B, so that no product is always first. */
+  static <T> List<T> inTurn(List<T> products, int turn) {
+    List<T> order = new ArrayList<>(products);
+    Collections.rotate(order, -turn);
+    return order;
   }
 
   /** Runs the work, and drops the result. */
@@ -43,9 +70,8 @@ final class Workload implements AutoCloseable {
     Measurement _ = run.apply(seconds);
   }
 
-  /** The figure of all turns together. A median of turns would hide pauses and snapshots. */
   Figure figure() {
-    return figure.apply(Measurement.combine(turns));
+    return figure.apply(turns);
   }
 
   @Override

@@ -6,7 +6,9 @@ import io.vertx.core.Future;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +52,8 @@ final class Workloads {
       case RENEWALS -> renewals(ClusterClient::renew, 1);
       case BULK_RENEWALS ->
           renewals(ClusterClient::renewInBulk, running.cluster.leasesPerRequest());
-      case WATCHES -> watches(10, PERCENTILE_TIME_FACTOR, result -> Figure.millis(result, 99));
-      case EVENTS -> watches(100, 1, Figure::perSecond);
+      case WATCHES -> watches(10, PERCENTILE_TIME_FACTOR, Workload::ofMedianP99);
+      case EVENTS -> watches(100, 1, (run, close) -> Workload.of(run, Figure::perSecond, close));
       case PUT_LARGE ->
           closedLoop(
               running.connect(64, LARGE_VALUE_BYTES, running.allNodes()),
@@ -84,7 +86,7 @@ final class Workloads {
       Clients clients,
       Function<ClusterClient, Future<Void>> operation,
       Function<Measurement, Figure> figure) {
-    return new Workload(seconds -> clients.repeat(operation, 0, seconds), figure, clients::close);
+    return Workload.of(seconds -> clients.repeat(operation, 0, seconds), figure, clients::close);
   }
 
   /** The gRPC client may limit etcd's rate, so only the processor time is compared. */
@@ -98,7 +100,7 @@ final class Workloads {
         running.await(() -> Future.succeededFuture(new EtcdGrpcClient(running.vertx)));
     List<Integer> ports =
         IntStream.range(0, 64).mapToObj(i -> EtcdCluster.clientPort(i % Cluster.NODES)).toList();
-    return new Workload(
+    return Workload.of(
         seconds -> running.measure(new Plan<>(ports, grpc::get, 0, 0, seconds)),
         figure,
         () -> running.await(grpc::close));
@@ -123,7 +125,7 @@ final class Workloads {
     int[] count = {0};
     Function<ClusterClient, Future<Void>> atNextNode =
         ignored -> operation.apply(clients.all.get(count[0]++ % clients.all.size()));
-    return new Workload(
+    return Workload.of(
         seconds ->
             running.measure(new Plan<>(clients.all.subList(0, 1), atNextNode, 0, 0, seconds)),
         result -> Figure.millis(result, 50),
@@ -132,12 +134,11 @@ final class Workloads {
 
   private Workload fixedRate() {
     Clients clients = running.connect(64);
-    return new Workload(
+    return Workload.ofMedianP99(
         seconds ->
             running.measure(
                 new Plan<>(
                     clients.all, ClusterClient::put, 1_000, 0, seconds * PERCENTILE_TIME_FACTOR)),
-        result -> Figure.millis(result, 99),
         clients::close);
   }
 
@@ -151,17 +152,18 @@ final class Workloads {
   }
 
   private Workload watches(
-      int writesPerSecond, int timeFactor, Function<Measurement, Figure> figure) {
+      int writesPerSecond,
+      int timeFactor,
+      BiFunction<IntFunction<Measurement>, Runnable, Workload> factory) {
     Clients writer = running.connect(1);
     WatchLatencies watches =
         new WatchLatencies(running.vertx, writer.all.getFirst(), running.nodes::cpuMicros);
     Clients watchers = running.connect(WatchLatencies.WATCHERS);
     running.await(() -> watches.watch(watchers.all));
-    return new Workload(
+    return factory.apply(
         seconds ->
             running.await(
                 () -> watches.measure(writesPerSecond, seconds * timeFactor).recover(this::failed)),
-        figure,
         () -> {
           watchers.close();
           writer.close();

@@ -16,7 +16,7 @@ class WorkloadTest {
         List.of("A", "B", "C").stream()
             .map(
                 name ->
-                    new Workload(
+                    Workload.of(
                         seconds -> {
                           order.add(name);
                           return turn(1, 1_000);
@@ -32,11 +32,22 @@ class WorkloadTest {
   void slowTurnCountsInRateAndPercentilesButWarmUpDoesNot() {
     Iterator<Measurement> turns =
         List.of(turn(5, 900_000), turn(100, 1_000), turn(10, 2_000), turn(100, 1_000)).iterator();
-    Workload workload = new Workload(seconds -> turns.next(), Figure::perSecond, () -> {});
+    Workload workload = Workload.of(seconds -> turns.next(), Figure::perSecond, () -> {});
     workload.warmUp(1);
     Workload.alternate(List.of(workload), 3, 1);
     assertEquals(
         new Figure(70, "p50 1.00 ms, p99 2.0 ms, p99.9 2.0 ms, CPU 30 us"), workload.figure());
+  }
+
+  @Test
+  void stallInOneTurnShowsInTheDetailsButNotInTheMedianP99() {
+    Iterator<Measurement> turns =
+        List.of(turn(100, 1_000), turn(100, 50_000), turn(100, 2_000)).iterator();
+    Workload workload = Workload.ofMedianP99(seconds -> turns.next(), () -> {});
+    Workload.alternate(List.of(workload), 3, 1);
+    assertEquals(
+        new Figure(2, "all turns: p50 2.00 ms, p99 50.0 ms, p99.9 50.0 ms, CPU 21 us"),
+        workload.figure());
   }
 
   private static Measurement turn(int operations, long micros) {
