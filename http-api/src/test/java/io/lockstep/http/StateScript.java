@@ -441,7 +441,7 @@ final class StateScript {
 
   private void operations() throws IOException {
     request(409, "DELETE", "/v1/cluster/members/n1", "");
-    request(409, "POST", "/v1/cluster:upgrade", "{\"level\":3}");
+    request(409, "POST", "/v1/cluster:upgrade", "{\"level\":4}");
     request(200, "POST", "/v1/cluster:upgrade", "");
     for (String target :
         new String[] {

@@ -11,7 +11,7 @@ package io.lockstep.kv.command;
  * object as the quota counts it.
  *
  * <pre>{@code
- * if (draft.level >= 2) {
+ * if (draft.level >= Level.THIRD) {
  * // the new rule
  * } else {
  * // what earlier programs do
@@ -36,8 +36,14 @@ public final class Level {
    */
   public static final int FIRST = 1;
 
+  /** The rules of the second release, which added users and roles. */
+  public static final int SECOND = 2;
+
+  /** The rules that no release has yet, so they may still change. */
+  public static final int THIRD = 3;
+
   /** The highest level that this program supports. */
-  public static final int NEWEST = 2;
+  public static final int NEWEST = THIRD;
 
   private Level() {}
 
