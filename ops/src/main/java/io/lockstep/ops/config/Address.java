@@ -1,5 +1,6 @@
 package io.lockstep.ops.config;
 
+import io.lockstep.raft.peer.HostAndPort;
 import java.net.URI;
 
 /**
@@ -22,33 +23,8 @@ public record Address(String host, int port) {
 
   /** Parses {@code host:port}. Throws {@link IllegalArgumentException} with the cause. */
   public static Address parse(String text) {
-    if (text.contains("://")) {
-      throw new IllegalArgumentException(
-          "an address is host:port, without http:// in front, not '" + text + "'");
-    }
-    int colon = text.lastIndexOf(':');
-    if (colon < 1 || text.endsWith("]")) {
-      throw new IllegalArgumentException(
-          "an address is host:port, such as 127.0.0.1:8400, not '" + text + "'");
-    }
-    String host = text.substring(0, colon);
-    if (host.startsWith("[") && host.endsWith("]")) {
-      host = host.substring(1, host.length() - 1);
-    } else if (host.indexOf(':') >= 0) {
-      throw new IllegalArgumentException(
-          "an IPv6 host needs brackets, as in [::1]:8400, not '" + text + "'");
-    }
-    return new Address(host, parsePort(text.substring(colon + 1), text));
-  }
-
-  private static int parsePort(String digits, String text) {
-    try {
-      return Integer.parseInt(digits);
-    } catch (NumberFormatException notANumber) {
-      throw new IllegalArgumentException(
-          "an address is host:port, and '" + digits + "' in '" + text + "' is not a port",
-          notANumber);
-    }
+    HostAndPort parts = HostAndPort.parse("an address", text);
+    return new Address(parts.host(), parts.port());
   }
 
   /**
@@ -70,9 +46,9 @@ public record Address(String host, int port) {
 
   /** Whether {@code url}, used on this machine, points to this address. */
   public boolean isMeantBy(URI url) {
-    String urlHost = String.valueOf(url.getHost()).replaceAll("[\\[\\]]", "");
+    String urlHost = HttpUrl.host(url).replaceAll("[\\[\\]]", "");
     boolean loopback = urlHost.matches("localhost|127\\..*|::1");
-    return port == url.getPort()
+    return port == HttpUrl.port(url)
         && (host.equals(urlHost)
             || loopback && accepts(urlHost.replace("localhost", "127.0.0.1"), port));
   }

@@ -15,6 +15,9 @@ public record ClientRules(List<String> origins, int connectionsMax, int connecti
   /** The defaults of the options. */
   public static final ClientRules DEFAULT = new ClientRules(List.of(), 20_000, 2_000);
 
+  private static final String ORIGIN_FORM =
+      "--allow-origin is scheme, host and port, such as https://console.example";
+
   public ClientRules {
     origins = origins.stream().map(ClientRules::origin).toList();
     if (connectionsMax < 1 || connectionsPerAddressMax < 1) {
@@ -35,28 +38,22 @@ public record ClientRules(List<String> origins, int connectionsMax, int connecti
         !noPath
             || url.getRawQuery() != null
             || url.getRawFragment() != null
-            || url.getRawUserInfo() != null;
-    boolean http = "http".equals(url.getScheme());
-    if (!http && !"https".equals(url.getScheme()) || url.getHost() == null || hasOtherParts) {
-      throw wrong(text);
+            || url.getRawAuthority().contains("@");
+    if (hasOtherParts) {
+      throw new IllegalArgumentException(
+          ORIGIN_FORM + ", not '" + text + "': an origin has no path, query or user");
     }
-    String origin = url.getScheme() + "://" + url.getHost();
-    boolean defaultPort = url.getPort() < 0 || url.getPort() == (http ? 80 : 443);
-    return defaultPort ? origin : origin + ":" + url.getPort();
+    String origin = url.getScheme() + "://" + HttpUrl.host(url);
+    int port = HttpUrl.port(url);
+    boolean defaultPort = port < 0 || port == ("http".equals(url.getScheme()) ? 80 : 443);
+    return defaultPort ? origin : origin + ":" + port;
   }
 
   private static URI parse(String text) {
     try {
-      return URI.create(text);
-    } catch (IllegalArgumentException e) {
-      throw wrong(text);
+      return HttpUrl.parse(text);
+    } catch (IllegalArgumentException malformed) {
+      throw new IllegalArgumentException(ORIGIN_FORM + "; " + malformed.getMessage(), malformed);
     }
-  }
-
-  private static IllegalArgumentException wrong(String text) {
-    return new IllegalArgumentException(
-        "--allow-origin is scheme, host and port, such as https://console.example, not '"
-            + text
-            + "'");
   }
 }

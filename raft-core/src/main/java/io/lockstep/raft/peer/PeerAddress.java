@@ -16,7 +16,6 @@ public record PeerAddress(String host, int port) {
   /** With this limit, {@code host:port} fits into {@link io.lockstep.raft.MemberInfo#TEXT_MAX}. */
   private static final int HOST_LENGTH_MAX = 250;
 
-  private static final Pattern PORT = Pattern.compile("\\d{1,5}");
   private static final String LABEL = "[a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?";
   private static final Pattern NAME = Pattern.compile(LABEL + "(\\." + LABEL + ")*\\.?");
 
@@ -58,22 +57,8 @@ public record PeerAddress(String host, int port) {
    * message for the operator.
    */
   public static PeerAddress parse(String text) {
-    if (text.contains("://")) {
-      throw new IllegalArgumentException(
-          "a peer address is host:port, without http:// in front, not '" + text + "'");
-    }
-    int colon = text.lastIndexOf(':');
-    String port = text.substring(colon + 1);
-    if (colon < 1 || !PORT.matcher(port).matches()) {
-      throw new IllegalArgumentException("a peer address is host:port, not '" + text + "'");
-    }
-    String host = text.substring(0, colon);
-    boolean bracketed = host.startsWith("[") && host.endsWith("]");
-    if (host.indexOf(':') >= 0 && !bracketed) {
-      throw new IllegalArgumentException("an IPv6 peer address is [host]:port, not '" + text + "'");
-    }
-    return new PeerAddress(
-        bracketed ? host.substring(1, host.length() - 1) : host, Integer.parseInt(port));
+    HostAndPort parts = HostAndPort.parse("a peer address", text);
+    return new PeerAddress(parts.host(), parts.port());
   }
 
   /**
