@@ -89,14 +89,20 @@ public final class AccessControl {
         : Caller.ANONYMOUS;
   }
 
-  private static Caller identify(TokenVerifier.@Nullable Verified token) {
-    boolean valid =
-        token != null
-            && Principal.isValidName(token.user())
-            && !token.user().equals(Principal.NODES);
-    return token == null || !valid
-        ? Caller.UNKNOWN
-        : new Caller(new Principal(token.user(), ""), "jwt", false, token.untilMillis());
+  private static Caller identify(TokenVerifier.@Nullable Verdict verdict) {
+    return switch (verdict) {
+      case null -> Caller.UNKNOWN;
+      case TokenVerifier.Refused(String reason) -> Caller.refused(reason);
+      case TokenVerifier.Verified(String user, long untilMillis) ->
+          Principal.isValidName(user) && !user.equals(Principal.NODES)
+              ? new Caller(new Principal(user, ""), "jwt", null, untilMillis)
+              : Caller.UNKNOWN;
+    };
+  }
+
+  /** Runs {@code then} when this node has the key to verify the client's token, or gives up. */
+  void whenIssuerKeyIsRead(Exchange exchange, Runnable then) {
+    IssuerKeyWait.run(exchange, otherTokens, then);
   }
 
   /**
@@ -278,16 +284,16 @@ public final class AccessControl {
 
   /** The error for a client without valid credentials. */
   static Problem unauthenticated(Exchange exchange) {
-    boolean hasUnknownToken = exchange.access().caller().hasUnknownToken();
+    String refusal = exchange.access().caller().tokenRefusal();
     Problem problem =
         Problem.of(
             ProblemCode.UNAUTHENTICATED,
-            hasUnknownToken
-                ? "the token is unknown, revoked or expired: ask an administrator for a new one"
+            refusal != null
+                ? refusal
                 : "this request needs a user: send 'Authorization: Bearer TOKEN' or a client"
                     + " certificate");
     // The token may have been valid at the first attempt, and this node does not know its user.
-    boolean mayBeRetry = hasUnknownToken && exchange.header(HeaderNames.IDEMPOTENCY_KEY) != null;
+    boolean mayBeRetry = refusal != null && exchange.header(HeaderNames.IDEMPOTENCY_KEY) != null;
     return mayBeRetry ? problem.withOutcome(RequestOutcome.UNKNOWN) : problem;
   }
 }

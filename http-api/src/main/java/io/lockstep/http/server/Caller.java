@@ -1,23 +1,35 @@
 package io.lockstep.http.server;
 
 import io.lockstep.kv.command.Principal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client of a request, identified by its credentials.
  *
  * @param credential how the client was identified, in human-readable form: {@code token t4f1},
  *     {@code certificate}, {@code admin.sock}, or {@code none}
- * @param hasUnknownToken whether the request has a token that this node does not know
+ * @param tokenRefusal why this node refuses the token of the request; null if it refuses none
  * @param untilMillis when the credentials expire, in milliseconds since 1970. Not used for the
  *     cluster's own tokens, whose expiry is in the replicated state
  */
-record Caller(Principal principal, String credential, boolean hasUnknownToken, long untilMillis) {
+record Caller(
+    Principal principal, String credential, @Nullable String tokenRefusal, long untilMillis) {
   /** A client without credentials. */
-  static final Caller ANONYMOUS = new Caller(Principal.ANONYMOUS, "none", false, Long.MAX_VALUE);
+  static final Caller ANONYMOUS = new Caller(Principal.ANONYMOUS, "none", null, Long.MAX_VALUE);
 
   /** A client with a token that this node does not know. */
   static final Caller UNKNOWN =
-      new Caller(Principal.ANONYMOUS, "unknown token", true, Long.MAX_VALUE);
+      refused("the token is unknown, revoked or expired: ask an administrator for a new one");
+
+  /** A client whose token this node refuses for {@code reason}. */
+  static Caller refused(String reason) {
+    return new Caller(Principal.ANONYMOUS, "unknown token", reason, Long.MAX_VALUE);
+  }
+
+  /** Whether the request has a token that this node does not know or refuses. */
+  boolean hasUnknownToken() {
+    return tokenRefusal != null;
+  }
 
   /** Whether the credentials have expired since the request began. */
   boolean isExpiredAt(long wallMillis) {
@@ -30,6 +42,6 @@ record Caller(Principal principal, String credential, boolean hasUnknownToken, l
   }
 
   static Caller of(Principal principal, String credential) {
-    return new Caller(principal, credential, false, Long.MAX_VALUE);
+    return new Caller(principal, credential, null, Long.MAX_VALUE);
   }
 }

@@ -216,6 +216,15 @@ public final class RequestDispatcher {
     if (cors.answerPreflight(exchange)) {
       return;
     }
+    AccessControl access = parts.access();
+    if (access == null) {
+      route(exchange);
+    } else {
+      access.whenIssuerKeyIsRead(exchange, () -> route(exchange));
+    }
+  }
+
+  private void route(Exchange exchange) {
     if (parts.tls() != null) {
       certificates.check(exchange);
     }
