@@ -3,6 +3,7 @@ package io.lockstep.ops.cli;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
 import io.lockstep.ops.config.DataFolder;
+import io.lockstep.ops.config.HttpUrl;
 import io.lockstep.ops.config.Mebibytes;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.NodeConfig.Join;
@@ -15,8 +16,6 @@ import io.lockstep.ops.node.NodeProcess;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.identity.ClusterId;
 import io.lockstep.raft.peer.PeerAddress;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -291,7 +290,7 @@ public final class NodeCommand implements Callable<Integer> {
           timingOf(timing),
           quotaMebibytes > 0 ? (long) quotaMebibytes << 20 : Runtime.getRuntime().maxMemory() / 2,
           joinOf(),
-          clientUrl.isEmpty() ? null : parse("--client-url", clientUrl, NodeCommand::url),
+          clientUrl.isEmpty() ? null : parse("--client-url", clientUrl, HttpUrl::parse),
           new ClientRules(
               allowedOrigins.stream().filter(origin -> !origin.isEmpty()).toList(),
               connections,
@@ -338,18 +337,9 @@ public final class NodeCommand implements Callable<Integer> {
                   "--join-as is voter or observer, not '" + joinAs + "'");
         };
     return new Join(
-        parse("--join", join, NodeCommand::url),
+        parse("--join", join, HttpUrl::parse),
         observer,
         replace.isEmpty() ? null : parse("--replace", replace, NodeId::new));
-  }
-
-  private static URI url(String text) {
-    try {
-      return new URI(text);
-    } catch (URISyntaxException wrong) {
-      throw new IllegalArgumentException(
-          "a URL is written as http://127.0.0.1:8400, not '" + text + "'", wrong);
-    }
   }
 
   private static <T> T parse(String option, String text, Function<String, T> parser) {

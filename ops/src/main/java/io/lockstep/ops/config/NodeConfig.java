@@ -106,7 +106,7 @@ public record NodeConfig(
    */
   public record Join(URI url, boolean observer, @Nullable NodeId replaces) {
     public Join {
-      if (!isHttp(url)) {
+      if (!HttpUrl.isValid(url)) {
         throw new IllegalArgumentException("--join is a URL such as http://127.0.0.1:8400");
       }
       if (observer && replaces != null) {
@@ -201,18 +201,13 @@ public record NodeConfig(
   }
 
   private static URI checked(URI url) {
-    if (!isHttp(url) || url.toString().length() > MemberInfo.TEXT_MAX) {
+    if (!HttpUrl.isValid(url) || url.toString().length() > MemberInfo.TEXT_MAX) {
       throw new IllegalArgumentException(
           "--client-url is a URL such as http://10.0.0.7:8400, of at most "
               + MemberInfo.TEXT_MAX
               + " characters");
     }
     return withoutSlash(url);
-  }
-
-  private static boolean isHttp(URI url) {
-    boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-    return http && url.getHost() != null;
   }
 
   private static URI withoutSlash(URI url) {

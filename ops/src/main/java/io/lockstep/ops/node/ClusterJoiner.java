@@ -4,6 +4,7 @@ import io.lockstep.http.cluster.ClusterResponse;
 import io.lockstep.http.cluster.JoinUserAgent;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
+import io.lockstep.ops.config.HttpUrl;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.NodeConfig.Join;
 import io.lockstep.ops.config.StartupException;
@@ -201,15 +202,14 @@ final class ClusterJoiner {
   private @Nullable HttpResponse<String> send(String method, String path, String body)
       throws StartupException {
     URI target = URI.create(join.url() + path);
-    HttpRequest request =
-        HttpRequest.newBuilder(target)
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder()
             .timeout(ANSWER_TIMEOUT)
             .header("Content-Type", "application/json")
             .header("User-Agent", JoinUserAgent.USER_AGENT)
-            .method(method, BodyPublishers.ofString(body))
-            .build();
+            .method(method, BodyPublishers.ofString(body));
     try {
-      return client.send(request, BodyHandlers.ofString());
+      return client.send(request.uri(HttpUrl.forRequest(target)).build(), BodyHandlers.ofString());
     } catch (SSLHandshakeException rejected) {
       String cause = "no TLS connection to " + join.url() + ": " + ErrorMessage.of(rejected);
       throw new StartupException(ExitCode.TLS_REFUSED, config.id() + ": " + cause, rejected);
