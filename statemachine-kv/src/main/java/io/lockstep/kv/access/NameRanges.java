@@ -48,35 +48,51 @@ final class NameRanges {
   }
 
   boolean contains(Bytes name) {
-    for (KeyRange range : ranges) {
-      if (range.contains(name)) {
-        return true;
-      }
-    }
-    return false;
+    return rangeOf(name) != null;
   }
 
-  /** The number of keys of {@code map} that are in this set. Takes O(log n) for each range. */
+  /** The range that contains {@code name}; null if there is none. Takes O(log n). */
+  @Nullable KeyRange rangeOf(Bytes name) {
+    KeyRange range = firstEndingAfter(name);
+    return range != null && range.contains(name) ? range : null;
+  }
+
+  /** The first range whose end is greater than {@code name}; null if there is none. */
+  private @Nullable KeyRange firstEndingAfter(Bytes name) {
+    int low = 0;
+    int high = ranges.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (ranges.get(middle).isBeforeEnd(name)) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low == ranges.size() ? null : ranges.get(low);
+  }
+
+  /**
+   * The number of keys of {@code map} that are in this set. Each step takes O(log n) and passes at
+   * least one key and one range.
+   */
   int count(OrderedMap<Bytes, ?> map) {
     int count = 0;
-    for (KeyRange range : ranges) {
-      int end = range.end() == null ? map.size() : map.rank(range.end());
-      count += end - map.rank(range.from());
+    Bytes key = map.firstKey();
+    KeyRange range = key == null ? null : firstEndingAfter(key);
+    while (range != null) {
+      Bytes end = range.end();
+      count += (end == null ? map.size() : map.rank(end)) - map.rank(range.from());
+      key = end == null ? null : map.cursor(end).nextKey();
+      range = key == null ? null : firstEndingAfter(key);
     }
     return count;
   }
 
   /** Whether this set contains every possible name in {@code wanted}, including unused names. */
   boolean containsAll(KeyRange wanted) {
+    KeyRange range = rangeOf(wanted.from());
     Bytes end = wanted.end();
-    if (end != null && end.compareTo(wanted.from()) <= 0) {
-      return contains(wanted.from());
-    }
-    for (KeyRange range : ranges) {
-      if (range.contains(wanted.from())) {
-        return range.end() == null || end != null && end.compareTo(range.end()) <= 0;
-      }
-    }
-    return false;
+    return range != null && (range.end() == null || end != null && end.compareTo(range.end()) <= 0);
   }
 }

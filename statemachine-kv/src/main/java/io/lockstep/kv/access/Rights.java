@@ -77,6 +77,14 @@ public final class Rights {
     return unlimited || ranges(on, verb).containsAll(range);
   }
 
+  /**
+   * The largest range around {@code name} in which {@code verb} is allowed for every name; null if
+   * it is not allowed for {@code name}.
+   */
+  public @Nullable KeyRange allowedRange(ObjectKind on, Verb verb, Bytes name) {
+    return unlimited ? Permission.ALL_NAMES : ranges(on, verb).rangeOf(name);
+  }
+
   /** Counts the names in {@code map} for which {@code verb} is allowed. */
   public int countAllowed(ObjectKind on, Verb verb, OrderedMap<Bytes, ?> map) {
     return unlimited ? map.size() : ranges(on, verb).count(map);
