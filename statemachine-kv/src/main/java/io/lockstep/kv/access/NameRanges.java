@@ -47,6 +47,10 @@ final class NameRanges {
     return one.compareTo(other) < 0 ? other : one;
   }
 
+  boolean isEmpty() {
+    return ranges.isEmpty();
+  }
+
   boolean contains(Bytes name) {
     return rangeOf(name) != null;
   }

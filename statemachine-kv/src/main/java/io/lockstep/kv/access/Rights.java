@@ -67,6 +67,16 @@ public final class Rights {
     return unlimited;
   }
 
+  /** Whether the client has no permission to write or to administrate any object. */
+  public boolean isReadOnly() {
+    for (ObjectKind kind : names.keySet()) {
+      if (!ranges(kind, Verb.WRITE).isEmpty() || !ranges(kind, Verb.ADMIN).isEmpty()) {
+        return false;
+      }
+    }
+    return !unlimited;
+  }
+
   /** Whether {@code verb} is allowed for the object with this name. */
   public boolean allows(ObjectKind on, Verb verb, Bytes name) {
     return unlimited || ranges(on, verb).contains(name);
