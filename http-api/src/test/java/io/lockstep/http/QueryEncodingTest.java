@@ -165,4 +165,31 @@ class QueryEncodingTest {
     assertEquals(base64(KEYS.getLast()), keyOf(rest.get("keys").get(0)));
     assertEquals(400, LONE.http().get(next + base64(KEYS.getFirst())).status());
   }
+
+  @Test
+  void base64OfNextContinuesARange() throws Exception {
+    var client = LONE.http();
+    List<String> keys = List.of("p/my key 0", "p/my key 1", "p/my key 2");
+    for (String key : keys) {
+      client.put("/v1/kv?key_b64=" + base64(utf8(key)), "v");
+    }
+    for (String form : List.of("keys", "prefix")) {
+      String target = "/v1/kv/p/?limit=1&" + form;
+      JsonNode page = client.get(target).json();
+      for (String key : keys.subList(1, keys.size())) {
+        page = client.get(target + "&after_b64=" + base64(utf8(page.get("next").asText()))).json();
+        assertEquals(key, page.at(form.equals("keys") ? "/keys/0" : "/items/0/key").asText());
+      }
+      assertEquals(false, page.get("more").asBoolean());
+    }
+  }
+
+  @Test
+  void keyThatLooksLikeACursorContinuesItsRange() throws Exception {
+    var client = LONE.http();
+    client.put("/v1/kv/-b64-YSBi", "v");
+    client.put("/v1/kv/-b64-z", "v");
+    JsonNode page = client.get("/v1/kv/-b64-?keys&after_b64=" + base64(utf8("-b64-YSBi"))).json();
+    assertEquals("[\"-b64-z\"]", page.get("keys").toString());
+  }
 }

@@ -57,11 +57,12 @@ final class KvRange {
         new Page(
             prefix,
             keysOnly ? query.bytes("delimiter") : null,
-            after(query),
+            after(query, prefix),
             (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT),
             query.revision("at_revision"));
     Consistency consistency = Consistency.of(query);
     query.finish();
+    Keys.requirePrefix(prefix);
     consistency.requireReaches(page.atRevision());
     exchange.varies(HeaderNames.ACCEPT);
     Need need = new Need.OnRange(ObjectKind.KEY, Verb.READ, KeyRange.prefix(prefix));
@@ -92,17 +93,26 @@ final class KvRange {
         });
   }
 
-  private static @Nullable Bytes after(Query query) {
+  private static @Nullable Bytes after(Query query, Bytes prefix) {
     Bytes cursor = query.bytes("after");
     Bytes encoded = query.base64("after_b64");
     if (cursor == null) {
-      return encoded;
+      return encoded == null ? null : keyOrCursor(encoded, prefix);
     }
     Bytes key = PageCursor.keyOf(cursor);
-    if (encoded != null && !encoded.equals(key)) {
+    if (encoded != null && !encoded.equals(key) && !keyOrCursor(encoded, prefix).equals(key)) {
       throw Query.bad("after_b64", "and after name different keys: send only one of them");
     }
     return key;
+  }
+
+  /**
+   * Reads {@code after_b64}, which holds either a key or the field {@code next}. A key may look
+   * like a cursor, but a cursor of this range always names a key with its prefix.
+   */
+  private static Bytes keyOrCursor(Bytes given, Bytes prefix) {
+    Bytes key = PageCursor.keyOf(given);
+    return key.startsWith(prefix) ? key : given;
   }
 
   private static void requireReadable(KvView view, Page page) {

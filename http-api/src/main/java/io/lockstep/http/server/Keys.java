@@ -54,6 +54,13 @@ public final class Keys {
     checkLength(ProblemCode.NAME_LENGTH, "name", name);
   }
 
+  /** Throws if a prefix is longer than any key. It may be empty. */
+  public static void requirePrefix(Bytes prefix) {
+    if (!prefix.isEmpty()) {
+      checkLength(ProblemCode.KEY_LENGTH, "prefix", prefix);
+    }
+  }
+
   private static void checkLength(ProblemCode code, String field, Bytes bytes) {
     if (bytes.isEmpty() || bytes.length() > Limits.KEY_BYTES_MAX) {
       throw new ProblemException(
