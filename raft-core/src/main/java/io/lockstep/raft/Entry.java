@@ -11,6 +11,9 @@ import io.lockstep.raft.bytes.Bytes;
  * @param payload the command or the membership; empty for {@link EntryKind#EMPTY}
  */
 public record Entry(long index, long term, long clusterTimeMillis, EntryKind kind, Bytes payload) {
+  /** The largest payload that the journal of every member can hold, also in earlier releases. */
+  public static final int PAYLOAD_BYTES_MAX = (7 << 18) - 64;
+
   public Entry {
     Invariant.check(index > 0 && term > 0, "an entry has an index and a term", index, term);
     Invariant.check(clusterTimeMillis >= 0, "cluster time is not negative");

@@ -19,6 +19,9 @@ public sealed interface Outcome {
   /** The request has no effect: too many requests are pending. */
   record Overloaded() implements Outcome {}
 
+  /** The proposal has no effect: its command exceeds {@link Entry#PAYLOAD_BYTES_MAX}. */
+  record TooLarge() implements Outcome {}
+
   /** The proposal may or may not take effect, now or later. A read never has this outcome. */
   record Unknown() implements Outcome {}
 }

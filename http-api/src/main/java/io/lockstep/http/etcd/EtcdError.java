@@ -10,8 +10,9 @@ import io.netty.handler.codec.http.HttpResponseStatus;
  * An error in etcd's format. Clients recognize an error by its message or its code.
  *
  * @param code the gRPC status code
+ * @param status the HTTP status
  */
-record EtcdError(int code, String message) {
+record EtcdError(int code, String message, int status) {
   static final int UNKNOWN = 2;
   static final int INVALID_ARGUMENT = 3;
   static final int NOT_FOUND = 5;
@@ -51,12 +52,17 @@ record EtcdError(int code, String message) {
 
   private static final int SERVER_ERROR = 500;
 
+  /** Creates an error with the HTTP status that etcd returns for {@code code}. */
+  EtcdError(int code, String message) {
+    this(code, message, statusOf(code));
+  }
+
   static EtcdError argument(String message) {
     return new EtcdError(INVALID_ARGUMENT, message);
   }
 
   /** The HTTP status that etcd 3.4 returns for this code. */
-  int status() {
+  private static int statusOf(int code) {
     return switch (code) {
       case 3, 11 -> 400;
       case 4 -> 504;
@@ -105,6 +111,7 @@ record EtcdError(int code, String message) {
       case NO_LEADER -> new EtcdError(UNAVAILABLE, "etcdserver: no leader");
       case OVERLOADED -> TOO_MANY_REQUESTS;
       case NO_SPACE -> NO_SPACE;
+      case TOO_LARGE -> new EtcdError(INVALID_ARGUMENT, TOO_LARGE.message(), 413);
       case SHUTTING_DOWN -> new EtcdError(UNAVAILABLE, "etcdserver: server stopped");
       case DIVERGED -> new EtcdError(UNAVAILABLE, "etcdserver: unhealthy cluster");
       case NOT_CONFIRMED, NOT_REACHED -> TIMED_OUT;

@@ -7,6 +7,7 @@ import io.lockstep.kv.command.KeyQuery.Order;
 import io.lockstep.kv.command.KeyQuery.Target;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Result.RecordsFound;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
@@ -16,6 +17,9 @@ final class EtcdRange {
   private static final List<String> ORDERS = List.of("NONE", "ASCEND", "DESCEND");
   private static final List<String> TARGETS = List.of("KEY", "VERSION", "CREATE", "MOD", "VALUE");
   private static final Bytes ZERO = Bytes.wrap(new byte[1]);
+
+  /** Clients append a zero byte to a key to name the next possible key. */
+  private static final int BOUND_BYTES_MAX = Limits.KEY_BYTES_MAX + 1;
 
   private EtcdRange() {}
 
@@ -33,6 +37,9 @@ final class EtcdRange {
    * single zero byte selects {@code key} and all greater keys.
    */
   static KeyRange range(Bytes key, Bytes end) {
+    if (key.length() > BOUND_BYTES_MAX || end.length() > BOUND_BYTES_MAX) {
+      throw new EtcdException(EtcdError.TOO_LARGE);
+    }
     if (end.isEmpty()) {
       return KeyRange.of(key);
     }

@@ -61,6 +61,7 @@ final class KvDelete {
       throw new ProblemException(
           ProblemCode.BAD_HEADER, "If-Match and If-None-Match apply to one key, not to a prefix");
     }
+    Keys.requirePrefix(prefix);
     if (prefix.isEmpty() && !all) {
       throw new ProblemException(
           ProblemCode.PREFIX_IS_EVERYTHING,

@@ -114,6 +114,7 @@ final class TxnBody {
     if (prefix == null) {
       throw json.refuse("prefix", "is required");
     }
+    Keys.requirePrefix(prefix);
     return prefix;
   }
 
@@ -225,6 +226,7 @@ final class TxnBody {
       Keys.require(key);
       return new Operation.Get(KeyRange.of(key), 1, false);
     }
+    Keys.requirePrefix(key);
     long limit = json.number("limit", 1, READ_KEYS_DEFAULT);
     if (limit > Transaction.READ_KEYS_MAX) {
       throw json.refuse("limit", "must be at most " + Transaction.READ_KEYS_MAX);
@@ -237,6 +239,7 @@ final class TxnBody {
       Keys.require(key);
       return new Operation.Delete(KeyRange.of(key), 0);
     }
+    Keys.requirePrefix(key);
     if (key.isEmpty() && !json.bool("all", false)) {
       throw new ProblemException(
           Problem.of(

@@ -4,6 +4,7 @@ import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.KeyMeta;
+import io.lockstep.raft.Entry;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,12 @@ public final class Problems {
               Problem.of(
                   ProblemCode.NO_SPACE,
                   "the disk of the leader is nearly full: free space on it, then retry");
+          case TOO_LARGE ->
+              Problem.of(
+                      ProblemCode.BODY_TOO_LARGE,
+                      "the request does not fit into one log entry, in which a key or prefix may"
+                          + " count twice: split it into smaller requests")
+                  .with("limit", Entry.PAYLOAD_BYTES_MAX);
           case SHUTTING_DOWN ->
               Problem.of(ProblemCode.SHUTTING_DOWN, "this node is stopping: use another one");
           case DIVERGED ->
@@ -45,7 +52,7 @@ public final class Problems {
                   ProblemCode.REVISION_NOT_REACHED,
                   "this node did not reach that revision in time: retry, or use another node");
         };
-    return problem.retryAfter(jittered());
+    return refusal == RequestRefusal.TOO_LARGE ? problem : problem.retryAfter(jittered());
   }
 
   /** The problem for a request that has no idempotency key and whose outcome is unknown. */

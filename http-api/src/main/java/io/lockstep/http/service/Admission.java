@@ -6,6 +6,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Limits the number and the total size of outstanding requests. Thread-safe. */
 final class Admission {
+  /**
+   * A request up to this size that cannot grow the state is exempt from the byte limit, so that
+   * single renewals and releases pass under any load. The limit on the count bounds their memory.
+   */
+  private static final int SMALL_BYTES = 4 << 10;
+
+  /** A lease id has 11 bytes in a request, and many times more as objects with its result. */
+  private static final int BULK_RENEWAL_FACTOR = 16;
+
   private final int outstandingMax;
   private final long bytesMax;
   private final AtomicInteger outstanding = new AtomicInteger();
@@ -20,23 +29,33 @@ final class Admission {
 
   /**
    * Admits a request if the limits allow it. Call {@link #leave} once for each admitted request.
-   * The byte limit applies only to requests that may grow the state, because the others are small.
+   * Requests that cannot grow the state may exceed the byte limit by half, so that writes do not
+   * crowd them out.
    */
   boolean enter(RequestPriority priority, int bytes) {
     if (stalled && priority.growsState()) {
       return false;
     }
     boolean fits = outstanding.incrementAndGet() <= priority.limit(outstandingMax);
-    fits &= outstandingBytes.addAndGet(bytes) <= bytesMax || !priority.growsState();
+    long total = outstandingBytes.addAndGet(weight(priority, bytes));
+    fits &=
+        priority.growsState()
+            ? total <= bytesMax
+            : bytes <= SMALL_BYTES || total <= bytesMax + bytesMax / 2;
     if (!fits) {
-      leave(bytes);
+      leave(priority, bytes);
     }
     return fits;
   }
 
-  void leave(int bytes) {
+  void leave(RequestPriority priority, int bytes) {
     outstanding.decrementAndGet();
-    outstandingBytes.addAndGet(-bytes);
+    outstandingBytes.addAndGet(-weight(priority, bytes));
+  }
+
+  private static long weight(RequestPriority priority, int bytes) {
+    boolean isBulkRenewal = priority == RequestPriority.RENEW && bytes > SMALL_BYTES;
+    return isBulkRenewal ? (long) bytes * BULK_RENEWAL_FACTOR : bytes;
   }
 
   int outstanding() {

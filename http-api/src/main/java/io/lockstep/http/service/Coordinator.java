@@ -60,14 +60,7 @@ public final class Coordinator {
     forwards = new PendingForwards(parts.transport(), parts.startNumber());
     WallClockStamper stamper = new WallClockStamper(parts);
     RenewalBatcher renewals =
-        new RenewalBatcher(
-            parts.raft(),
-            parts.service(),
-            parts.clock(),
-            this::endsWithin,
-            stamper,
-            options,
-            SERVICE_PRINCIPAL);
+        new RenewalBatcher(parts, this::endsWithin, stamper, options, SERVICE_PRINCIPAL);
     reads = new LinearizableReads(parts.raft(), parts.clock(), sweeper, options);
     IdAllocator ids = new IdAllocator(parts, reads, SERVICE_PRINCIPAL);
     HandOverCoalescer handOvers = new HandOverCoalescer(parts, this::confirmEarly);

@@ -64,7 +64,7 @@ final class ForwardedProposal extends Proposal {
   }
 
   private void reply(ServiceMessage answer) {
-    admission.leave(payload.length());
+    admission.leave(priority, payload.length());
     Bytes encoded = ServiceCodec.encode(answer);
     if (!parts.transport().sendService(from, encoded)) {
       long deadlineNanos = parts.clock().nanoTime() + ANSWER_KEPT_NANOS;

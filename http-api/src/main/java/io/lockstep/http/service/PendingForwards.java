@@ -57,7 +57,7 @@ final class PendingForwards {
     }
     switch (message.refusal()) {
       case NO_LEADER, SHUTTING_DOWN, DIVERGED -> submission.allowRetry(RequestRefusal.NO_LEADER);
-      case OVERLOADED, NO_SPACE, NOT_CONFIRMED, NOT_REACHED ->
+      case OVERLOADED, NO_SPACE, TOO_LARGE, NOT_CONFIRMED, NOT_REACHED ->
           submission.refused(message.refusal());
     }
   }

@@ -46,6 +46,7 @@ abstract class Proposal implements ProposalCompletion<AppliedResult> {
     switch (outcome) {
       case Outcome.NotLeader notLeader -> notLeader();
       case Outcome.Overloaded overloaded -> refused(RequestRefusal.OVERLOADED);
+      case Outcome.TooLarge large -> refused(RequestRefusal.TOO_LARGE);
       case Outcome.Unknown unknown -> unknown();
       case Outcome.Committed committed -> unknown();
       case Outcome.ReadAt readAt -> unknown();

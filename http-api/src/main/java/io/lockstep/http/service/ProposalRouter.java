@@ -1,8 +1,6 @@
 package io.lockstep.http.service;
 
-import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -13,11 +11,11 @@ import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.raft.Entry;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.RaftHandle;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProposalRouter {
   private final RaftHandle<AppliedResult> raft;
-  private final Supplier<KvView> views;
   private final Admission admission;
   private final Sweeper sweeper;
   private final RenewalBatcher renewals;
@@ -44,7 +41,6 @@ final class ProposalRouter {
       PendingForwards forwards,
       WallClockStamper stamper) {
     raft = parts.raft();
-    views = parts.views();
     this.stamper = stamper;
     this.admission = admission;
     this.sweeper = sweeper;
@@ -72,6 +68,10 @@ final class ProposalRouter {
       Request request, long deadlineNanos, SubmissionCallback callback) {
     RequestPriority priority = RequestPriority.of(request.command());
     Bytes payload = RequestCodec.encode(request);
+    if (payload.length() > Entry.PAYLOAD_BYTES_MAX) {
+      callback.answer(new SubmissionResult.NotApplied(RequestRefusal.TOO_LARGE));
+      return null;
+    }
     if (!admission.enter(priority, payload.length())) {
       callback.answer(new SubmissionResult.NotApplied(RequestRefusal.OVERLOADED));
       return null;
@@ -130,9 +130,8 @@ final class ProposalRouter {
       }
     } else if (request != null
         && request.command() instanceof Renew renew
-        && mayShareEntry(request, renew)
-        && isCertainlyAllowed(request)) {
-      renewals.add(proposal, renew);
+        && mayShareEntry(request, renew)) {
+      renewals.add(proposal, request, renew);
     } else if (request != null && request.command() instanceof TakeIds take) {
       ids.allocate(proposal, request, take);
     } else if (request != null && request.command() instanceof LockAcquire acquire) {
@@ -146,23 +145,9 @@ final class ProposalRouter {
     }
   }
 
-  /**
-   * Whether this node is certain that the client may make this renewal. Only then may the renewal
-   * share an entry, because the state machine does not check the clients' permissions for a shared
-   * entry.
-   */
-  private boolean isCertainlyAllowed(Request request) {
-    KvView view = views.get();
-    long firstOfTerm = raft.status().firstIndexOfTerm();
-    boolean isCurrent = firstOfTerm > 0 && view.appliedIndex() >= firstOfTerm;
-    return isCurrent
-        && (view.access().mode() != AuthMode.ENFORCE
-            || view.authorization(request.principal()).missing(request.command()) == null);
-  }
-
   /** Stops tracking a submission that has completed. */
   void completed(Submission submission) {
-    admission.leave(submission.payload.length());
+    admission.leave(submission.priority, submission.payload.length());
     long id = submission.forwardId();
     if (id != 0) {
       forwards.forget(id);

@@ -1,6 +1,8 @@
 package io.lockstep.http.service;
 
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Request;
@@ -14,6 +16,7 @@ import io.lockstep.raft.node.Timing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Proposes renewals, and lets them share log entries under load. Runs on the service loop.
@@ -23,6 +26,9 @@ import java.util.concurrent.TimeUnit;
  * share one entry. A renewal never waits if its lease might expire meanwhile.
  */
 final class RenewalBatcher {
+  /** Requests share an entry up to this total size. A larger request has an entry of its own. */
+  static final int BATCH_BYTES_MAX = 256 << 10;
+
   /** Detects the renewals that cannot wait. */
   interface ExpiryCheck {
     /** Whether the renewed lease or ticket ends within {@code millis} in this node's state. */
@@ -32,6 +38,7 @@ final class RenewalBatcher {
   private record PendingRenewal(Proposal proposal, Renew renew, long sinceNanos) {}
 
   private final RaftHandle<AppliedResult> raft;
+  private final Supplier<KvView> views;
   private final Loop service;
   private final NodeClock clock;
   private final ExpiryCheck expiry;
@@ -43,6 +50,9 @@ final class RenewalBatcher {
   /** The number of renewals in the batch; a command may contain several. */
   private int count;
 
+  /** The total size of the batch's requests. The entry that they share is no larger. */
+  private int bytes;
+
   /** The number of proposed entries that have no outcome yet. */
   private int entriesInFlight;
 
@@ -50,36 +60,61 @@ final class RenewalBatcher {
   private long batchNumber;
 
   RenewalBatcher(
-      RaftHandle<AppliedResult> raft,
-      Loop service,
-      NodeClock clock,
+      CoordinatorParts parts,
       ExpiryCheck expiry,
       WallClockStamper stamper,
       CoordinatorOptions options,
       String principal) {
-    this.raft = raft;
-    this.service = service;
-    this.clock = clock;
+    this.raft = parts.raft();
+    this.views = parts.views();
+    this.service = parts.service();
+    this.clock = parts.clock();
     this.expiry = expiry;
     this.stamper = stamper;
     this.options = options;
     this.principal = principal;
   }
 
-  /** Callable from any thread. */
-  void add(Proposal proposal, Renew renew) {
+  /**
+   * Callable from any thread. The permission check runs on the service loop, because a forwarded
+   * request arrives on the Raft loop, which must not do work that depends on the state.
+   */
+  void add(Proposal proposal, Request request, Renew renew) {
     proposal.queued();
     PendingRenewal pending = new PendingRenewal(proposal, renew, clock.nanoTime());
-    service.execute(() -> addToBatch(pending));
+    service.execute(
+        () -> {
+          if (isCertainlyAllowed(request)) {
+            addToBatch(pending);
+          } else if (proposal.begin()) {
+            raft.propose(stamper.encode(request), proposal);
+          }
+        });
+  }
+
+  /**
+   * Whether this node is certain that the client may make this renewal. Only then may the renewal
+   * share an entry, because the state machine does not check the clients' permissions for a shared
+   * entry.
+   */
+  private boolean isCertainlyAllowed(Request request) {
+    KvView view = views.get();
+    long firstOfTerm = raft.status().firstIndexOfTerm();
+    boolean isCurrent = firstOfTerm > 0 && view.appliedIndex() >= firstOfTerm;
+    return isCurrent
+        && (view.access().mode() != AuthMode.ENFORCE
+            || view.authorization(request.principal()).missing(request.command()) == null);
   }
 
   private void addToBatch(PendingRenewal pending) {
     int more = pending.renew().renewals().size();
-    if (count + more > options.renewalsMax()) {
+    int moreBytes = pending.proposal().payload.length();
+    if (count + more > options.renewalsMax() || bytes + moreBytes > BATCH_BYTES_MAX) {
       flush();
     }
     batch.add(pending);
     count += more;
+    bytes += moreBytes;
     if (entriesInFlight == 0 || count >= options.renewalsMax() || isUrgent(pending.renew())) {
       flush();
     } else if (batch.size() == 1) {
@@ -116,6 +151,7 @@ final class RenewalBatcher {
     }
     batch = new ArrayList<>();
     count = 0;
+    bytes = 0;
     if (!begun.isEmpty()) {
       entriesInFlight++;
       Request request = new Request(principal, null, new Renew(renewals));

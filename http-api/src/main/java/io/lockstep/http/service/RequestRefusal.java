@@ -8,6 +8,8 @@ public enum RequestRefusal {
   OVERLOADED,
   /** The leader's log disk has only its reserve left, and the request may grow the state. */
   NO_SPACE,
+  /** The encoded request does not fit into one log entry. */
+  TOO_LARGE,
   /** The node is shutting down. */
   SHUTTING_DOWN,
   /** This node's state differs from that of the other voters, or no state has a majority. */

@@ -153,6 +153,8 @@ final class ServiceCodec {
       case NOT_CONFIRMED -> 4;
       case NOT_REACHED -> 5;
       case DIVERGED -> 6;
+      // Earlier releases drop this message, so their client gets a timeout.
+      case TOO_LARGE -> 7;
     };
   }
 
@@ -165,6 +167,7 @@ final class ServiceCodec {
       case 4 -> RequestRefusal.NOT_CONFIRMED;
       case 5 -> RequestRefusal.NOT_REACHED;
       case 6 -> RequestRefusal.DIVERGED;
+      case 7 -> RequestRefusal.TOO_LARGE;
       default -> throw new Malformed("unknown refusal code " + code);
     };
   }

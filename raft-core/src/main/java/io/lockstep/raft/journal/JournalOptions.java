@@ -1,5 +1,6 @@
 package io.lockstep.raft.journal;
 
+import io.lockstep.raft.Entry;
 import io.lockstep.raft.HardState;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.ByteWriter;
@@ -39,11 +40,12 @@ public record JournalOptions(
   }
 
   /**
-   * The options of a node: a first segment of 12 MiB, others of 64 MiB, and records of up to 1.75
-   * MiB, because a request can be up to 1.5 MiB.
+   * The options of a node: a first segment of 12 MiB, others of 64 MiB, and records that hold the
+   * largest entry.
    */
   public static JournalOptions standard(Bytes owner, boolean mayBeNew) {
-    return new JournalOptions(owner, 12 << 20, 64 << 20, 7 << 18, mayBeNew);
+    return new JournalOptions(
+        owner, 12 << 20, 64 << 20, RecordCodec.sizeOf(Entry.PAYLOAD_BYTES_MAX), mayBeNew);
   }
 
   /** Returns a copy with other segment sizes; the first segment is never larger than the rest. */

@@ -81,6 +81,7 @@ final class PendingCompletions<R> {
       }
       case Outcome.NotLeader failure -> proposal.failed(failure);
       case Outcome.Overloaded failure -> proposal.failed(failure);
+      case Outcome.TooLarge failure -> proposal.failed(failure);
       case Outcome.Unknown failure -> proposal.failed(failure);
       case Outcome.ReadAt readAt ->
           Invariant.check(false, "a proposal is not a read", readAt.index(), 0);
@@ -92,6 +93,7 @@ final class PendingCompletions<R> {
       case Outcome.ReadAt(long index) -> readers.forEach(reader -> reader.current(index));
       case Outcome.NotLeader failure -> readers.forEach(reader -> reader.failed(failure));
       case Outcome.Overloaded failure -> readers.forEach(reader -> reader.failed(failure));
+      case Outcome.TooLarge large -> Invariant.check(false, "a read has no size");
       case Outcome.Unknown unknown -> Invariant.check(false, "a read is never unknown");
       case Outcome.Committed committed ->
           Invariant.check(false, "a read is not a proposal", committed.index(), 0);

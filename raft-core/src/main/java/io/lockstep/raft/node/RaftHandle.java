@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the state machine's result
  */
 public interface RaftHandle<R> {
-  /** Proposes a command. Only a leader accepts it. */
+  /** Proposes a command. Only a leader accepts it, and only if it fits into an entry. */
   void propose(Bytes command, ProposalCompletion<R> completion);
 
   /** Reports when this node's published state is current enough for a linearizable read. */

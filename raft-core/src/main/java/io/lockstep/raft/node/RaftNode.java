@@ -1,6 +1,7 @@
 package io.lockstep.raft.node;
 
 import io.lockstep.raft.ChangeOutcome;
+import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.MemberInfo;
@@ -231,7 +232,9 @@ public final class RaftNode<R> implements RaftHandle<R> {
 
   @Override
   public void propose(Bytes command, ProposalCompletion<R> completion) {
-    if (!proposals.offer(command, completion)) {
+    if (command.length() > Entry.PAYLOAD_BYTES_MAX) {
+      completion.failed(new Outcome.TooLarge());
+    } else if (!proposals.offer(command, completion)) {
       completion.failed(new Outcome.Overloaded());
     } else if (proposals.needsWakeup()) {
       nextTurn.schedule();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.raft.Effect;
+import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.Membership;
@@ -240,5 +241,15 @@ class RaftNodeTest {
     assertEquals(
         List.of(new Input.TransferLeadership(null)),
         node.core.inputs(Input.TransferLeadership.class));
+  }
+
+  @Test
+  void commandLargerThanAnEntryIsRefusedBeforeTheCore() {
+    node.start();
+    node.node.propose(Bytes.wrap(new byte[Entry.PAYLOAD_BYTES_MAX + 1]), node.caller("over"));
+    node.node.propose(Bytes.wrap(new byte[Entry.PAYLOAD_BYTES_MAX]), node.caller("largest"));
+    node.time.passMillis(1);
+    assertEquals(List.of("over TooLarge[]"), node.answers);
+    assertEquals(1, node.core.inputs(Input.Propose.class).getFirst().proposals().size());
   }
 }

@@ -398,6 +398,7 @@ final class RandomCluster {
       case Outcome.NotLeader _, Outcome.Overloaded _ -> {
         never.add(ticket);
       }
+      case Outcome.TooLarge _ -> require(false, "the core does not check sizes");
       case Outcome.Unknown _ -> require(proposed.containsKey(ticket), "no read is unknown");
     }
   }

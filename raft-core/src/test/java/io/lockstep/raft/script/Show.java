@@ -147,6 +147,7 @@ final class Show {
       case Outcome.NotLeader notLeader ->
           "not leader" + (notLeader.leader() == null ? "" : ", " + notLeader.leader() + " is");
       case Outcome.Overloaded _ -> "overloaded";
+      case Outcome.TooLarge _ -> "too large";
       case Outcome.Unknown _ -> "unknown";
     };
   }

@@ -253,6 +253,7 @@ final class RaftWorkload implements Workload<Long> {
     switch (outcome) {
       case Outcome.NotLeader notLeader -> refused.add(command);
       case Outcome.Overloaded overloaded -> refused.add(command);
+      case Outcome.TooLarge large -> refused.add(command);
       case Outcome.Unknown unknown -> {}
       case Outcome.Committed c -> cluster.fail("committed is no failure", command + " " + c);
       case Outcome.ReadAt r -> cluster.fail("a proposal is not a read", command + " " + r);

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.HardState;
 import io.lockstep.raft.MemberInfo;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.identity.ClusterId;
 import io.lockstep.raft.identity.Identity;
 import io.lockstep.raft.identity.JoinedCluster;
@@ -413,5 +415,12 @@ class DataDirectoryTest {
       assertEquals(new HardState(4, N2), directory.hardState().load());
       assertTrue(Files.exists(reserve), "allocated again when there is space");
     }
+  }
+
+  @Test
+  void standardRecordHoldsTheLargestEntryAndKeepsItsReleasedSize() {
+    int recordBytes = JournalOptions.standard(Bytes.utf8("n1"), true).recordBytesMax();
+    assertEquals(7 << 18, recordBytes);
+    assertEquals(recordBytes - 64, Entry.PAYLOAD_BYTES_MAX);
   }
 }
