@@ -22,6 +22,7 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.AppliedSnapshot;
 import io.lockstep.raft.node.ChangeCompletion;
 import io.lockstep.raft.node.NodeClock;
+import io.lockstep.raft.spi.LogStore.Room;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -240,6 +241,11 @@ public final class Coordinator {
   /** Whether the log disk of this node has more free space than its reserve, as writes require. */
   public boolean hasRoom() {
     return Admission.hasRoom(parts.raft(), RequestPriority.WRITE);
+  }
+
+  /** The free space on the log disk of this node. */
+  public Room room() {
+    return parts.raft().room();
   }
 
   /** Whether this node may answer requests from its state: see {@link StateAgreement}. */
