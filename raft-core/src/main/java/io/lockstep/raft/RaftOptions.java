@@ -68,6 +68,22 @@ public record RaftOptions(
         SnapshotOptions.DEFAULT);
   }
 
+  /** The same options with at most {@code bytes} of entries in memory. */
+  public RaftOptions withTailAtMost(long bytes) {
+    return new RaftOptions(
+        heartbeatMillis,
+        electionTimeoutMillisMin,
+        electionTimeoutMillisMax,
+        appendBytesMax,
+        inflightMessagesMax,
+        inflightBytesMax,
+        (int) Math.min(tailBytesMax, bytes),
+        applyBytesMax,
+        requestsInflightMax,
+        idleStampMillis,
+        snapshots);
+  }
+
   public RaftOptions withSnapshots(SnapshotOptions other) {
     return new RaftOptions(
         heartbeatMillis,

@@ -28,6 +28,9 @@ final class ProtoJson {
   private static final int NESTING_MAX = 64;
   private static final int STREAM_MAX = 1_000;
 
+  /** Bounds the time and memory of parsing, also for fields that are ignored. */
+  private static final int TOKENS_MAX = 100_000;
+
   private static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -36,6 +39,7 @@ final class ProtoJson {
                           .maxNestingDepth(NESTING_MAX)
                           .maxNumberLength(32)
                           .maxNameLength(256)
+                          .maxTokenCount(TOKENS_MAX)
                           .maxStringLength(4 << 20)
                           .build())
                   .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses JSON strictly, and explains errors with their position. */
 final class JsonSyntax {
+  /** Bounds the time and memory of parsing. The largest valid body has a fifth as many. */
+  private static final int TOKENS_MAX = 100_000;
+
   static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -26,6 +29,7 @@ final class JsonSyntax {
                           .maxNestingDepth(32)
                           .maxNumberLength(1_000)
                           .maxNameLength(256)
+                          .maxTokenCount(TOKENS_MAX)
                           // The size of the body is limited, and each field has a limit of its own.
                           .maxStringLength(Integer.MAX_VALUE)
                           .build())
@@ -68,6 +72,9 @@ final class JsonSyntax {
     String message = String.valueOf(e.getOriginalMessage());
     if (message.contains("nesting depth")) {
       return "is nested more than 32 levels deep";
+    }
+    if (message.startsWith("Token count")) {
+      return "has more than 100,000 names, values and brackets";
     }
     return message.startsWith("Number")
         ? "has a number of more than 1,000 digits"

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param idPrefix the start of generated request ids, which differs in each run of each node
  * @param ids counts the generated request ids
  * @param unsent limits the data that clients leave unread
+ * @param requestMemory limits the heap that large requests use
  * @param retainedStates limits how many old states slow clients keep in memory after compaction
  * @param tls null if the port uses plain HTTP
  * @param access null while the node is starting and serves no data yet
@@ -23,15 +24,52 @@ public record ServerContext(
     String idPrefix,
     AtomicLong ids,
     UnsentLimit unsent,
+    RequestMemory requestMemory,
     RetainedStateLimit retainedStates,
     @Nullable ClientPortTls tls,
     @Nullable AccessControl access,
     @Nullable AuditLog audit,
     boolean forAdministrator) {
 
+  /** Creates a context with the default limit for large requests. */
+  public ServerContext(
+      NodeInfo nodeInfo,
+      RequestListener listener,
+      String idPrefix,
+      AtomicLong ids,
+      UnsentLimit unsent,
+      RetainedStateLimit retainedStates,
+      @Nullable ClientPortTls tls,
+      @Nullable AccessControl access,
+      @Nullable AuditLog audit,
+      boolean forAdministrator) {
+    this(
+        nodeInfo,
+        listener,
+        idPrefix,
+        ids,
+        unsent,
+        new RequestMemory(HttpOptions.Sizes.DEFAULT.bodiesBytesMax()),
+        retainedStates,
+        tls,
+        access,
+        audit,
+        forAdministrator);
+  }
+
   /** A copy for the admin socket, which has no TLS and treats every client as an administrator. */
   public ServerContext atAdminSocket() {
     return new ServerContext(
-        nodeInfo, listener, idPrefix, ids, unsent, retainedStates, null, access, audit, true);
+        nodeInfo,
+        listener,
+        idPrefix,
+        ids,
+        unsent,
+        requestMemory,
+        retainedStates,
+        null,
+        access,
+        audit,
+        true);
   }
 }

@@ -51,4 +51,20 @@ public record CoordinatorOptions(
         aliveMillis <= WaiterStatus.CONFIRM_MILLIS / 2,
         "a node reports that it is alive at least twice while a waiter is confirmed");
   }
+
+  /** The same options with at most {@code bytes} of submitted requests. */
+  public CoordinatorOptions withOutstandingAtMost(long bytes) {
+    return new CoordinatorOptions(
+        outstandingMax,
+        Math.min(outstandingBytesMax, bytes),
+        readsMax,
+        waitsMax,
+        sweepMillis,
+        readOverlapMillis,
+        renewalWindowMillis,
+        renewalsMax,
+        stallMillisMax,
+        aliveMillis,
+        housekeepingMillis);
+  }
 }

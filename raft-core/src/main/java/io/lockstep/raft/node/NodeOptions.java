@@ -49,4 +49,20 @@ public record NodeOptions(
     Invariant.check(applyEntriesMax > 0, "the limit of the applier is positive");
     Invariant.check(tickMillis > 0 && roomRetryMillis > 0, "the intervals are positive");
   }
+
+  /** The same options with at most {@code bytes} in each queue. */
+  public NodeOptions withQueuesAtMost(long bytes) {
+    return new NodeOptions(
+        proposalsMax,
+        Math.min(proposalBytesMax, bytes),
+        proposalAgeMillisMax,
+        readsMax,
+        messagesMax,
+        Math.min(messageBytesMax, bytes),
+        Math.min(logBacklogBytesMax, bytes),
+        forceBytesMax,
+        applyEntriesMax,
+        tickMillis,
+        roomRetryMillis);
+  }
 }

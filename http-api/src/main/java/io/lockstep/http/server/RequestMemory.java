@@ -1,0 +1,130 @@
+package io.lockstep.http.server;
+
+import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Problems;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the heap that the large requests of a node use, from the first byte of the body until the
+ * response. A request may wait in many places, and it keeps its parsed form in all of them.
+ *
+ * <p>Small requests do not count, so they pass under any load; the limit on connections bounds
+ * them. Watches have a budget of their own, because they stay open for any time. Thread-safe, if
+ * each exchange is used only on its loop.
+ */
+public final class RequestMemory {
+  private static final int SMALL_BYTES = 8 << 10;
+
+  /** Larger requests leave a quarter of the budget to the others. */
+  private static final int MEDIUM_BYTES = 256 << 10;
+
+  /** The objects that one item of a JSON array or object becomes, with its part of the result. */
+  private static final int ITEM_BYTES = 192;
+
+  private record Reservation(AtomicLong budget, long bytes) {}
+
+  private final long bytesMax;
+  private final AtomicLong requestBytes = new AtomicLong();
+  private final AtomicLong watchBytes = new AtomicLong();
+  private final Map<Exchange, Reservation> reservations = new ConcurrentHashMap<>();
+
+  /** Creates two budgets of {@code bytesMax}: one for requests and one for watches. */
+  public RequestMemory(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /** Estimates the heap that a request with this value needs: the value, and its log entry. */
+  static long ofValue(Bytes value) {
+    return 2L * value.length();
+  }
+
+  /** Estimates the heap that a request with this JSON body needs, without parsing it. */
+  static long ofJson(Bytes body) {
+    long items = 0;
+    boolean inString = false;
+    for (int i = 0; i < body.length(); i++) {
+      int next = body.at(i);
+      if (next == '"') {
+        inString = !inString;
+      } else if (inString) {
+        i += next == '\\' ? 1 : 0;
+      } else if (next == ',' || next == '{' || next == '[') {
+        items++;
+      }
+    }
+    return ofValue(body) + items * ITEM_BYTES;
+  }
+
+  /**
+   * Raises the reservation of a request to {@code bytes}, until its response ends. Returns false
+   * and releases it if the budget is used up.
+   */
+  boolean reserve(Exchange exchange, long bytes) {
+    if (bytes <= SMALL_BYTES) {
+      return true;
+    }
+    release(exchange);
+    long limit = bytes <= MEDIUM_BYTES ? bytesMax : bytesMax - bytesMax / 4;
+    return reserve(exchange, new Reservation(requestBytes, bytes), limit);
+  }
+
+  private boolean reserve(Exchange exchange, Reservation wanted, long limit) {
+    long others = wanted.budget().getAndAdd(wanted.bytes());
+    // A request that is alone always fits, so that a retry can succeed.
+    if (others > 0 && others + wanted.bytes() > limit) {
+      wanted.budget().addAndGet(-wanted.bytes());
+      return false;
+    }
+    reservations.put(exchange, wanted);
+    exchange.response().endHandler(nothing -> release(exchange));
+    return true;
+  }
+
+  /** Charges a request that opens watches to their budget. Throws if that is used up. */
+  public void moveToWatches(Exchange exchange) {
+    Reservation held = reservations.get(exchange);
+    release(exchange);
+    if (held != null && !reserve(exchange, new Reservation(watchBytes, held.bytes()), bytesMax)) {
+      throw new ProblemException(
+          overloaded(
+              "this node has no memory for more watches: use another node, or fewer watches"));
+    }
+  }
+
+  /**
+   * Releases the reservation of a request whose response has begun, unless it holds watches.
+   * Returns whether the request still counts towards the budget of requests.
+   */
+  boolean sweep(Exchange exchange) {
+    Reservation held = reservations.get(exchange);
+    if (held == null || held.budget() != requestBytes) {
+      return false;
+    }
+    if (exchange.isOver() || exchange.response().headWritten()) {
+      release(exchange);
+      return false;
+    }
+    return true;
+  }
+
+  void release(Exchange exchange) {
+    Reservation held = reservations.remove(exchange);
+    if (held != null) {
+      held.budget().addAndGet(-held.bytes());
+    }
+  }
+
+  /** The error for a request that {@link #reserve} has refused. */
+  static Problem exhausted() {
+    return overloaded("this node is working on too many large requests: retry later");
+  }
+
+  private static Problem overloaded(String detail) {
+    return Problem.of(ProblemCode.OVERLOADED, detail).retryAfter(Problems.jittered());
+  }
+}
