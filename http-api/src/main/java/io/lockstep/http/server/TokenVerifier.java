@@ -24,7 +24,7 @@ public interface TokenVerifier {
   record Refused(String reason) implements Verdict {}
 
   /** Verifies a token; returns null if the text does not have the form of this issuer's tokens. */
-  @Nullable Verified verify(String token);
+  @Nullable Verdict verify(String token);
 
   /**
    * Fetches the issuer's keys again if the key of {@code token} is unknown.

@@ -38,6 +38,11 @@ public record TokenIssuer(String issuer, String audience, String keys, String cl
     }
   }
 
+  /** Whether the keys are in a file, and not at a URL. */
+  public boolean hasKeyFile() {
+    return !keys.isEmpty() && !isUrl(keys);
+  }
+
   /** Whether a text is a valid URL that is safe from tampering: HTTPS, or HTTP on loopback. */
   public static boolean isSecureUrl(String text) {
     URI url;
@@ -55,7 +60,7 @@ public record TokenIssuer(String issuer, String audience, String keys, String cl
   }
 
   /** Whether a text is a URL, and not a file. */
-  public static boolean isUrl(String text) {
+  private static boolean isUrl(String text) {
     return URL.matcher(text).lookingAt();
   }
 }

@@ -1,15 +1,10 @@
 package io.lockstep.ops.node;
 
-import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
-import com.nimbusds.jose.proc.BadJOSEException;
-import com.nimbusds.jose.proc.JWSVerificationKeySelector;
-import com.nimbusds.jose.proc.SecurityContext;
-import com.nimbusds.jwt.JWTClaimsSet;
-import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
-import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.lockstep.http.server.TokenVerifier;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
@@ -17,129 +12,231 @@ import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.config.TokenIssuer;
 import java.io.IOException;
 import java.text.ParseException;
-import java.time.Instant;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the JSON Web Tokens of one issuer with its public keys. {@link #refresh} reads the keys
- * again, because issuers rotate them.
+ * Verifies the JSON Web Tokens of one issuer with its public keys. Issuers rotate their keys, so
+ * the node fetches them periodically, and when a token names an unknown key. One fetch runs at a
+ * time, on a thread of its own.
  */
 final class JwtVerifier implements TokenVerifier {
-  /** How often to {@link #refresh}. A token with a new key is refused until then. */
+  /** How often to {@link #refresh}. A key that the issuer has removed is accepted until then. */
   static final long PERIOD_MILLIS = 60_000;
 
+  /** Tokens with unknown keys cause at most one fetch in this time. */
+  static final long MISSING_KEY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private static final Logger LOG = LoggerFactory.getLogger(JwtVerifier.class);
-
-  /**
-   * Only public-key algorithms are accepted. A shared secret would let any client create tokens.
-   */
-  private static final Set<JWSAlgorithm> ALGORITHMS =
-      Set.of(
-          JWSAlgorithm.RS256,
-          JWSAlgorithm.RS384,
-          JWSAlgorithm.RS512,
-          JWSAlgorithm.PS256,
-          JWSAlgorithm.ES256,
-          JWSAlgorithm.ES384,
-          JWSAlgorithm.ES512);
-
+  private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(10);
   private static final int VERIFIED_MAX = 10_000;
 
-  /** How much the clocks of the issuer and of this node may differ. */
-  private static final int CLOCK_SKEW_SECONDS = 60;
+  /** The accepted values of the header {@code typ}, in lower case. */
+  private static final Set<String> TYPES =
+      Set.of("jwt", "application/jwt", "at+jwt", "application/at+jwt");
 
   /**
    * One version of the issuer's key set.
    *
    * @param verified a cache of the tokens that were verified with these keys
    */
-  private record Keys(
-      DefaultJWTProcessor<SecurityContext> processor, Map<String, Verified> verified) {}
+  private record Keys(IssuerKeys published, Map<String, Verified> verified) {}
 
   private final TokenIssuer issuer;
-  private volatile Keys keys;
+  private final LongSupplier nanoClock;
+  private final Duration fetchTimeout;
+  private volatile long nextMissingKeyFetchNanos;
+  private final AtomicReference<CompletableFuture<?>> lastFetch =
+      new AtomicReference<>(CompletableFuture.completedFuture(true));
 
-  private JwtVerifier(TokenIssuer issuer, JWKSet keys) {
+  /** Null until the first fetch succeeds. */
+  private volatile @Nullable Keys keys;
+
+  private JwtVerifier(TokenIssuer issuer, LongSupplier nanoClock, Duration fetchTimeout) {
     this.issuer = issuer;
-    this.keys = new Keys(processor(issuer, keys), new ConcurrentHashMap<>());
+    this.nanoClock = nanoClock;
+    this.fetchTimeout = fetchTimeout;
+    this.nextMissingKeyFetchNanos = nanoClock.getAsLong();
   }
 
   /**
-   * Creates a verifier. Throws if the keys are in a file that cannot be read. If they are at a URL
-   * that cannot be reached, the verifier rejects all tokens until {@link #refresh} gets the keys.
+   * Creates a verifier. Throws if the keys are in a file that cannot be used. If they are at a URL,
+   * starts to fetch them and returns at once.
    */
   static JwtVerifier open(TokenIssuer issuer) throws StartupException {
+    return open(issuer, System::nanoTime, FETCH_TIMEOUT);
+  }
+
+  static JwtVerifier open(TokenIssuer issuer, LongSupplier nanoClock, Duration fetchTimeout)
+      throws StartupException {
+    JwtVerifier verifier = new JwtVerifier(issuer, nanoClock, fetchTimeout);
+    if (!issuer.hasKeyFile()) {
+      verifier.refresh();
+      return verifier;
+    }
     try {
-      return new JwtVerifier(issuer, IssuerKeys.read(issuer));
-    } catch (IOException e) {
-      String message =
-          "cannot read the public keys of the token issuer "
-              + issuer.issuer()
-              + ": "
-              + ErrorMessage.of(e);
-      if (!issuer.keys().isEmpty() && !TokenIssuer.isUrl(issuer.keys())) {
-        throw new StartupException(ExitCode.USAGE, message + ". Check --jwt-keys", e);
+      IssuerKeys published = IssuerKeys.read(issuer, fetchTimeout);
+      if (published.usable().isEmpty() && !published.skipped().isEmpty()) {
+        throw new IOException(issuer.keys() + " has no usable key: " + published.skipped());
       }
-      LOG.warn("{}. The node tries again every minute", message);
-      return new JwtVerifier(issuer, new JWKSet());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new StartupException(ExitCode.USAGE, "interrupted", e);
+      verifier.use(published);
+      return verifier;
+    } catch (IOException e) {
+      throw new StartupException(ExitCode.USAGE, verifier.failure(e) + ". Check --jwt-keys", e);
     }
   }
 
-  private static DefaultJWTProcessor<SecurityContext> processor(TokenIssuer issuer, JWKSet keys) {
-    DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
-    processor.setJWSKeySelector(
-        new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys)));
-    DefaultJWTClaimsVerifier<SecurityContext> claims =
-        new DefaultJWTClaimsVerifier<>(
-            issuer.audience(),
-            new JWTClaimsSet.Builder().issuer(issuer.issuer()).build(),
-            Set.of("exp", issuer.claim()));
-    claims.setMaxClockSkew(CLOCK_SKEW_SECONDS);
-    processor.setJWTClaimsSetVerifier(claims);
-    return processor;
+  /** Starts to read the keys again. If that fails, the current keys stay in use. */
+  void refresh() {
+    var _ = fetch();
   }
 
-  /** Reads the keys again. If that fails, the current keys stay in use. Blocks. */
-  void refresh() throws InterruptedException {
+  /** Starts a fetch unless one is running. The result completes when that fetch has ended. */
+  CompletableFuture<?> fetch() {
+    CompletableFuture<Boolean> next = new CompletableFuture<>();
+    CompletableFuture<?> running = lastFetch.updateAndGet(last -> last.isDone() ? next : last);
+    if (running == next) {
+      Thread.ofPlatform().daemon().name("issuer-keys").start(() -> readKeys(next));
+    }
+    return running;
+  }
+
+  private void readKeys(CompletableFuture<Boolean> ended) {
     try {
-      keys = new Keys(processor(issuer, IssuerKeys.read(issuer)), new ConcurrentHashMap<>());
-    } catch (IOException e) {
-      LOG.warn(
-          "cannot read the public keys of the token issuer {} again: {}",
-          issuer.issuer(),
-          ErrorMessage.of(e));
+      use(IssuerKeys.read(issuer, fetchTimeout));
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("{}. The node tries again within a minute", failure(e));
+    } finally {
+      ended.complete(true);
+    }
+  }
+
+  private String failure(Exception cause) {
+    return "cannot read the public keys of the token issuer "
+        + issuer.issuer()
+        + ": "
+        + ErrorMessage.of(cause);
+  }
+
+  private void use(IssuerKeys published) {
+    Keys present = keys;
+    if (present == null || !present.published().equals(published)) {
+      keys = new Keys(published, new ConcurrentHashMap<>());
+      if (!published.skipped().isEmpty()) {
+        LOG.warn("skipped keys of the token issuer {}: {}", issuer.issuer(), published.skipped());
+      }
     }
   }
 
   @Override
-  public @Nullable Verified verify(String token) {
+  public @Nullable CompletableFuture<?> fetchMissingKey(String token) {
     Keys present = keys;
-    Map<String, Verified> verified = present.verified();
-    Verified known = verified.get(token);
-    if (known != null) {
-      return known.untilMillis() > System.currentTimeMillis() ? known : null;
-    }
-    try {
-      JWTClaimsSet claims = present.processor().process(token, null);
-      String user = claims.getStringClaim(issuer.claim());
-      Instant end = claims.getExpirationTime().toInstant().plusSeconds(CLOCK_SKEW_SECONDS);
-      Verified fresh = new Verified(user, end.toEpochMilli());
-      if (verified.size() >= VERIFIED_MAX) {
-        verified.clear();
-      }
-      verified.put(token, fresh);
-      return fresh;
-    } catch (ParseException | BadJOSEException | JOSEException e) {
-      LOG.debug("refused a token", e);
+    JWSObject signed =
+        present != null && present.verified().containsKey(token) ? null : parse(token);
+    if (signed == null || check(signed.getHeader()) != null) {
       return null;
     }
+    // Read the fetch before the keys: a fetch that has ended has also published its keys.
+    CompletableFuture<?> last = lastFetch.get();
+    boolean isRunning = !last.isDone();
+    Keys newest = keys;
+    JWKSet usable = newest == null ? new JWKSet() : newest.published().usable();
+    if (!JwtSignatures.candidates(signed.getHeader(), usable).isEmpty()) {
+      return null;
+    }
+    if (isRunning) {
+      return last;
+    }
+    long now = nanoClock.getAsLong();
+    if (now - nextMissingKeyFetchNanos >= 0) {
+      // Start the fetch first, so that a request on another loop finds it and waits for it too.
+      CompletableFuture<?> started = fetch();
+      nextMissingKeyFetchNanos = now + MISSING_KEY_PAUSE_NANOS;
+      return started;
+    }
+    CompletableFuture<?> latest = lastFetch.get();
+    return latest == last ? null : latest;
+  }
+
+  @Override
+  public @Nullable Verdict verify(String token) {
+    Keys present = keys;
+    long now = System.currentTimeMillis();
+    Verified known = present == null ? null : present.verified().get(token);
+    if (known != null && known.untilMillis() > now) {
+      return known;
+    }
+    JWSObject signed = parse(token);
+    if (signed == null) {
+      return null;
+    }
+    if (present == null) {
+      return new Refused(
+          "this node has not read the keys of the token's issuer yet: retry, or see its log");
+    }
+    Verdict verdict = verify(signed, present.published().usable(), now);
+    if (verdict instanceof Verified fresh) {
+      if (present.verified().size() >= VERIFIED_MAX) {
+        present.verified().clear();
+      }
+      present.verified().put(token, fresh);
+    }
+    return verdict;
+  }
+
+  private Verdict verify(JWSObject token, JWKSet usable, long nowMillis) {
+    Refused wrongHeader = check(token.getHeader());
+    if (wrongHeader != null) {
+      return wrongHeader;
+    }
+    List<JWK> candidates = JwtSignatures.candidates(token.getHeader(), usable);
+    if (candidates.isEmpty()) {
+      return new Refused(
+          "no key of the issuer matches the token's headers 'kid' and 'alg': get a token from "
+              + issuer.issuer());
+    }
+    if (candidates.stream().noneMatch(key -> JwtSignatures.isSignedBy(token, key))) {
+      return new Refused("the token's signature is wrong: send the token as it was issued");
+    }
+    Map<String, Object> claims = token.getPayload().toJSONObject();
+    return claims == null
+        ? new Refused("the token's payload is not a JSON object: send a JSON Web Token")
+        : JwtClaims.check(claims, issuer, nowMillis);
+  }
+
+  private static @Nullable JWSObject parse(String token) {
+    try {
+      return JWSObject.parse(token);
+    } catch (ParseException | RuntimeException malformed) {
+      // The library throws unchecked exceptions for some malformed headers.
+      return null;
+    }
+  }
+
+  /** Returns null if a token with this header can be valid. */
+  private static @Nullable Refused check(JWSHeader header) {
+    if (!JwtSignatures.ALGORITHMS.contains(header.getAlgorithm())) {
+      return new Refused("the token's header 'alg' must be one of " + JwtSignatures.ALGORITHMS);
+    }
+    JOSEObjectType type = header.getType();
+    if (type != null && !TYPES.contains(type.getType().toLowerCase(Locale.ROOT))) {
+      return new Refused(
+          "the token's header 'typ' must be JWT or at+jwt: send an access token or an ID token");
+    }
+    if (header.getCriticalParams() != null && !header.getCriticalParams().isEmpty()) {
+      return new Refused("the token's header 'crit' is not supported: get a token without it");
+    }
+    return null;
   }
 }

@@ -28,9 +28,7 @@ final class PeriodicChecks {
 
   /** Reads the public keys of the token issuer again. */
   void tokenIssuer(JwtVerifier tokens) {
-    vertx.setPeriodic(
-        JwtVerifier.PERIOD_MILLIS,
-        id -> onWorker("cannot read the keys of the token issuer", tokens::refresh));
+    vertx.setPeriodic(JwtVerifier.PERIOD_MILLIS, id -> tokens.refresh());
   }
 
   /** Creates a new key for signing grants when the current one is old. */

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +42,8 @@ class IssuerKeysTest {
     try {
       String url = "http://127.0.0.1:" + server.getAddress().getPort();
       TokenIssuer issuer = new TokenIssuer(url, "lockstep", "", "sub");
-      return assertThrows(IOException.class, () -> IssuerKeys.read(issuer)).toString();
+      return assertThrows(IOException.class, () -> IssuerKeys.read(issuer, Duration.ofMinutes(1)))
+          .toString();
     } finally {
       server.stop(0);
     }

@@ -1,7 +1,7 @@
 package io.lockstep.ops.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,20 +9,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import com.sun.net.httpserver.HttpServer;
+import io.lockstep.http.server.TokenVerifier.Refused;
 import io.lockstep.http.server.TokenVerifier.Verified;
+import io.lockstep.kv.command.Principal;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.config.TokenIssuer;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import io.lockstep.ops.node.MockIssuer.TokenKey;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +35,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,8 +89,7 @@ class JwtVerifierTest {
     JwtVerifier verifier = verifier();
     String token = signed(key, claims().build());
     for (int i = 0; i < 2; i++) {
-      Verified verified = verifier.verify(token);
-      assertNotNull(verified);
+      Verified verified = assertInstanceOf(Verified.class, verifier.verify(token));
       assertEquals(POD, verified.user());
       assertTrue(verified.untilMillis() > System.currentTimeMillis());
     }
@@ -95,20 +100,20 @@ class JwtVerifierTest {
     JwtVerifier verifier = verifier();
     Date justNow = Date.from(Instant.now().minusSeconds(30));
     String token = signed(key, claims().expirationTime(justNow).build());
-    assertNotNull(verifier.verify(token));
-    assertNotNull(verifier.verify(token), "also when the verifier remembers it");
+    assertInstanceOf(Verified.class, verifier.verify(token));
+    assertInstanceOf(Verified.class, verifier.verify(token), "also when the verifier remembers it");
   }
 
   @Test
   void tokenForAnotherPurposeIsRefused() throws Exception {
     JwtVerifier verifier = verifier();
-    assertNull(verifier.verify(signed(key, claims().issuer("https://evil.example").build())));
-    assertNull(verifier.verify(signed(key, claims().audience("vault").build())));
-    assertNull(verifier.verify(signed(key, claims().subject(null).build())));
-    assertNull(verifier.verify(signed(key, claims().expirationTime(null).build())));
+    assertRefused("'iss'", signed(key, claims().issuer("https://evil.example").build()), verifier);
+    assertRefused("'aud'", signed(key, claims().audience("vault").build()), verifier);
+    assertRefused("'sub'", signed(key, claims().subject(null).build()), verifier);
+    assertRefused("'exp'", signed(key, claims().expirationTime(null).build()), verifier);
     Date past = Date.from(Instant.now().minus(HOUR));
-    assertNull(verifier.verify(signed(key, claims().expirationTime(past).build())));
-    assertNull(verifier.verify(signed(newKey("first"), claims().build())), "another key");
+    assertRefused("'exp'", signed(key, claims().expirationTime(past).build()), verifier);
+    assertRefused("signature", signed(newKey("first"), claims().build()), verifier);
     assertNull(verifier.verify("a.b.c"));
     assertNull(verifier.verify("nonsense"));
   }
@@ -120,7 +125,7 @@ class JwtVerifierTest {
     JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.HS256).keyID("first").build();
     SignedJWT forged = new SignedJWT(header, claims().build());
     forged.sign(new MACSigner(secret));
-    assertNull(verifier().verify(forged.serialize()));
+    assertRefused("'alg'", forged.serialize(), verifier());
   }
 
   @Test
@@ -128,13 +133,13 @@ class JwtVerifierTest {
     JwtVerifier verifier = verifier();
     ECKey next = newKey("second");
     String token = signed(next, claims().build());
-    assertNull(verifier.verify(token));
+    assertRefused("'kid'", token, verifier);
     publish(next);
-    verifier.refresh();
-    assertNotNull(verifier.verify(token));
+    verifier.fetch().get();
+    assertInstanceOf(Verified.class, verifier.verify(token));
     Files.writeString(file, "damaged");
-    verifier.refresh();
-    assertNotNull(verifier.verify(token), "the present keys stay in use");
+    verifier.fetch().get();
+    assertInstanceOf(Verified.class, verifier.verify(token), "the present keys stay in use");
   }
 
   @Test
@@ -156,31 +161,125 @@ class JwtVerifierTest {
   }
 
   @Test
-  void keysAreReadFromThePublishedConfiguration() throws Exception {
-    HttpServer server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    String url = "http://127.0.0.1:" + server.getAddress().getPort();
-    serve(server, "/.well-known/openid-configuration", "{\"jwks_uri\":\"" + url + "/keys\"}");
-    serve(server, "/keys", Files.readString(file));
-    server.start();
-    try {
-      JwtVerifier verifier = JwtVerifier.open(new TokenIssuer(url, "lockstep", "", "sub"));
-      assertNotNull(verifier.verify(signed(key, claims().issuer(url).build())));
-    } finally {
-      server.stop(0);
+  void refusalNamesTheClaimWithAWrongValue() throws Exception {
+    JwtVerifier verifier = verifier();
+    Map<String, List<String>> wrong =
+        Map.of(
+            "iss", List.of("null", "7", "[]"),
+            "aud", List.of("null", "7", "[]", "[null]", "{}"),
+            "exp", List.of("null", "\"soon\"", "-1e300", "[]"),
+            "nbf", List.of("\"now\"", "1e300", "9223372036854775807"),
+            "sub", List.of("null", "\"\"", "\"a b\"", "\"a/b\"", "true", "1.5", "[]", "{}"));
+    for (String claim : wrong.keySet()) {
+      for (String value : wrong.get(claim)) {
+        assertRefused("'" + claim + "'", withClaim(claim, value), verifier);
+      }
     }
-    JwtVerifier later = JwtVerifier.open(new TokenIssuer(url, "lockstep", "", "sub"));
-    assertNull(later.verify(signed(key, claims().issuer(url).build())), "it has no keys yet");
+    assertRefused("reserved", withClaim("sub", '"' + Principal.NODES + '"'), verifier);
   }
 
-  private static void serve(HttpServer server, String path, String body) {
-    byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-    server.createContext(
-        path,
-        exchange -> {
-          exchange.sendResponseHeaders(200, bytes.length);
-          exchange.getResponseBody().write(bytes);
-          exchange.close();
-        });
+  @Test
+  void otherFormsOfValidClaimsAreAccepted() throws Exception {
+    JwtVerifier verifier = verifier();
+    for (String token :
+        List.of(
+            withClaim("aud", "[\"vault\",\"lockstep\"]"),
+            withClaim("exp", "9223372036854775807"),
+            withClaim("exp", "1e300"),
+            withClaim("nbf", "null"),
+            withClaim("nbf", Long.toString(Instant.now().getEpochSecond() + 30)))) {
+      assertInstanceOf(Verified.class, verifier.verify(token));
+    }
+    Verified numeric = assertInstanceOf(Verified.class, verifier.verify(withClaim("sub", "42")));
+    assertEquals("42", numeric.user());
+  }
+
+  /** A token whose claims are valid, except that {@code name} has this JSON value. */
+  private String withClaim(String name, String value) throws JOSEException {
+    String others = claims().claim(name, null).build().toString();
+    String json = "{\"" + name + "\":" + value + "," + others.substring(1);
+    JWSObject token = new JWSObject(new JWSHeader(JWSAlgorithm.ES256), new Payload(json));
+    token.sign(new ECDSASigner(key));
+    return token.serialize();
+  }
+
+  @Test
+  void eachRsaAlgorithmIsAccepted() throws Exception {
+    RSAKey rsa = new RSAKeyGenerator(2048).generate();
+    Files.writeString(file, new JWKSet(rsa.toPublicJWK()).toString());
+    JwtVerifier verifier = verifier();
+    for (String name : List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512")) {
+      SignedJWT token = new SignedJWT(new JWSHeader(JWSAlgorithm.parse(name)), claims().build());
+      token.sign(new RSASSASigner(rsa));
+      assertInstanceOf(Verified.class, verifier.verify(token.serialize()), name);
+    }
+  }
+
+  @Test
+  void edwardsKeysVerifyOnlyTheirOwnSignatures() throws Exception {
+    String claims = claims().build().toString();
+    for (String curve : List.of("Ed25519", "Ed448")) {
+      TokenKey edwards = TokenKey.generate("e", curve);
+      JwtVerifier verifier = verifierOf(edwards);
+      assertInstanceOf(Verified.class, verifier.verify(edwards.sign(claims)));
+      String named = edwards.sign("{\"alg\":\"" + curve + "\"}", claims);
+      assertInstanceOf(Verified.class, verifier.verify(named));
+      assertRefused("signature", TokenKey.generate("e", curve).sign(claims), verifier);
+      assertRefused("signature", named.substring(0, named.length() - 8), verifier);
+      assertRefused("payload", edwards.sign("text"), verifier);
+      assertRefused("payload", edwards.sign("null"), verifier);
+    }
+  }
+
+  @Test
+  void accessTokensAreAcceptedAndOtherTypesAreRefused() throws Exception {
+    TokenKey edwards = TokenKey.generate("e");
+    JwtVerifier verifier = verifierOf(edwards);
+    String claims = claims().build().toString();
+    String header = "{\"alg\":\"EdDSA\",\"typ\":\"TYPE\"}";
+    for (String type : List.of("JWT", "jwt", "at+jwt", "at+JWT", "application/at+jwt")) {
+      String token = edwards.sign(header.replace("TYPE", type), claims);
+      assertInstanceOf(Verified.class, verifier.verify(token), type);
+    }
+    assertRefused("'typ'", edwards.sign(header.replace("TYPE", "logout+jwt"), claims), verifier);
+    String critical = "{\"alg\":\"EdDSA\",\"crit\":[\"x\"],\"x\":1}";
+    assertRefused("'crit'", edwards.sign(critical, claims), verifier);
+  }
+
+  @Test
+  void malformedHeaderIsNoToken() throws Exception {
+    TokenKey edwards = TokenKey.generate("e");
+    JwtVerifier verifier = verifierOf(edwards);
+    for (String header :
+        List.of("null", "[]", "{}", "{\"alg\":null}", "{\"alg\":\"none\"}", "[".repeat(5_000))) {
+      String token = edwards.sign(header, claims().build().toString());
+      assertNull(verifier.verify(token), header);
+      assertNull(verifier.fetchMissingKey(token), header);
+    }
+  }
+
+  @Test
+  void keyFileMayBeginWithAByteOrderMark() throws Exception {
+    Files.writeString(file, "\uFEFF" + Files.readString(file) + "\r\n");
+    assertInstanceOf(Verified.class, verifier().verify(signed(key, claims().build())));
+  }
+
+  @Test
+  void keyFileWithoutAUsableKeyStopsTheStart() throws Exception {
+    for (String text : List.of("", "null", "{}", "{\"keys\":[{\"kty\":\"RSA\"}]}")) {
+      Files.writeString(file, text);
+      String message = assertThrows(StartupException.class, this::verifier).getMessage();
+      assertTrue(message.contains("keys.json") && message.contains("--jwt-keys"), message);
+    }
+  }
+
+  private JwtVerifier verifierOf(TokenKey edwards) throws Exception {
+    Files.writeString(file, "{\"keys\":[" + edwards.json() + "]}");
+    return verifier();
+  }
+
+  private static void assertRefused(String cause, String token, JwtVerifier verifier) {
+    String reason = assertInstanceOf(Refused.class, verifier.verify(token), cause).reason();
+    assertTrue(reason.contains(cause), cause + " in: " + reason);
   }
 }
