@@ -65,7 +65,7 @@ class MainTest {
           --data=                         | --data is empty
           --data=~/n1                     | only a shell replaces ~
           --join=127.0.0.1:8400           | --join: a URL is written as http://127.0.0.1:8400, not
-          --join=localhost:8400           | --join is a URL such as
+          --join=localhost:8400           | it does not begin with http:// or https://
           --client-url=10.0.0.7:8400      | --client-url: a URL is written as http://
           --id=n/1                        | --id: a node id is
           --quota-mib=-5                  | '-5' is not a size
