@@ -185,7 +185,10 @@ public final class KvView {
     return state.log().keysAt(atRevision).list(prefix, delimiter, after, limit, bytesMax);
   }
 
-  /** A live lease, with at most {@code keysMax} of its keys; null if it is not alive. */
+  /**
+   * A live lease, with its locks and at most {@code keysMax} of its keys; null if it is not alive.
+   * With a {@code keysMax} of 0, the view lists no locks either, and takes O(log n).
+   */
   public @Nullable LeaseView lease(LeaseId id, int keysMax) {
     return lease(id, keysMax, null);
   }
@@ -199,6 +202,9 @@ public final class KvView {
     Lease lease = state.leases().get(id);
     if (lease == null) {
       return null;
+    }
+    if (keysMax == 0) {
+      return view(lease, reader, List.of(), List.of(), List.of());
     }
     Rights rights = reader == null || reader.seesAllOf(lease) ? null : reader.rights();
     Predicate<LockName> readable =

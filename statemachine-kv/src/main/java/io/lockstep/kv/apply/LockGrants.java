@@ -83,7 +83,8 @@ final class LockGrants {
     List<LockName> names = draft.tickets.locksOf(grant.ticket());
     for (LockName name : names) {
       Lock lock = draft.locks.require(name);
-      draft.leases = draft.leases.with(draft.leases.require(grant.lease()).withoutLock(name));
+      draft.leases =
+          draft.leases.withLockChanged(draft.leases.require(grant.lease()).withoutLock(name), name);
       removeGrant(draft, lock, lock.grants().require(grant.ticket()), end, reason);
     }
     return names;
@@ -384,7 +385,8 @@ final class LockGrants {
           }
         };
     LockRequest request = waiter.request().granted();
-    draft.leases = draft.leases.with(lease.withLock(lock.name(), ticket, request));
+    draft.leases =
+        draft.leases.withLockChanged(lease.withLock(lock.name(), ticket, request), lock.name());
     Grant grant =
         new Grant(
             ticket,

@@ -23,6 +23,7 @@ import io.lockstep.kv.command.Result.LockQueued;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseTable;
+import io.lockstep.kv.lease.SharedGrantExpiries;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.LockTable;
@@ -30,7 +31,6 @@ import io.lockstep.kv.lock.PastGrant;
 import io.lockstep.kv.lock.TicketIndex;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.lock.WaiterStatus.Confirming;
-import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.Invariant;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +117,7 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
   /**
    * The time until the last lock delay ends, if no current holder renews its lease; 0 without
    * delays. The result includes 2 ms extra, because the lease and the delay each end 1 ms after
-   * their deadline. The cost of this method does not depend on the number of holders.
+   * their deadline.
    */
   private long delayAfterExpiryMillis(Lock lock) {
     Grant latest = lock.grants().latest();
@@ -174,8 +174,8 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
    */
   private @Nullable HolderInfo holderToWaitFor(Lock lock, Permits wanted) {
     long free = lock.permitsFree();
-    MapCursor<?, LeaseId> holders = leases.sharedGrantExpiries().of(lock.name());
-    for (LeaseId id = holders.nextValue(); id != null; id = holders.nextValue()) {
+    SharedGrantExpiries.Holders holders = leases.sharedGrantExpiries().of(lock.name());
+    for (LeaseId id = holders.next(); id != null; id = holders.next()) {
       Grant grant = grantOf(lock, id);
       free += grant.request().permits().count();
       if (free >= wanted.count()) {

@@ -4,6 +4,7 @@ import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.LeaseEnded;
 import io.lockstep.kv.command.Failure.LeaseNotFound;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.Fifo;
 import io.lockstep.kv.map.MapCursor;
@@ -94,7 +95,7 @@ public final class LeaseTable {
     for (Lease lease : leases) {
       live.add(lease.id(), lease);
       deadlines.add(Due.of(lease));
-      sharedGrantExpiries = sharedGrantExpiries.changed(null, lease);
+      sharedGrantExpiries = sharedGrantExpiries.withLease(lease);
       weight += lease.weightBytes();
     }
     deadlines.sort(Comparator.naturalOrder());
@@ -219,9 +220,33 @@ public final class LeaseTable {
     return new LeaseEnded(id, end == null ? 0 : end.revision);
   }
 
-  /** Returns this table with {@code lease}, which is new or changed. */
+  /**
+   * Returns this table with {@code lease}, which is new or changed. To change the locks that a
+   * lease holds, use {@link #withLockChanged}.
+   */
   public LeaseTable with(Lease lease) {
     Lease before = live.get(lease.id());
+    if (before == null) {
+      return with(null, lease, sharedGrantExpiries.withLease(lease));
+    }
+    Invariant.check(before.shared() == lease.shared(), "the lease holds the same shared locks");
+    boolean renewed = before.deadlineMillis() != lease.deadlineMillis();
+    return with(
+        before, lease, renewed ? sharedGrantExpiries.renewed(before, lease) : sharedGrantExpiries);
+  }
+
+  /**
+   * Returns this table with {@code lease}, which has got or lost {@code lock}. The lease is new, or
+   * has the same deadline and the same other locks as before.
+   */
+  public LeaseTable withLockChanged(Lease lease, LockName lock) {
+    Lease before = live.get(lease.id());
+    return before == null
+        ? with(lease)
+        : with(before, lease, sharedGrantExpiries.lockChanged(before, lease, lock));
+  }
+
+  private LeaseTable with(@Nullable Lease before, Lease lease, SharedGrantExpiries expiries) {
     OrderedMap<Due, LeaseId> changedDue = due;
     if (before == null || before.deadlineMillis() != lease.deadlineMillis()) {
       if (before != null) {
@@ -231,13 +256,7 @@ public final class LeaseTable {
     }
     long weight = weightBytes - (before == null ? 0 : before.weightBytes()) + lease.weightBytes();
     return new LeaseTable(
-        live.put(lease.id(), lease),
-        changedDue,
-        ended,
-        endOrder,
-        lastOrder,
-        sharedGrantExpiries.changed(before, lease),
-        weight);
+        live.put(lease.id(), lease), changedDue, ended, endOrder, lastOrder, expiries, weight);
   }
 
   /**
@@ -275,7 +294,7 @@ public final class LeaseTable {
         ended,
         endOrder,
         lastOrder,
-        sharedGrantExpiries.changed(lease, null),
+        sharedGrantExpiries.withoutLease(lease),
         weightBytes - lease.weightBytes());
   }
 
@@ -295,7 +314,7 @@ public final class LeaseTable {
     SharedGrantExpiries shared = sharedGrantExpiries;
     long weight = weightBytes;
     for (EndingLease end : ends) {
-      shared = shared.changed(end.lease, null);
+      shared = shared.withoutLease(end.lease);
       weight -= end.lease.weightBytes();
     }
     OrderedMap<LeaseId, Lease> remaining = builder.build();

@@ -2,73 +2,94 @@ package io.lockstep.kv.lease;
 
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
-import io.lockstep.kv.command.TicketId;
-import io.lockstep.kv.map.MapCursor;
-import io.lockstep.kv.map.MapCursor.Entry;
 import io.lockstep.kv.map.OrderedMap;
-import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An index of the times at which shared locks and permits expire unless their holders renew their
- * leases. It is sorted by lock, then by time. It is computed from the leases alone, so the state
- * digest and snapshots do not contain it. Immutable; each change takes O(log n).
+ * leases. It is computed from the leases alone, so the state digest and snapshots do not contain
+ * it. Immutable, except for a cache.
+ *
+ * <p>A renewal changes the time of all grants of a lease. So the index keeps only the grants of
+ * small leases sorted. It stores the deadline of a large lease once, and a query sorts the large
+ * holders of its lock. A renewal, a grant and a release therefore take O(log n), no matter how many
+ * locks the lease holds.
  */
 public final class SharedGrantExpiries {
+  /** A lease with more shared grants than this is large. */
+  static final int SMALL_LEASE_GRANTS_MAX = 8;
+
   /** No shared locks. */
   static final SharedGrantExpiries NONE =
-      new SharedGrantExpiries(OrderedMap.natural((name, expiries) -> 0));
+      new SharedGrantExpiries(
+          OrderedMap.natural((name, holders) -> 0),
+          new Deadlines(OrderedMap.natural((lease, deadline) -> 0)));
 
-  private static final OrderedMap<Expiry, LeaseId> NO_LEASES =
-      OrderedMap.natural((expiry, lease) -> 0);
-  private static final LockExpiries NO_EXPIRIES = new LockExpiries(NO_LEASES, NO_LEASES);
+  private static final GrantsOfLock NO_GRANTS =
+      new GrantsOfLock(
+          SortedGrants.NONE, new LargeHolders(OrderedMap.natural((lease, grant) -> 0)));
 
-  /** Less than every ticket. */
-  private static final TicketId FIRST_TICKET = new TicketId(0, Long.MIN_VALUE);
-
-  /**
-   * The cluster time at which a grant expires, or at which the lock delay after that expiry ends.
-   * Grants with the same time are in the order of their tickets.
-   */
-  private record Expiry(long millis, TicketId ticket) implements Comparable<Expiry> {
-    private static final Comparator<Expiry> ORDER =
-        Comparator.comparingLong(Expiry::millis).thenComparing(Expiry::ticket);
-
-    static Expiry of(Lease lease, SharedGrant grant) {
-      return new Expiry(lease.deadlineMillis(), grant.ticket());
-    }
-
-    static Expiry ofDelay(Lease lease, SharedGrant grant) {
-      return new Expiry(lease.deadlineMillis() + grant.request().delayMillis(), grant.ticket());
-    }
-
-    @Override
-    public int compareTo(Expiry other) {
-      return ORDER.compare(this, other);
-    }
+  /** A cursor over the leases that share a lock. */
+  public interface Holders {
+    /** The next lease, or null at the end. */
+    @Nullable LeaseId next();
   }
 
   /**
-   * The expiries of one lock.
+   * The deadlines of the large leases.
    *
-   * @param grants the holders, by the time at which their grants expire
-   * @param delays the holders whose grants have a lock delay, sorted by the time at which that
-   *     delay would end after an expiry
+   * @param version identifies these deadlines, so that a cache need not keep the old map in memory
    */
-  private record LockExpiries(
-      OrderedMap<Expiry, LeaseId> grants, OrderedMap<Expiry, LeaseId> delays) {}
-
-  private final OrderedMap<LockName, LockExpiries> byLock;
-
-  private SharedGrantExpiries(OrderedMap<LockName, LockExpiries> byLock) {
-    this.byLock = byLock;
+  private record Deadlines(OrderedMap<LeaseId, Long> byLease, Object version) {
+    Deadlines(OrderedMap<LeaseId, Long> byLease) {
+      this(byLease, new Object());
+    }
   }
 
-  /**
-   * A cursor over the leases that share {@code lock}, in the order in which their grants expire.
-   */
-  public MapCursor<?, LeaseId> of(LockName lock) {
-    return expiriesOf(lock).grants.cursor();
+  /** The shared grants of one lock. */
+  private record GrantsOfLock(SortedGrants small, LargeHolders large) {}
+
+  /** The grants of one lock that large leases hold. */
+  private static final class LargeHolders {
+    private record Cached(Object version, SortedGrants sorted) {}
+
+    private final OrderedMap<LeaseId, SharedGrant> grants;
+
+    /**
+     * The result of the last sort. One entry can query a lock many times, for example when many
+     * waits time out. Any thread may replace it.
+     */
+    private volatile @Nullable Cached cached;
+
+    LargeHolders(OrderedMap<LeaseId, SharedGrant> grants) {
+      this.grants = grants;
+    }
+
+    SortedGrants sorted(Deadlines deadlines) {
+      if (grants.isEmpty()) {
+        return SortedGrants.NONE;
+      }
+      Cached last = cached;
+      if (last == null || last.version() != deadlines.version()) {
+        last = new Cached(deadlines.version(), SortedGrants.of(grants, deadlines.byLease()));
+        cached = last;
+      }
+      return last.sorted();
+    }
+  }
+
+  private final OrderedMap<LockName, GrantsOfLock> byLock;
+  private final Deadlines deadlines;
+
+  private SharedGrantExpiries(OrderedMap<LockName, GrantsOfLock> byLock, Deadlines deadlines) {
+    this.byLock = byLock;
+    this.deadlines = deadlines;
+  }
+
+  /** The leases that share {@code lock}, in the order in which their grants expire. */
+  public Holders of(LockName lock) {
+    GrantsOfLock grants = grantsOf(lock);
+    return new SortedGrants.Merge(grants.small.from(0), grants.large.sorted(deadlines).from(0));
   }
 
   /**
@@ -76,9 +97,10 @@ public final class SharedGrantExpiries {
    * several grants expire at that time, returns the lease with the oldest ticket.
    */
   public @Nullable LeaseId last(LockName lock) {
-    OrderedMap<Expiry, LeaseId> grants = expiriesOf(lock).grants;
-    Expiry last = grants.lastKey();
-    return last == null ? null : grants.cursor(new Expiry(last.millis(), FIRST_TICKET)).nextValue();
+    GrantsOfLock grants = grantsOf(lock);
+    SortedGrants large = grants.large.sorted(deadlines);
+    long last = Math.max(grants.small.lastMillis(), large.lastMillis());
+    return new SortedGrants.Merge(grants.small.from(last), large.from(last)).next();
   }
 
   /**
@@ -86,102 +108,87 @@ public final class SharedGrantExpiries {
    * has a delay.
    */
   public long lastDelayMillis(LockName lock) {
-    Expiry last = expiriesOf(lock).delays.lastKey();
-    return last == null ? 0 : last.millis();
+    GrantsOfLock grants = grantsOf(lock);
+    return Math.max(
+        grants.small.lastDelayMillis(), grants.large.sorted(deadlines).lastDelayMillis());
   }
 
-  private LockExpiries expiriesOf(LockName lock) {
-    LockExpiries expiries = byLock.get(lock);
-    return expiries == null ? NO_EXPIRIES : expiries;
+  private GrantsOfLock grantsOf(LockName lock) {
+    GrantsOfLock grants = byLock.get(lock);
+    return grants == null ? NO_GRANTS : grants;
   }
 
-  /**
-   * Returns the expiries after a lease has started ({@code before} is null), changed, or ended
-   * ({@code after} is null).
-   */
-  SharedGrantExpiries changed(@Nullable Lease before, @Nullable Lease after) {
-    if (before == null || after == null || before.deadlineMillis() != after.deadlineMillis()) {
+  private static boolean isLarge(Lease lease) {
+    return lease.shared().size() > SMALL_LEASE_GRANTS_MAX;
+  }
+
+  /** Returns the index after the deadline of a lease has changed. */
+  SharedGrantExpiries renewed(Lease before, Lease after) {
+    return isLarge(after) ? withDeadline(after) : withoutLease(before).withLease(after);
+  }
+
+  /** Returns the index after a lease has got or lost {@code lock}. */
+  SharedGrantExpiries lockChanged(Lease before, Lease after, LockName lock) {
+    if (isLarge(before) != isLarge(after)) {
       return withoutLease(before).withLease(after);
     }
-    return before.shared() == after.shared() ? this : changedLocks(before, after);
+    SharedGrant lost = before.shared().get(lock);
+    SharedGrant got = after.shared().get(lock);
+    SharedGrantExpiries changed = lost == null ? this : withoutGrant(lock, before, lost);
+    return got == null ? changed : changed.withGrant(lock, after, got);
   }
 
-  private SharedGrantExpiries withoutLease(@Nullable Lease lease) {
-    SharedGrantExpiries changed = this;
-    if (lease != null && !lease.shared().isEmpty()) {
-      var grants = lease.shared().cursor();
-      for (var grant = grants.next(); grant != null; grant = grants.next()) {
-        changed = changed.without(grant, lease);
-      }
+  /** Adds all shared grants of a lease. */
+  SharedGrantExpiries withLease(Lease lease) {
+    if (lease.shared().isEmpty()) {
+      return this;
+    }
+    SharedGrantExpiries changed = isLarge(lease) ? withDeadline(lease) : this;
+    var grants = lease.shared().cursor();
+    for (var grant = grants.next(); grant != null; grant = grants.next()) {
+      changed = changed.withGrant(grant.key(), lease, grant.value());
     }
     return changed;
   }
 
-  private SharedGrantExpiries withLease(@Nullable Lease lease) {
-    SharedGrantExpiries changed = this;
-    if (lease != null && !lease.shared().isEmpty()) {
-      var grants = lease.shared().cursor();
-      for (var grant = grants.next(); grant != null; grant = grants.next()) {
-        changed = changed.with(grant, lease);
-      }
+  /** Removes all shared grants of a lease. */
+  SharedGrantExpiries withoutLease(Lease lease) {
+    if (lease.shared().isEmpty()) {
+      return this;
+    }
+    SharedGrantExpiries changed =
+        isLarge(lease)
+            ? new SharedGrantExpiries(byLock, new Deadlines(deadlines.byLease.remove(lease.id())))
+            : this;
+    var grants = lease.shared().cursor();
+    for (var grant = grants.next(); grant != null; grant = grants.next()) {
+      changed = changed.withoutGrant(grant.key(), lease, grant.value());
     }
     return changed;
   }
 
-  /** Updates only the shared locks in which two versions of a lease differ. */
-  private SharedGrantExpiries changedLocks(Lease before, Lease after) {
-    SharedGrantExpiries changed = this;
-    var oldGrants = before.shared().cursor();
-    var newGrants = after.shared().cursor();
-    var oldGrant = oldGrants.next();
-    var newGrant = newGrants.next();
-    while (oldGrant != null && newGrant != null) {
-      if (oldGrant.equals(newGrant)) {
-        oldGrant = oldGrants.next();
-        newGrant = newGrants.next();
-      } else if (oldGrant.key().compareTo(newGrant.key()) <= 0) {
-        changed = changed.without(oldGrant, before);
-        oldGrant = oldGrants.next();
-      } else {
-        changed = changed.with(newGrant, after);
-        newGrant = newGrants.next();
-      }
-    }
-    for (; oldGrant != null; oldGrant = oldGrants.next()) {
-      changed = changed.without(oldGrant, before);
-    }
-    for (; newGrant != null; newGrant = newGrants.next()) {
-      changed = changed.with(newGrant, after);
-    }
-    return changed;
-  }
-
-  private SharedGrantExpiries without(Entry<LockName, SharedGrant> held, Lease lease) {
-    LockExpiries expiries = expiriesOf(held.key());
-    SharedGrant grant = held.value();
-    return with(
-        held.key(),
-        new LockExpiries(
-            expiries.grants.remove(Expiry.of(lease, grant)),
-            grant.request().delayMillis() == 0
-                ? expiries.delays
-                : expiries.delays.remove(Expiry.ofDelay(lease, grant))));
-  }
-
-  private SharedGrantExpiries with(Entry<LockName, SharedGrant> held, Lease lease) {
-    LockExpiries expiries = expiriesOf(held.key());
-    SharedGrant grant = held.value();
-    return with(
-        held.key(),
-        new LockExpiries(
-            expiries.grants.put(Expiry.of(lease, grant), lease.id()),
-            grant.request().delayMillis() == 0
-                ? expiries.delays
-                : expiries.delays.put(Expiry.ofDelay(lease, grant), lease.id())));
-  }
-
-  private SharedGrantExpiries with(LockName lock, LockExpiries expiries) {
+  private SharedGrantExpiries withDeadline(Lease lease) {
     return new SharedGrantExpiries(
-        expiries.grants.isEmpty() ? byLock.remove(lock) : byLock.put(lock, expiries));
+        byLock, new Deadlines(deadlines.byLease.put(lease.id(), lease.deadlineMillis())));
+  }
+
+  private SharedGrantExpiries withGrant(LockName lock, Lease lease, SharedGrant grant) {
+    GrantsOfLock old = grantsOf(lock);
+    return isLarge(lease)
+        ? with(lock, old.small, new LargeHolders(old.large.grants.put(lease.id(), grant)))
+        : with(lock, old.small.with(lease, grant), old.large);
+  }
+
+  private SharedGrantExpiries withoutGrant(LockName lock, Lease lease, SharedGrant grant) {
+    GrantsOfLock old = grantsOf(lock);
+    return isLarge(lease)
+        ? with(lock, old.small, new LargeHolders(old.large.grants.remove(lease.id())))
+        : with(lock, old.small.without(lease, grant), old.large);
+  }
+
+  private SharedGrantExpiries with(LockName lock, SortedGrants small, LargeHolders large) {
+    boolean unheld = small.grants().isEmpty() && large.grants.isEmpty();
+    return new SharedGrantExpiries(
+        unheld ? byLock.remove(lock) : byLock.put(lock, new GrantsOfLock(small, large)), deadlines);
   }
 }

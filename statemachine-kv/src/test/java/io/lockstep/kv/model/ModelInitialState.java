@@ -167,7 +167,7 @@ public final class ModelInitialState {
       case LEASE ->
           model.leases.running.forEach(
               (id, lease) -> {
-                LeaseView shown = view.lease(id, 0);
+                LeaseView shown = view.lease(id, 1);
                 long held = shown.keyCount() + shown.locks().size() + shown.waitingFor().size();
                 if (held > 0 || model.latchesAndPeriods.isClaim(id)) {
                   all.add(new InitialStateItem.LiveLease(id));
