@@ -10,6 +10,7 @@ import io.lockstep.http.server.ErrorFormat;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.NodeInfo;
+import io.lockstep.http.server.RequestMemory;
 import io.lockstep.http.server.Resource;
 import io.lockstep.http.server.RetainedStateLimit;
 import io.lockstep.http.server.Router;
@@ -59,6 +60,7 @@ public final class StartingService {
             node + "-start-",
             new AtomicLong(),
             new UnsentLimit(options.sizes().unsentBytesMax()),
+            new RequestMemory(options.sizes().bodiesBytesMax()),
             new RetainedStateLimit(),
             options.clientTls(vertx),
             null,

@@ -72,6 +72,9 @@ final class NodeAssembly {
    */
   private static final int UNSENT_SHARE = 8;
 
+  /** The most that one queue of requests or entries may hold. It matters below 1 GiB of heap. */
+  private static final long QUEUE_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
   /** The name of the socket for administrators, in the data directory. */
   private static final String ADMIN_SOCKET = "admin.sock";
 
@@ -164,7 +167,7 @@ final class NodeAssembly {
                 keys.ring()::toPublish,
                 host.facts(certificates == null ? () -> null : certificates.node()::current),
                 new IdRules()),
-            CoordinatorOptions.DEFAULT);
+            CoordinatorOptions.DEFAULT.withOutstandingAtMost(QUEUE_BYTES));
     published.set(coordinator::published);
     // 4. Serve clients on the port that StartingService used.
     HttpService http = serve(vertx, coordinator, metrics, members, keys.ring(), checks);
@@ -311,7 +314,7 @@ final class NodeAssembly {
             first,
             joinedAs,
             raftOptions(),
-            NodeOptions.DEFAULT,
+            NodeOptions.DEFAULT.withQueuesAtMost(QUEUE_BYTES),
             RaftCore::new,
             NodeStorage.openJournal(config, directory, repair, clock),
             directory.hardState(),
@@ -331,8 +334,8 @@ final class NodeAssembly {
   private RaftOptions raftOptions() {
     RaftOptions preset =
         switch (config.timing()) {
-          case LAN -> RaftOptions.LAN;
-          case WAN -> RaftOptions.WAN;
+          case LAN -> RaftOptions.LAN.withTailAtMost(QUEUE_BYTES);
+          case WAN -> RaftOptions.WAN.withTailAtMost(QUEUE_BYTES);
         };
     return preset.withSnapshots(preset.snapshots().withEntriesMax(config.snapshotEntries()));
   }
