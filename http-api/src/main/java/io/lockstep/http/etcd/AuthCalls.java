@@ -2,6 +2,7 @@ package io.lockstep.http.etcd;
 
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.server.PasswordHash;
+import io.lockstep.http.server.RequestAccess;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.AccessTable;
 import io.lockstep.kv.command.AccessChange;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,16 @@ final class AuthCalls {
   private static final EtcdError NOT_GRANTED = precondition("role is not granted to the user");
   private static final EtcdError NAME_INVALID =
       EtcdError.argument("etcdserver: a name has 1 to 200 bytes, without spaces and slashes");
+
+  private static final EtcdError TOO_MANY_ROLES =
+      precondition("a user has at most " + User.ROLES_MAX + " roles: revoke one first");
+
+  /** The error for a change that would take permissions from the user or the role {@code root}. */
+  static final EtcdError ROOT_PROTECTED = EtcdError.argument("etcdserver: invalid auth management");
+
+  static final Need TO_READ = Need.on(ObjectKind.USER, Verb.READ);
+  private static final Need TO_CHANGE = Need.on(ObjectKind.USER, Verb.ADMIN);
+  private static final String ROOT_USER = "root";
 
   private AuthCalls() {}
 
@@ -54,12 +66,11 @@ final class AuthCalls {
                 return new AccessChange.SetMode(AuthMode.ENFORCE);
               });
       case "disable" -> change(call, table -> new AccessChange.SetMode(AuthMode.OFF));
-      case "user/list" -> list(call, "users", AuthCalls::userNames);
+      case "user/list" -> list(call, "users", view -> userNames(view.access()));
       case "user/get" -> getUser(call, message);
       case "user/add" -> addUser(call, message);
       case "user/changepw" -> changePassword(call, message);
-      case "user/delete" ->
-          change(call, table -> new AccessChange.RemoveUser(user(table, message).name()));
+      case "user/delete" -> change(call, table -> remove(table, message.text("name")));
       case "user/grant" ->
           change(call, table -> grant(table, message.text("user"), message.text("role")));
       case "user/revoke" ->
@@ -78,22 +89,41 @@ final class AuthCalls {
     call.end(json, view.revision());
   }
 
-  /** Calls {@code reader} with the users and roles if the client may read them. */
-  static void read(EtcdCall call, Consumer<KvView> reader) {
+  /**
+   * Calls {@code reader} with the users and roles if the client may read them.
+   *
+   * @param isOwn whether the call shows only data of the given user. That user needs no permission
+   */
+  static void read(EtcdCall call, Predicate<User> isOwn, Consumer<KvView> reader) {
+    RequestAccess access = call.exchange().access();
     if (call.coordinator().view().access().version() == 0) {
       // No users exist yet, and every client may learn that.
-      call.exchange().access().allowAlways();
+      access.allowAlways();
       reader.accept(call.coordinator().view());
-    } else {
-      call.read(Need.on(ObjectKind.USER, Verb.READ), reader);
+      return;
     }
+    call.readPublic(
+        view -> {
+          User client = view.access().user(access.user());
+          boolean isAnonymous = access.user().equals(Principal.ANONYMOUS.user());
+          if (client != null && !isAnonymous && isOwn.test(client)) {
+            access.requireKnown(view);
+          } else {
+            access.require(view, TO_READ);
+          }
+          reader.accept(view);
+        });
   }
 
-  /** Submits the change that {@code decide} computes from the current users and roles. */
-  static void change(EtcdCall call, Function<AccessTable, AccessChange> decide) {
+  /**
+   * Submits the change that {@code decide} computes from the current users and roles. If another
+   * change comes first, computes it again.
+   *
+   * @param decide returns null if there is nothing to change
+   */
+  static void change(EtcdCall call, Function<AccessTable, @Nullable AccessChange> decide) {
     KvView view = call.coordinator().view();
-    Need need = Need.on(ObjectKind.USER, Verb.ADMIN);
-    if (view.access().version() == 0 && !call.exchange().access().allows(view, need)) {
+    if (view.access().version() == 0 && !call.exchange().access().allows(view, TO_CHANGE)) {
       AccessChange change = decide.apply(view.access());
       if (change instanceof AccessChange.SetMode) {
         call.exchange().access().allowAlways();
@@ -101,19 +131,29 @@ final class AuthCalls {
         return;
       }
     }
+    attempt(call, decide, new ConflictRetry(call));
+  }
+
+  private static void attempt(
+      EtcdCall call, Function<AccessTable, @Nullable AccessChange> decide, ConflictRetry retry) {
     call.read(
-        need,
-        current -> {
-          AccessTable table = current.access();
+        TO_CHANGE,
+        view -> {
+          AccessChange change = decide.apply(view.access());
+          if (change == null) {
+            call.answerHeader(view.revision());
+            return;
+          }
           call.submit(
-              new Command.ChangeAccess(table.version(), decide.apply(table)),
+              new Command.ChangeAccess(view.access().version(), change),
               Result.AccessChanged.class,
-              (revision, result) -> call.answerHeader(revision));
+              (revision, result) -> call.answerHeader(revision),
+              error -> retry.onError(error, () -> attempt(call, decide, retry)));
         });
   }
 
   private static void requireRoot(AccessTable table) {
-    User root = table.user("root");
+    User root = table.user(ROOT_USER);
     if (root == null) {
       throw new EtcdException(NO_ROOT);
     }
@@ -123,12 +163,13 @@ final class AuthCalls {
   }
 
   /** Responds with a list of names, which is omitted if it is empty. */
-  static void list(EtcdCall call, String field, Function<AccessTable, List<String>> names) {
+  static void list(EtcdCall call, String field, Function<KvView, List<String>> names) {
     read(
         call,
+        client -> false,
         view -> {
           JsonWriter json = call.begin(view.revision());
-          writeNames(json, field, names.apply(view.access()));
+          writeNames(json, field, names.apply(view));
           call.end(json, view.revision());
         });
   }
@@ -181,6 +222,7 @@ final class AuthCalls {
   private static void getUser(EtcdCall call, ProtoJson message) {
     read(
         call,
+        client -> client.name().equals(message.text("name")),
         view -> {
           User user = user(view.access(), message);
           JsonWriter json = call.begin(view.revision());
@@ -229,7 +271,7 @@ final class AuthCalls {
    */
   private static void withHash(EtcdCall call, @Nullable String password, Consumer<Bytes> then) {
     call.whenAllowed(
-        Need.on(ObjectKind.USER, Verb.ADMIN),
+        TO_CHANGE,
         () -> {
           if (password == null) {
             then.accept(Bytes.EMPTY);
@@ -244,11 +286,30 @@ final class AuthCalls {
     RoleCalls.requireRole(table, role);
     TreeSet<String> roles = new TreeSet<>(user.roles());
     roles.add(role);
+    if (roles.size() > User.ROLES_MAX) {
+      throw new EtcdException(TOO_MANY_ROLES);
+    }
     return new AccessChange.PutUser(name, List.copyOf(roles), null);
+  }
+
+  private static AccessChange remove(AccessTable table, String name) {
+    User user = user(table, name);
+    refuseIfRootIsNeeded(table, user);
+    return new AccessChange.RemoveUser(name);
+  }
+
+  /** As in etcd, the user {@code root} keeps its role while authentication is enabled. */
+  private static void refuseIfRootIsNeeded(AccessTable table, User user) {
+    if (table.mode() != AuthMode.OFF && user.name().equals(ROOT_USER)) {
+      throw new EtcdException(ROOT_PROTECTED);
+    }
   }
 
   private static AccessChange revoke(AccessTable table, String name, String role) {
     User user = user(table, name);
+    if (role.equals(Role.ROOT)) {
+      refuseIfRootIsNeeded(table, user);
+    }
     TreeSet<String> roles = new TreeSet<>(user.roles());
     if (!roles.remove(role)) {
       throw new EtcdException(NOT_GRANTED);

@@ -2,6 +2,7 @@ package io.lockstep.http.etcd;
 
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.Problems;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.command.Failure;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -50,6 +51,9 @@ record EtcdError(int code, String message, int status) {
       new EtcdError(PERMISSION_DENIED, "etcdserver: permission denied");
   static final EtcdError TIMED_OUT = new EtcdError(UNAVAILABLE, "etcdserver: request timed out");
 
+  /** Users or roles changed after a call read them. The call then tries again. */
+  static final EtcdError ACCESS_CHANGED = argument("etcdserver: revision of auth store is old");
+
   private static final int SERVER_ERROR = 500;
 
   /** Creates an error with the HTTP status that etcd returns for {@code code}. */
@@ -81,7 +85,7 @@ record EtcdError(int code, String message, int status) {
   static EtcdError of(Failure failure) {
     return switch (failure) {
       case Failure.OperationRefused refused -> of(refused.cause());
-      case Failure.Forbidden none -> FORBIDDEN;
+      case Failure.OfAccess access -> ofAccess(access);
       case Failure.KeyNotFound none -> KEY_NOT_FOUND;
       case Failure.NoLeaseToKeep none -> KEY_NOT_FOUND;
       case Failure.LeaseNotFound none -> LEASE_NOT_FOUND;
@@ -102,6 +106,16 @@ record EtcdError(int code, String message, int status) {
       case Failure.KeyLengthInvalid length -> TOO_LARGE;
       case Failure.TooManyKeysInRange many -> TOO_MANY_OPS;
       case Failure other -> new EtcdError(INTERNAL, "etcdserver: " + other);
+    };
+  }
+
+  private static EtcdError ofAccess(Failure.OfAccess failure) {
+    return switch (failure) {
+      case Failure.Forbidden _ -> FORBIDDEN;
+      case Failure.AccessHasChanged _ -> ACCESS_CHANGED;
+      case Failure.LevelTooLow _, Failure.AccessNameNotFound _, Failure.TooManyAccessNames _ ->
+          new EtcdError(FAILED_PRECONDITION, "etcdserver: " + Problems.of(failure, null).detail());
+      case Failure.ReservedName _ -> argument("etcdserver: " + Problems.of(failure, null).detail());
     };
   }
 
