@@ -185,19 +185,22 @@ public final class AccessTable {
     if (roleNames.contains(Role.ROOT)) {
       return Rights.ALL;
     }
-    StringBuilder key = new StringBuilder();
-    List<Permission> permissions = new ArrayList<>();
+    StringBuilder joined = new StringBuilder();
     for (String name : roleNames) {
-      Role role = roles.get(name);
-      if (role != null) {
-        key.append(name.length()).append(':').append(name);
-        permissions.addAll(role.permissions());
+      if (roles.get(name) != null) {
+        joined.append(name.length()).append(':').append(name);
       }
     }
-    Rights rights = rightsOfRoles.get(key.toString());
+    String key = joined.toString();
+    Rights rights = rightsOfRoles.get(key);
     if (rights == null) {
+      List<Permission> permissions = new ArrayList<>();
+      for (String name : roleNames) {
+        Role role = roles.get(name);
+        permissions.addAll(role == null ? List.of() : role.permissions());
+      }
       rights = Rights.of(permissions);
-      rightsOfRoles = rightsOfRoles.put(key.toString(), rights);
+      rightsOfRoles = rightsOfRoles.put(key, rights);
     }
     return rights;
   }
@@ -210,12 +213,30 @@ public final class AccessTable {
   public AccessTable with(User user, long index) {
     User before = users.get(user.name());
     long growth = weight(user) - (before == null ? 0 : weight(before));
+    AccessTable changed =
+        new AccessTable(
+            mode,
+            index,
+            users.put(user.name(), user),
+            roles,
+            withTokens(before, user),
+            weightBytes + growth);
+    if (before != null && before.roles().equals(user.roles())) {
+      // Logins are frequent, and combining large roles again would take milliseconds.
+      changed.rightsOfRoles = rightsOfRoles;
+    }
+    return changed;
+  }
+
+  private OrderedMap<String, String> withTokens(@Nullable User before, User user) {
+    if (before != null && before.tokens().equals(user.tokens())) {
+      return tokenUsers;
+    }
     OrderedMap<String, String> tokens = before == null ? tokenUsers : withoutTokens(before);
     for (AccessToken token : user.tokens()) {
       tokens = tokens.put(token.id(), user.name());
     }
-    return new AccessTable(
-        mode, index, users.put(user.name(), user), roles, tokens, weightBytes + growth);
+    return tokens;
   }
 
   /** Removes a user that exists. */
