@@ -9,6 +9,7 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.Mutations;
 import io.lockstep.http.server.UnsupportedHeaders;
 import io.lockstep.http.service.Coordinator;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Failure;
@@ -44,6 +45,11 @@ public final class AccessChanges {
   void submit(Exchange exchange, AccessChange change, Mutations.Rendering rendering) {
     requireLevel(coordinator);
     mutations.submit(exchange, new ChangeAccess(0, change), Bytes.EMPTY, rendering);
+  }
+
+  /** The latest state of this node, which may be behind that of the cluster. */
+  KvView view() {
+    return coordinator.view();
   }
 
   /** Throws if the cluster's level is too low for users and roles. */

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the permissions of roles as JSON. */
 final class PermissionFields {
+  private static final String BASE64 = "_b64";
+
   private PermissionFields() {}
 
   /** Reads one permission: {@code {"on":"key","prefix":"app/","may":["read","write"]}}. */
@@ -29,6 +31,9 @@ final class PermissionFields {
     KeyRange names = names(json);
     if (!kind.isNamed() && !names.equals(Permission.ALL_NAMES)) {
       throw json.refuse("on", "is " + on + ", which has no names: omit name, prefix, from and to");
+    }
+    if (kind.isNamed()) {
+      refuseNullThatWidens(json, names);
     }
     Set<Verb> verbs = verbs(json);
     json.finish();
@@ -57,6 +62,32 @@ final class PermissionFields {
       return KeyRange.prefix(prefix);
     }
     return from == null ? Permission.ALL_NAMES : new KeyRange(from, to);
+  }
+
+  /**
+   * Throws if a null field stands where its absence gives more names. Such a null usually comes
+   * from a variable that was not set.
+   */
+  private static void refuseNullThatWidens(JsonBody json, KeyRange names) {
+    if (!has(json, "name") && !has(json, "prefix") && !has(json, "from")) {
+      for (String field : List.of("prefix", "name", "from", "to")) {
+        refuseNull(json, field, "all names");
+      }
+    } else if (has(json, "from") && names.end() == null) {
+      refuseNull(json, "to", "all names after 'from'");
+    }
+  }
+
+  private static boolean has(JsonBody json, String field) {
+    return json.has(field) || json.has(field + BASE64);
+  }
+
+  private static void refuseNull(JsonBody json, String field, String namesIfAbsent) {
+    for (String spelling : List.of(field, field + BASE64)) {
+      if (json.isNull(spelling)) {
+        throw json.refuse(spelling, "is null: send a value, or omit it to permit " + namesIfAbsent);
+      }
+    }
   }
 
   private static Set<Verb> verbs(JsonBody json) {

@@ -19,17 +19,18 @@ import io.lockstep.http.server.Resource;
 import io.lockstep.http.server.UnsupportedHeaders;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange;
+import io.lockstep.kv.command.AccessCodec;
 import io.lockstep.kv.command.AccessToken;
-import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.User;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.Bytes;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/users}: users and their authentication tokens. */
@@ -41,7 +42,6 @@ public final class UsersResource implements Resource {
   private static final Need TO_READ = Need.on(ObjectKind.USER, Verb.READ);
   private static final Need TO_CHANGE = Need.on(ObjectKind.USER, Verb.ADMIN);
   private static final int LIMIT_MAX = 1_000;
-  private static final int LABEL_BYTES_MAX = 64;
 
   private final AccessChanges changes;
   private final Reads reads;
@@ -137,7 +137,8 @@ public final class UsersResource implements Resource {
   private static void write(JsonWriter json, KvView view, User user) {
     json.begin().field("user", user.name()).name("roles").beginArray();
     user.roles().forEach(json::value);
-    json.endArray().field("password", !user.password().isEmpty()).name("tokens").beginArray();
+    writeUnknownRoles(json.endArray(), view, user.roles());
+    json.field("password", !user.password().isEmpty()).name("tokens").beginArray();
     for (AccessToken token : user.tokens()) {
       if (token.isValidAt(view.clusterTimeMillis())) {
         json.begin().field("id", token.id()).field("label", token.label()).name("roles");
@@ -151,6 +152,36 @@ public final class UsersResource implements Resource {
       }
     }
     json.endArray();
+  }
+
+  /** Lists those of {@code roles} that do not exist, if there are any. */
+  private static void writeUnknownRoles(JsonWriter json, KvView view, List<String> roles) {
+    List<String> unknown = unknownRoles(view, roles);
+    if (!unknown.isEmpty()) {
+      json.name("unknown_roles").beginArray();
+      unknown.forEach(json::value);
+      json.endArray();
+    }
+  }
+
+  private static List<String> unknownRoles(KvView view, List<String> roles) {
+    return roles.stream()
+        .filter(role -> !role.equals(Role.ROOT) && view.access().role(role) == null)
+        .toList();
+  }
+
+  /**
+   * Calls {@code then} with a state that shows which of {@code roles} exist. If this node misses
+   * one, it first confirms that its state is current.
+   */
+  private void lookUpRoles(Exchange exchange, List<String> roles, Consumer<KvView> then) {
+    KvView view = changes.view();
+    if (unknownRoles(view, roles).isEmpty()) {
+      then.accept(view);
+    } else {
+      reads.readPublic(
+          exchange, new Consistency.Linearizable(), (x, current) -> then.accept(current));
+    }
   }
 
   private void put(Exchange exchange, String name) {
@@ -187,14 +218,29 @@ public final class UsersResource implements Resource {
   }
 
   private void put(Exchange exchange, String name, List<String> roles, @Nullable Bytes password) {
-    changes.submit(
+    lookUpRoles(
         exchange,
-        new AccessChange.PutUser(name, roles, password),
-        (x, applied, result) -> {
-          boolean created = Mutations.expect(Result.AccessChanged.class, result).created();
-          JsonWriter json = x.json().begin().field("user", name).name("roles").beginArray();
-          roles.forEach(json::value);
-          x.answer(created ? 201 : 200, applied.revision(), json.endArray().end());
+        roles,
+        view ->
+            changes.submit(
+                exchange,
+                new AccessChange.PutUser(name, roles, password),
+                (x, applied, result) -> {
+                  boolean created = Mutations.expect(Result.AccessChanged.class, result).created();
+                  JsonWriter json = x.json().begin().field("user", name).name("roles").beginArray();
+                  roles.forEach(json::value);
+                  writeUnknownRoles(json.endArray(), view, roles);
+                  x.answer(created ? 201 : 200, applied.revision(), json.end());
+                }));
+  }
+
+  private void issue(Exchange exchange, String name) {
+    exchange.route("POST /v1/users/{name}:issue");
+    exchange.query().finish();
+    exchange.body(
+        body -> {
+          IssueBody wanted = IssueBody.read(JsonBody.parse(body));
+          lookUpRoles(exchange, wanted.roles(), view -> issue(exchange, name, wanted, view));
         });
   }
 
@@ -202,37 +248,19 @@ public final class UsersResource implements Resource {
    * Creates a token. The Raft log stores only the hash of its secret. The secret itself appears
    * only in this response.
    */
-  private void issue(Exchange exchange, String name) {
-    exchange.route("POST /v1/users/{name}:issue");
-    exchange.query().finish();
-    exchange.body(
-        body -> {
-          JsonBody json = JsonBody.parse(body);
-          String text = json.text("label");
-          String label = text == null ? "" : text;
-          long ttl = json.duration("ttl", 0);
-          List<String> roles = AccessChanges.names(json, "roles", User.ROLES_MAX);
-          json.finish();
-          if (label.getBytes(StandardCharsets.UTF_8).length > LABEL_BYTES_MAX) {
-            throw JsonBody.bad("label", "must be at most " + LABEL_BYTES_MAX + " bytes long");
+  private void issue(Exchange exchange, String name, IssueBody wanted, KvView view) {
+    BearerToken token = wanted.newToken();
+    changes.submit(
+        exchange,
+        new AccessChange.AddToken(
+            name, token.id(), wanted.label(), token.hash(), wanted.roles(), wanted.ttlMillis()),
+        (x, applied, result) -> {
+          JsonWriter json = x.json().begin().field("id", token.id()).field("token", token.text());
+          if (wanted.ttlMillis() > 0) {
+            json.field("expires_in_ms", wanted.ttlMillis());
           }
-          if (ttl < 0 || ttl >= FieldCodec.MILLIS_MAX) {
-            throw JsonBody.bad(
-                "ttl", "must be from 1ms to 12000d; omit it for a token that never expires");
-          }
-          BearerToken token = BearerToken.create();
-          changes.submit(
-              exchange,
-              new AccessChange.AddToken(
-                  name, token.id(), label, token.hash(), roles == null ? List.of() : roles, ttl),
-              (x, applied, result) -> {
-                JsonWriter out =
-                    x.json().begin().field("id", token.id()).field("token", token.text());
-                if (ttl > 0) {
-                  out.field("expires_in_ms", ttl);
-                }
-                x.answer(201, applied.revision(), out.end());
-              });
+          writeUnknownRoles(json, view, wanted.roles());
+          x.answer(201, applied.revision(), json.end());
         });
   }
 
@@ -241,6 +269,12 @@ public final class UsersResource implements Resource {
     String token = exchange.query().text("token");
     exchange.query().finish();
     exchange.refuseBody();
+    if (token != null && Bytes.utf8(token).length() > AccessCodec.TOKEN_ID_BYTES_MAX) {
+      throw new ProblemException(
+          ProblemCode.NAME_NOT_FOUND,
+          "no token has such a long id: send the id that GET /v1/users/{name} lists, not the"
+              + " token");
+    }
     changes.submit(
         exchange,
         token == null

@@ -17,9 +17,10 @@ import java.util.List;
 /** The binary encoding of users, roles, permissions, and their changes. */
 public final class AccessCodec {
   /** The maximum length of a token's label, in bytes. */
-  private static final int LABEL_BYTES_MAX = 64;
+  public static final int LABEL_BYTES_MAX = 64;
 
-  private static final int TOKEN_ID_BYTES_MAX = 32;
+  /** The maximum length of a token's id, in bytes. */
+  public static final int TOKEN_ID_BYTES_MAX = 32;
 
   private static final int ALL_VERBS = Verb.READ.code() | Verb.WRITE.code() | Verb.ADMIN.code();
 

@@ -27,11 +27,22 @@ public record AccessToken(
    */
   public static final String LOGIN_LABEL = "password";
 
+  /**
+   * Begins the {@link #id} of a token to which an administrator gave the {@link #LOGIN_LABEL}, so
+   * that it is not taken for a login token.
+   */
+  public static final String ISSUED_ID_PREFIX = "issued";
+
   /** The maximum number of tokens per user. */
   public static final int TOKENS_MAX = 500;
 
   public AccessToken {
     roles = List.copyOf(roles);
+  }
+
+  /** Whether a login with a password created the token. */
+  public boolean isLogin() {
+    return label.equals(LOGIN_LABEL) && !id.startsWith(ISSUED_ID_PREFIX);
   }
 
   /** Whether the token can be used at this cluster time. */
