@@ -40,6 +40,7 @@ import io.lockstep.http.server.NodeInfo;
 import io.lockstep.http.server.ProblemsResource;
 import io.lockstep.http.server.Reads;
 import io.lockstep.http.server.RequestListener;
+import io.lockstep.http.server.RequestMemory;
 import io.lockstep.http.server.RequestsResource;
 import io.lockstep.http.server.RetainedStateLimit;
 import io.lockstep.http.server.Router;
@@ -122,6 +123,7 @@ public final class HttpService {
             idPrefix + "-",
             new AtomicLong(),
             new UnsentLimit(options.sizes().unsentBytesMax()),
+            new RequestMemory(options.sizes().bodiesBytesMax()),
             new RetainedStateLimit(),
             options.clientTls(vertx),
             accessControl,
