@@ -3,9 +3,13 @@ package io.lockstep.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.Description.Operation;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Generates the reference page of all operations from the OpenAPI document. */
 final class ReferencePage {
@@ -184,18 +188,91 @@ final class ReferencePage {
       }
     }
     table("Parameter", own);
-    JsonNode schema =
-        description.resolve(operation.node().at("/requestBody/content/application~1json/schema"));
     Map<String, String> body = new LinkedHashMap<>();
-    for (Map.Entry<String, JsonNode> property : schema.path("properties").properties()) {
-      if (property.getValue().has("description")) {
-        body.put(property.getKey(), property.getValue().path("description").asText());
-      }
-    }
+    JsonNode schema = operation.node().at("/requestBody/content/application~1json/schema");
+    bodyFields(schema, "", body, new HashMap<>());
     table("Field of the body", body);
     if (!common.isEmpty()) {
       page.append("Common parameters: ").append(String.join(", ", common)).append(".\n\n");
     }
+  }
+
+  /**
+   * Collects all fields of a request body, also the nested ones.
+   *
+   * @param listed the schemas whose fields are in {@code meanings} already, with their field names
+   */
+  private void bodyFields(
+      JsonNode reference,
+      String prefix,
+      Map<String, String> meanings,
+      Map<JsonNode, String> listed) {
+    JsonNode schema = description.resolve(reference);
+    alternatives(schema).forEach(each -> bodyFields(each, prefix, meanings, listed));
+    for (Map.Entry<String, JsonNode> property : schema.path("properties").properties()) {
+      String name = prefix + property.getKey();
+      JsonNode field = description.resolve(property.getValue());
+      JsonNode nested = field.has("items") ? description.resolve(field.path("items")) : field;
+      String first = nested.has("properties") ? listed.putIfAbsent(nested, name) : null;
+      String meaning = meaning(property.getValue());
+      if (first == null) {
+        meanings.putIfAbsent(name, meaning);
+        bodyFields(nested, name + ".", meanings, listed);
+      } else {
+        meanings.putIfAbsent(name, meaning + " The fields are those of `" + first + "`.");
+      }
+    }
+  }
+
+  private static List<JsonNode> alternatives(JsonNode schema) {
+    return Stream.of("allOf", "anyOf", "oneOf")
+        .flatMap(keyword -> schema.path(keyword).valueStream())
+        .toList();
+  }
+
+  /** The description of a field. A field without one is described by its type. */
+  private String meaning(JsonNode field) {
+    JsonNode described = field.has("description") ? field : description.resolve(field);
+    if (described.has("description")) {
+      return described.path("description").asText();
+    }
+    String type = type(field);
+    String items = description.resolve(field.path("items")).path("description").asText();
+    return (Character.toUpperCase(type.charAt(0)) + type.substring(1) + ". " + items).strip();
+  }
+
+  private String type(JsonNode field) {
+    JsonNode schema = description.resolve(field);
+    if (schema.has("enum")) {
+      return "one of " + join(schema.path("enum"), value -> "`" + value.asText() + "`", ", ");
+    }
+    if (field.path("$ref").asText().endsWith("/Duration")) {
+      return "a duration, such as `\"15s\"`";
+    }
+    if (schema.has("contentEncoding")) {
+      return "bytes in " + schema.path("contentEncoding").asText();
+    }
+    if (schema.has("items")) {
+      return "an array; each item is " + type(schema.path("items"));
+    }
+    JsonNode types = schema.path("type");
+    if (types.isMissingNode()) {
+      return "any JSON value";
+    }
+    return types.isArray() ? join(types, ReferencePage::typeName, " or ") : typeName(types);
+  }
+
+  private static String typeName(JsonNode type) {
+    return switch (type.asText()) {
+      case "boolean" -> "`true` or `false`";
+      case "null" -> "`null`";
+      case "integer", "object", "array" -> "an " + type.asText();
+      default -> "a " + type.asText();
+    };
+  }
+
+  private static String join(JsonNode array, Function<JsonNode, String> text, String separator) {
+    return array.valueStream().map(text).collect(Collectors.joining(separator));
   }
 
   /** Collects the fields of a response that have a description, each description once. */
