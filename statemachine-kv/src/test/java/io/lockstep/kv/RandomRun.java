@@ -20,6 +20,7 @@ import io.lockstep.kv.random.CommandGenerator;
 import io.lockstep.kv.random.MemberGenerator;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.kv.snapshot.Chunks;
+import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.Topic;
@@ -60,7 +61,10 @@ final class RandomRun {
   int topicCount;
   String lastRequest = "";
 
-  /** The index of the entry that raises the level. */
+  /** The number of entries at the second level, in the runs that do not skip it. */
+  private final long entriesAtSecondLevel;
+
+  /** The index of the first entry that raises the level. */
   private final long raiseLevelAt;
 
   long index;
@@ -72,6 +76,7 @@ final class RandomRun {
     replica = new KvStateMachine(() -> {}, rules);
     random = new SplittableRandom(~seed);
     raiseLevelAt = 1 + seed % LEVEL_STARTS * ENTRIES / LEVEL_STARTS;
+    entriesAtSecondLevel = seed % 2 * ENTRIES / 3;
     generator = new CommandGenerator(seed, profile);
     this.resultCounts = resultCounts;
     members = new MemberGenerator(new SplittableRandom(seed));
@@ -95,8 +100,10 @@ final class RandomRun {
   }
 
   private Entry entry() {
-    if (index == raiseLevelAt) {
-      Request raise = new Request("lockstep", null, new RaiseLevel(Level.NEWEST));
+    boolean toNewest = index == raiseLevelAt + entriesAtSecondLevel;
+    if (index == raiseLevelAt || toNewest) {
+      Request raise =
+          new Request("lockstep", null, new RaiseLevel(toNewest ? Level.NEWEST : Level.SECOND));
       lastRequest = raise.toString();
       return new Entry(index, term(), now, EntryKind.COMMAND, RequestCodec.encode(raise));
     }
@@ -245,6 +252,9 @@ final class RandomRun {
     comparison.comparePast(random, 3);
     initialState.compare(machine.view());
     assertEquals(machine.view().stateHash(), replica.view().stateHash(), "replicas");
+    var owners = ((KvSnapshot) machine.snapshot()).state().access().leaseOwners();
+    assertEquals(model.access.owners().size(), owners.size(), "owners of leases");
+    model.access.owners().forEach((lease, user) -> assertEquals(user, owners.get(lease)));
   }
 
   /** A watch that continues with a new cursor in each step. */

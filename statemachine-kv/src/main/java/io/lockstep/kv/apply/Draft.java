@@ -192,16 +192,18 @@ final class Draft {
    *
    * @param events the number of events
    */
-  record Savepoint(KeySpace keys, LeaseTable leases, int events, long pendingBytes) {}
+  record Savepoint(
+      KeySpace keys, LeaseTable leases, AccessState access, int events, long pendingBytes) {}
 
   Savepoint savepoint() {
-    return new Savepoint(keys, leases, events.size(), pendingBytes);
+    return new Savepoint(keys, leases, access, events.size(), pendingBytes);
   }
 
-  /** Undoes all changes of keys and leases since {@code savepoint}. */
+  /** Undoes all changes of keys, leases and their owners since {@code savepoint}. */
   void rollBack(Savepoint savepoint) {
     keys = savepoint.keys();
     leases = savepoint.leases();
+    access = savepoint.access();
     events.subList(savepoint.events(), events.size()).clear();
     pendingBytes = savepoint.pendingBytes();
   }

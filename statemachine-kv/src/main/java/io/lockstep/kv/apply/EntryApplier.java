@@ -94,7 +94,7 @@ public final class EntryApplier {
     }
     draft.wallMillis = request.wallMillis();
     Result result = execute(draft, request.command());
-    AccessCommands.recordOwner(draft, request, result);
+    LeaseOwners.record(draft, request, result);
     draft.closeRevision();
     if (key != null) {
       IdempotentRequests.store(draft, key, result);
@@ -108,7 +108,7 @@ public final class EntryApplier {
         && !(request.command() instanceof ChangeAccess)) {
       return null;
     }
-    return Authorization.of(draft.access, draft.leases, request.principal(), draft.now)
+    return Authorization.of(draft.state(), request.principal(), draft.now)
         .missing(request.command());
   }
 

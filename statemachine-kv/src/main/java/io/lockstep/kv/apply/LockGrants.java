@@ -236,6 +236,9 @@ final class LockGrants {
   /** Removes a waiter whose lease has ended. The caller must call {@link #grantNext}. */
   static void removeFromQueue(Draft draft, Lock lock, TicketId ticket) {
     Waiter waiter = lock.queue().require(ticket);
+    if (waiter.lease() == null) {
+      draft.access = draft.access.withoutLease(waiter.futureLease());
+    }
     Lock rest = lock.withoutWaiter(ticket, draft.now);
     draft.locks = draft.locks.with(rest);
     draft.tickets = draft.tickets.replace(waiter, null).without(ticket, lock.name());

@@ -2,6 +2,7 @@ package io.lockstep.kv.command;
 
 import io.lockstep.kv.map.Digest;
 import io.lockstep.raft.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The name of a lock, an election or a semaphore. Ordered by kind, then by text.
@@ -25,6 +26,21 @@ public record LockName(LockKind kind, Bytes text) implements Comparable<LockName
   /** The name of a semaphore. */
   public static LockName semaphore(Bytes text) {
     return new LockName(LockKind.SEMAPHORE, text);
+  }
+
+  /**
+   * The least name after the names of this kind that are in {@code range}; null if there is none.
+   */
+  public @Nullable LockName endOf(KeyRange range) {
+    Bytes end = range.end();
+    if (end != null) {
+      return new LockName(kind, end);
+    }
+    return switch (kind) {
+      case LOCK -> election(Bytes.EMPTY);
+      case ELECTION -> semaphore(Bytes.EMPTY);
+      case SEMAPHORE -> null;
+    };
   }
 
   /** Adds this name to a digest. */

@@ -37,6 +37,7 @@ import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -168,13 +169,34 @@ public final class ModelAccess {
           case Result.PeriodClaimed claimed -> claimed.lease();
           default -> null;
         };
+    List<LeaseId> all = new ArrayList<>();
     if (created != null) {
       owners.remove(created);
-      String user = Principal.parse(request.principal()).user();
-      if (model.level >= 2 && !List.of("anonymous", "lockstep").contains(user)) {
-        owners.put(created, user);
-      }
+      all.add(created);
     }
+    if (model.level >= 3) {
+      presentAndFutureLeases().stream().filter(id -> id.index() == model.index).forEach(all::add);
+    }
+    String user = Principal.parse(request.principal()).user();
+    if (model.level >= 2 && !List.of("anonymous", "lockstep").contains(user)) {
+      all.forEach(id -> owners.put(id, user));
+    }
+  }
+
+  /** The live leases, and those that waiters will get with their locks. */
+  private List<LeaseId> presentAndFutureLeases() {
+    List<LeaseId> all = new ArrayList<>(model.leases.running.keySet());
+    model.waiters.allWaiters().stream()
+        .filter(waiter -> waiter.lease() == null)
+        .forEach(waiter -> all.add(new LeaseId(waiter.ticket.index(), waiter.ticket.nonce())));
+    return all;
+  }
+
+  /** The owners of the leases that are alive or that waiters will get. */
+  public SortedMap<LeaseId, String> owners() {
+    SortedMap<LeaseId, String> present = new TreeMap<>(owners);
+    present.keySet().retainAll(presentAndFutureLeases());
+    return present;
   }
 
   /** Returns the refusal of a request that is not permitted, or null if it is permitted. */
@@ -212,7 +234,7 @@ public final class ModelAccess {
     return new AppliedResult(model.index, model.revision(), true, first, forbidden);
   }
 
-  private boolean allows(String principal, Need need) {
+  boolean allows(String principal, Need need) {
     Principal client = Principal.parse(principal);
     if (client.user().equals("lockstep")) {
       return true;
@@ -251,8 +273,11 @@ public final class ModelAccess {
     if (model.leases.get(lease) == null || allows(permissions, ObjectKind.LEASE, ofOthers, all)) {
       return true;
     }
-    if (owners.containsKey(lease)) {
-      return owners.get(lease).equals(user);
+    if (user.equals(owners.get(lease))) {
+      return true;
+    }
+    if (owners.containsKey(lease) && !(verb == Verb.READ && isForKeyOrLock(lease))) {
+      return false;
     }
     List<LockName> locks = new ArrayList<>(model.locks.locksHeldBy(lease));
     locks.addAll(model.waiters.locksAwaitedBy(lease));
@@ -270,6 +295,10 @@ public final class ModelAccess {
                         ObjectKind.valueOf(name.kind().name()),
                         Verb.WRITE,
                         KeyRange.of(name.text())));
+  }
+
+  private boolean isForKeyOrLock(LeaseId lease) {
+    return model.leases.get(lease).madeForKey || model.leases.get(lease).madeForLock;
   }
 
   /** Whether the permissions together allow {@code verb} on every name in the range. */

@@ -12,7 +12,9 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.MemberPublicKey;
+import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Sequence;
+import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.key.RangePage;
 import io.lockstep.kv.lease.LeaseListing;
 import io.lockstep.kv.lease.LeaseView;
@@ -85,6 +87,20 @@ public final class ModelComparison {
     model.access.users.forEach((name, user) -> assertEquals(user, view.access().user(name)));
     assertEquals(model.access.roles.size(), view.access().roleCount(), "roles");
     model.access.roles.forEach((name, role) -> assertEquals(role, view.access().role(name)));
+    for (String principal : List.of("anonymous", "somebody", "somebody t0", "somebody t1")) {
+      model.leases.running.keySet().forEach(lease -> compareUse(principal, lease));
+    }
+  }
+
+  /** Compares who may use a lease, because few random entries have permissions enforced. */
+  private void compareUse(String principal, LeaseId lease) {
+    for (Verb verb : List.of(Verb.READ, Verb.WRITE)) {
+      Need need = new Need.OnLease(lease, verb);
+      assertEquals(
+          model.access.allows(principal, need),
+          view.authorization(principal).allows(need),
+          () -> principal + " needs " + need);
+    }
   }
 
   private void compareMembers() {

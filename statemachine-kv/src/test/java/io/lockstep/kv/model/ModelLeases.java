@@ -60,6 +60,9 @@ public final class ModelLeases {
     /** Whether it was granted for the TTL of one key. */
     public final boolean madeForKey;
 
+    /** Whether it was granted together with a lock. */
+    boolean madeForLock;
+
     public final List<Label> labels;
     public long deadline;
 
@@ -112,6 +115,12 @@ public final class ModelLeases {
 
   void start(LeaseId id, long ttl) {
     running.put(id, new Lease(id, ttl, false, List.of(), model.now));
+  }
+
+  /** Starts the lease of a lock. */
+  void startForLock(LeaseId id, long ttl) {
+    start(id, ttl);
+    running.get(id).madeForLock = true;
   }
 
   /** Starts the lease of a key with a TTL. */

@@ -302,7 +302,7 @@ public final class ModelLocks {
           case OwnLease(long ttl) -> {
             LeaseId id = new LeaseId(waiter.ticket.index(), waiter.ticket.nonce());
             if (model.leases.get(id) == null) {
-              model.leases.start(id, ttl);
+              model.leases.startForLock(id, ttl);
             }
             yield id;
           }
