@@ -141,11 +141,11 @@ public final class StartingService {
     public void serve(Exchange exchange) {
       String path = exchange.target().path();
       if (path.equals(HealthResource.LIVE)) {
-        AllowedMethods.readOnly(exchange);
+        AllowedMethods.healthCheck(exchange);
         exchange.closeAfterAnswer();
         exchange.answer(200, exchange.json().begin().field("status", "ok").end());
       } else if (path.equals(HealthResource.READY)) {
-        AllowedMethods.readOnly(exchange);
+        AllowedMethods.healthCheck(exchange);
         exchange.closeAfterAnswer();
         exchange.answer(
             503,

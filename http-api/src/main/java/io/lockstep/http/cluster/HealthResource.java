@@ -7,10 +7,12 @@ import io.lockstep.http.server.AllowedMethods;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.Resource;
 import io.lockstep.http.service.Coordinator;
+import io.lockstep.http.service.LocalState;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.StateAgreement;
 import io.lockstep.raft.StateDigest;
+import io.lockstep.raft.spi.LogStore.Room;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -23,6 +25,12 @@ public final class HealthResource implements Resource {
   public static final String READY = "/readyz";
 
   private static final long LAG_MAX = 10_000;
+
+  /**
+   * A leader confirms the state of each node with every heartbeat. If that takes longer than this,
+   * linearizable reads time out.
+   */
+  private static final long STALENESS_MILLIS_MAX = 5_000;
 
   private final Coordinator coordinator;
 
@@ -43,7 +51,7 @@ public final class HealthResource implements Resource {
 
   @Override
   public void serve(Exchange exchange) {
-    AllowedMethods.readOnly(exchange);
+    AllowedMethods.healthCheck(exchange);
     boolean verbose = exchange.query().flag("verbose");
     exchange.query().finish();
     switch (exchange.target().path()) {
@@ -83,18 +91,11 @@ public final class HealthResource implements Resource {
     long lag = status.commitIndex() - coordinator.view().appliedIndex();
     return List.of(
         new Check("leader", status.leader() != null, leaderDetail(status)),
-        Check.of(
-            "confirmed",
-            status.confirmedAtNanos() != RaftStatus.NEVER,
-            "a leader has confirmed that this node's state is current",
-            "no leader has confirmed yet that this node's state is current"),
-        new Check("applied", lag <= LAG_MAX, lag + " committed entries not applied yet"),
+        confirmed(status, coordinator.local()),
+        new Check(
+            "applied", lag <= LAG_MAX, lag + " entries known to be committed are not applied yet"),
         new Check("state", coordinator.mayServe(), agreementDetail(status.state())),
-        Check.of(
-            "disk",
-            coordinator.hasRoom(),
-            "the log's disk has enough free space",
-            "the log's disk is nearly full: free some space"),
+        disk(coordinator.room()),
         Check.of(
             "progress",
             !coordinator.stalled(),
@@ -105,6 +106,38 @@ public final class HealthResource implements Resource {
             !exchange.loop().closing(),
             "this node accepts requests",
             "this node is stopping: use another one"));
+  }
+
+  private static Check confirmed(RaftStatus status, LocalState state) {
+    if (!state.isConfirmed()) {
+      return new Check(
+          "confirmed", false, "no leader has confirmed yet that this node's state is current");
+    }
+    String age = state.ageMillis() + " ms ago";
+    return Check.of(
+        "confirmed",
+        status.leader() != null && state.within(STALENESS_MILLIS_MAX),
+        "a leader confirmed this node's state " + age,
+        "this node's state may be outdated: a leader last confirmed it " + age);
+  }
+
+  /**
+   * Passes while the reserve lasts. The disks of all members fill at the same rate, so a load
+   * balancer would otherwise drop all nodes, and no client could renew its lease.
+   */
+  private static Check disk(Room room) {
+    return switch (room) {
+      case AMPLE -> new Check("disk", true, "the log's disk has enough free space");
+      case RESERVE ->
+          new Check(
+              "disk",
+              true,
+              "the log's disk is nearly full, and its reserve is for renewals, releases and"
+                  + " deletes: free some space");
+      case NONE ->
+          new Check(
+              "disk", false, "the log's disk is full, and its reserve is used up: free some space");
+    };
   }
 
   private String leaderDetail(RaftStatus status) {

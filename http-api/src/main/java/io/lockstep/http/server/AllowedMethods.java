@@ -35,4 +35,15 @@ public final class AllowedMethods {
     }
     exchange.refuseBody();
   }
+
+  /**
+   * Throws unless the request is a GET, HEAD or OPTIONS without a body. HAProxy sends its health
+   * checks with OPTIONS by default.
+   */
+  public static void healthCheck(Exchange exchange) {
+    if (!exchange.isRead() && !exchange.method().equals("OPTIONS")) {
+      throw new ProblemException(refusal(exchange, "GET, HEAD, OPTIONS"));
+    }
+    exchange.refuseBody();
+  }
 }

@@ -4,20 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.http.StartingService;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.TestNetwork;
+import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.spi.LogStore.Room;
+import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests the texts of {@code /readyz}, which {@code lockstep up} prints. */
+/** Tests the checks of {@code /readyz} and their texts, which {@code lockstep up} prints. */
 class HealthResourceTest {
   @RegisterExtension static final LoneNode LONE = LoneNode.standard();
 
@@ -36,17 +40,88 @@ class HealthResourceTest {
   }
 
   @Test
-  void fullDiskFailsTheDiskCheck() throws IOException {
+  void nodeWithFullDiskIsReadyUntilItsReserveIsUsedUp() throws IOException {
     RawHttpClient http = LONE.http();
     assertCheck(true, "the log's disk has enough free space", check(http, "disk"));
+    String lease = http.post("/v1/leases", "{\"ttl\":\"5m\"}").json().get("id").asText();
     LONE.node().log.room(Room.RESERVE);
     try {
       // The node checks its disk when it writes.
       Waiting.until("the disk is full", () -> http.put("/v1/kv/probe", "x").status() == 507);
+      assertEquals(200, http.post("/v1/leases/" + lease + ":renew", "").status());
+      assertEquals(200, http.get("/readyz").status());
+      assertCheck(true, "the log's disk is nearly full", check(http, "disk"));
+      LONE.node().log.room(Room.NONE);
+      Waiting.until("the reserve is used up", () -> LONE.node().raft.room() == Room.NONE);
       assertEquals(503, http.get("/readyz").status());
-      assertCheck(false, "the log's disk is nearly full", check(http, "disk"));
+      assertCheck(false, "the log's disk is full", check(http, "disk"));
     } finally {
       LONE.node().log.room(Room.AMPLE);
+      Waiting.until("the disk has space", () -> LONE.node().raft.room() == Room.AMPLE);
+    }
+  }
+
+  @Test
+  void optionsRequestOfHaproxyGetsTheResponseOfGet() throws IOException {
+    RawHttpClient http = LONE.http();
+    for (String path : List.of("/livez", "/readyz")) {
+      RawHttpClient.Response response = haproxyCheck(http, path);
+      assertEquals(200, response.status(), response::text);
+      assertEquals(http.get(path).text(), response.text());
+      assertEquals("GET, HEAD, OPTIONS", http.post(path, "").header("Allow"));
+    }
+  }
+
+  @Test
+  void startingNodeAnswersOptionsRequests() throws Exception {
+    Vertx vertx = Vertx.vertx();
+    try {
+      int port;
+      try (ServerSocket free = new ServerSocket(0)) {
+        port = free.getLocalPort();
+      }
+      HttpOptions options = HttpOptions.listen("127.0.0.1", port);
+      StartingService.listen(vertx, options, new NodeId("n1"), () -> "waits for n2").await();
+      assertEquals(200, haproxyCheck(new RawHttpClient(port), "/livez").status());
+      assertEquals(503, haproxyCheck(new RawHttpClient(port), "/readyz").status());
+    } finally {
+      vertx.close().await();
+    }
+  }
+
+  /** Sends the request of {@code option httpchk PATH}. */
+  private static RawHttpClient.Response haproxyCheck(RawHttpClient http, String path)
+      throws IOException {
+    return http.raw("OPTIONS " + path + " HTTP/1.0\r\n\r\n");
+  }
+
+  @Test
+  void cutOffNodeDoesNotCallItsStateCurrent() throws IOException {
+    try (Trio trio = new Trio()) {
+      RawHttpClient http = trio.follower.client();
+      Waiting.until("the follower is ready", () -> http.get("/readyz").status() == 200);
+      trio.network.disconnect(trio.follower.id);
+      Waiting.until("it has lost its leader", () -> trio.follower.raft.status().leader() == null);
+      assertCheck(false, "this node's state may be outdated", check(http, "confirmed"));
+    }
+  }
+
+  @Test
+  void followerThatAppliesNothingBecomesUnready() throws IOException {
+    try (Trio trio = new Trio()) {
+      RawHttpClient http = trio.follower.client();
+      Runnable resume = trio.follower.pauseApplying();
+      try {
+        Waiting.until(
+            "a write is committed", () -> trio.leader.client().put("/v1/kv/a", "x").status() < 300);
+        Waiting.until(
+            "the state is too old", () -> !trio.follower.coordinator.local().within(5_000));
+        assertEquals(503, http.get("/readyz").status());
+        assertCheck(false, "this node's state may be outdated", check(http, "confirmed"));
+      } finally {
+        resume.run();
+      }
+      Waiting.until("it has caught up", () -> http.get("/readyz").status() == 200);
     }
   }
 
@@ -60,6 +135,7 @@ class HealthResourceTest {
       assertCheck(false, "no leader is known; no connection to n2, n3", check(http, "leader"));
       assertCheck(false, "no leader has confirmed yet", check(http, "confirmed"));
       assertCheck(true, "this node accepts requests", check(http, "serving"));
+      assertEquals(503, haproxyCheck(http, "/readyz").status());
     }
   }
 }

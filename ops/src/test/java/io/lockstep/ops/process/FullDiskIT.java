@@ -60,6 +60,14 @@ class FullDiskIT {
       cluster.disk(node).free();
     }
     cluster.local.startAll();
+    cluster.nodes.forEach(FullDiskIT::awaitSpace);
+  }
+
+  /** A node is ready while its reserve lasts, so readiness does not show that it has space. */
+  private static void awaitSpace(TestNodeProcess node) {
+    Awaitility.await(node.id + " has disk space")
+        .atMost(PATIENCE)
+        .until(() -> DiskFaults.room(node) == 0);
   }
 
   @Test
@@ -135,6 +143,7 @@ class FullDiskIT {
     cluster.disk(full).free();
     cluster.local.awaitEqualHashes();
     cluster.awaitReady();
+    awaitSpace(full);
     Kv.at(full).write("large/after", LARGE);
   }
 }
