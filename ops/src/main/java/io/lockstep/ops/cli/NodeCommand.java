@@ -4,6 +4,7 @@ import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
 import io.lockstep.ops.config.DataFolder;
 import io.lockstep.ops.config.HttpUrl;
+import io.lockstep.ops.config.JoinToken;
 import io.lockstep.ops.config.Mebibytes;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.NodeConfig.Join;
@@ -142,6 +143,15 @@ public final class NodeCommand implements Callable<Integer> {
           "Joins an existing cluster through the member at this URL. Ignored once this node is a"
               + " member.")
   private String join = "";
+
+  @Option(
+      names = JoinToken.OPTION,
+      defaultValue = "",
+      paramLabel = "FILE",
+      description =
+          "A file with the token for --join, if the cluster enforces permissions and has no TLS."
+              + " The token needs the permissions read and admin on cluster.")
+  private String joinTokenFile = "";
 
   @Option(
       names = "--join-as",
@@ -339,7 +349,8 @@ public final class NodeCommand implements Callable<Integer> {
     return new Join(
         parse("--join", join, HttpUrl::parse),
         observer,
-        replace.isEmpty() ? null : parse("--replace", replace, NodeId::new));
+        replace.isEmpty() ? null : parse("--replace", replace, NodeId::new),
+        joinTokenFile.isBlank() ? null : JoinToken.file(joinTokenFile.strip()));
   }
 
   private static <T> T parse(String option, String text, Function<String, T> parser) {

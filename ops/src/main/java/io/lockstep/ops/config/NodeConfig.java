@@ -103,8 +103,15 @@ public record NodeConfig(
    * @param url the client address of a member
    * @param observer whether to stay an observer, which never votes
    * @param replaces the voter that this node replaces; null for none
+   * @param tokenFile the file with the token that permits the join; null for none
    */
-  public record Join(URI url, boolean observer, @Nullable NodeId replaces) {
+  public record Join(
+      URI url, boolean observer, @Nullable NodeId replaces, @Nullable Path tokenFile) {
+    /** A join without a token. */
+    public Join(URI url, boolean observer, @Nullable NodeId replaces) {
+      this(url, observer, replaces, null);
+    }
+
     public Join {
       if (!HttpUrl.isValid(url)) {
         throw new IllegalArgumentException("--join is a URL such as http://127.0.0.1:8400");

@@ -1,13 +1,13 @@
 package io.lockstep.ops.node;
 
 import io.lockstep.http.cluster.ClusterResponse;
-import io.lockstep.http.cluster.JoinUserAgent;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
-import io.lockstep.ops.config.HttpUrl;
+import io.lockstep.ops.config.JoinToken;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.NodeConfig.Join;
 import io.lockstep.ops.config.StartupException;
+import io.lockstep.ops.node.JoinClient.TemporaryFailure;
 import io.lockstep.raft.MemberInfo;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.identity.Identity;
@@ -15,18 +15,13 @@ import io.lockstep.raft.identity.JoinedCluster;
 import io.lockstep.raft.identity.StorageId;
 import io.lockstep.raft.storage.DataDirectory;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,55 +30,96 @@ import org.slf4j.LoggerFactory;
  * Joins a cluster: asks one of its members to add this node as a learner, and stores the result. If
  * the node crashes between these two steps, it asks again after the restart. The member then
  * answers that the node has been added already.
+ *
+ * <p>Service managers do not restart a node that its cluster has refused. So this class gives up
+ * only if an operator must act, and retries all other failures without a time limit.
  */
 final class ClusterJoiner {
+  /** The time limit of one request. */
+  static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
+
   private static final Logger LOG = LoggerFactory.getLogger(ClusterJoiner.class);
-  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
-  private static final long PAUSE_MILLIS = 500;
-  private static final long TIMEOUT_MILLIS = 60_000;
+  private static final long PAUSE_MILLIS_MIN = 500;
+  private static final long PAUSE_MILLIS_MAX = 5_000;
+
+  /** The pause is this fraction of the time waited so far, within its limits. */
+  private static final int PAUSE_DIVISOR = 10;
+
+  /** How often the log repeats an unchanged failure. */
+  private static final long REPEAT_MILLIS = 60_000;
+
+  private static final Set<Integer> TEMPORARY_STATUSES = Set.of(408, 429);
+  private static final Set<String> TEMPORARY_CODES =
+      Set.of("change-in-flight", "quorum-would-be-lost");
+
+  /** The statuses for a client without the permission. */
+  private static final Set<Integer> DENIED = Set.of(401, 403);
 
   private final NodeConfig config;
   private final Join join;
   private final DataDirectory directory;
-  private final HttpClient client;
+  private final JoinClient client;
+  private final Sleeper sleeper;
+  private @Nullable String token;
 
-  /** Why the last request got no answer. */
-  private String failure = "no answer";
+  /** Why the last attempt failed; empty before that. */
+  private volatile String failure = "";
 
-  /**
-   * Creates the client, and sends no request yet.
-   *
-   * @param context the TLS settings; null without TLS
-   */
+  /** Pauses the current thread. */
+  @FunctionalInterface
+  interface Sleeper {
+    void sleep(long millis) throws InterruptedException;
+  }
+
   ClusterJoiner(
-      NodeConfig config, Join join, DataDirectory directory, @Nullable SSLContext context) {
+      NodeConfig config, Join join, DataDirectory directory, JoinClient client, Sleeper sleeper) {
     this.config = config;
     this.join = join;
     this.directory = directory;
-    HttpClient.Builder builder =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            // The first TLS handshake of two new processes takes seconds.
-            .connectTimeout(Duration.ofSeconds(context == null ? 2 : 10));
-    this.client = (context == null ? builder : builder.sslContext(context)).build();
+    this.client = client;
+    this.sleeper = sleeper;
+  }
+
+  /** Describes for the operator what {@link #run} waits for. Callable from any thread. */
+  String waiting() {
+    String last = failure;
+    return "asks "
+        + join.url()
+        + " to add it to the cluster"
+        + (last.isEmpty() ? "" : "; the last attempt failed: " + last);
+  }
+
+  /** Whether the URL of {@code --join} is the address of this node. */
+  boolean asksItself() {
+    return config.client().isMeantBy(join.url());
   }
 
   /**
-   * Whether the cluster exists and does not list this node's storage id. If this node is a founder,
-   * it has lost its earlier data directory and must join like a new node.
+   * Whether the cluster exists and is not known to list this node's storage id. If this node is a
+   * founder, it has lost its earlier data directory and must join like a new node.
    */
   boolean isOutside() throws StartupException {
-    if (config.client().isMeantBy(join.url())) {
+    if (asksItself()) {
       return false;
     }
-    ClusterResponse response = fetchCluster();
-    String own = directory.identity().storage().text();
-    return response != null && response.members().stream().noneMatch(each -> isOwn(each, own));
+    // Founders have no token yet when they form their cluster.
+    refreshToken();
+    try {
+      HttpResponse<String> answer = send("GET", "/v1/cluster", "");
+      if (answer.statusCode() != 200) {
+        return DENIED.contains(answer.statusCode())
+            && !ClusterResponse.problem(answer.body()).isEmpty();
+      }
+      return parse(answer).members().stream().noneMatch(this::isOwn);
+    } catch (TemporaryFailure noAnswer) {
+      LOG.info("{} finds no cluster at {}: {}", config.id(), join.url(), noAnswer.getMessage());
+      return false;
+    }
   }
 
   /** Returns when the cluster has added this node and the data directory has the cluster's id. */
   void run() throws StartupException {
-    if (config.client().isMeantBy(join.url())) {
+    if (asksItself()) {
       throw new StartupException(
           ExitCode.USAGE,
           "--join "
@@ -92,72 +128,121 @@ final class ClusterJoiner {
               + config.id()
               + " itself: use that of a member");
     }
+    Path tokenFile = join.tokenFile();
+    if (tokenFile != null && token == null) {
+      token = JoinToken.read(tokenFile);
+    }
     LOG.info("{} asks {} to add it to the cluster", config.id(), join.url());
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
-    String lastError;
-    do {
-      HttpResponse<String> answer = send("POST", "/v1/cluster/members", body());
-      if (answer != null && answer.statusCode() == 201) {
-        keep(parse(answer));
-        return;
-      }
-      if (answer != null && isMember(answer)) {
-        return;
-      }
-      lastError = answer == null ? failure : refusal(answer);
-      pause();
-    } while (System.nanoTime() - deadline < 0);
-    throw refused("could not join through " + join.url() + " within a minute: " + lastError);
+    keep(askUntilAdded());
   }
 
-  /** Returns the message of a temporary error. Throws for any other error, which aborts startup. */
-  private String refusal(HttpResponse<String> answer) throws StartupException {
-    String code = ClusterResponse.problem(answer.body());
-    String text = answer.statusCode() + " " + code + ": " + ClusterResponse.detail(answer.body());
-    boolean temporary =
-        answer.statusCode() >= 500
-            || code.equals("change-in-flight")
-            || code.equals("already-member") && !isListed();
-    if (!temporary) {
-      throw refused("the cluster at " + join.url() + " refuses to add this node: " + text);
+  private ClusterResponse askUntilAdded() throws StartupException {
+    long waitedMillis = 0;
+    long loggedAtMillis = 0;
+    while (true) {
+      try {
+        return ask();
+      } catch (TemporaryFailure failed) {
+        String cause = ErrorMessage.of(failed);
+        if (!cause.equals(failure) || waitedMillis - loggedAtMillis >= REPEAT_MILLIS) {
+          LOG.warn("{} cannot join through {} (retrying): {}", config.id(), join.url(), cause);
+          loggedAtMillis = waitedMillis;
+        }
+        failure = cause;
+      }
+      long millis = Math.clamp(waitedMillis / PAUSE_DIVISOR, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
+      pause(millis);
+      waitedMillis += millis;
+      refreshToken();
     }
-    return text;
   }
 
   /**
-   * Whether an earlier request added this node, and only the answer was lost. If so, stores the
-   * result.
+   * Reads the token file again, because issuers such as Kubernetes replace tokens before they
+   * expire. Keeps the previous token if the file is unusable at the moment, or is a pipe.
    */
-  private boolean isMember(HttpResponse<String> answer) throws StartupException {
+  private void refreshToken() {
+    Path file = join.tokenFile();
+    if (file != null && Files.isRegularFile(file)) {
+      try {
+        token = JoinToken.read(file);
+      } catch (StartupException unusable) {
+        LOG.debug("{}", unusable.getMessage());
+      }
+    }
+  }
+
+  private ClusterResponse ask() throws StartupException, TemporaryFailure {
+    HttpResponse<String> answer = send("POST", "/v1/cluster/members", body());
+    if (answer.statusCode() == 201) {
+      return parse(answer);
+    }
     if (!ClusterResponse.problem(answer.body()).equals("already-member")) {
-      return false;
+      throw temporaryOrThrow(answer);
     }
-    ClusterResponse response = fetchCluster();
-    String own = directory.identity().storage().text();
-    if (response == null || response.members().stream().noneMatch(each -> isOwn(each, own))) {
-      return false;
+    // An earlier request may have added this node, and only its answer was lost.
+    HttpResponse<String> page = send("GET", "/v1/cluster", "");
+    if (page.statusCode() != 200) {
+      throw temporaryOrThrow(page);
     }
-    keep(response);
-    return true;
+    ClusterResponse cluster = parse(page);
+    if (cluster.members().stream().anyMatch(this::isOwn)) {
+      return cluster;
+    }
+    if (cluster.members().stream().anyMatch(member -> member.id().equals(config.id()))) {
+      throw refusedBy(answer);
+    }
+    // The member that answered does not have the latest log entries yet.
+    throw new TemporaryFailure(text(answer), null);
   }
 
-  private boolean isOwn(MemberInfo member, String storage) {
-    return member.id().equals(config.id()) && member.storage().equals(storage);
+  private boolean isOwn(MemberInfo member) {
+    return member.id().equals(config.id())
+        && member.storage().equals(directory.identity().storage().text());
   }
 
-  /**
-   * Whether the member at the join URL lists this node's id. That member may not have applied the
-   * latest log entries yet.
-   */
-  private boolean isListed() throws StartupException {
-    ClusterResponse response = fetchCluster();
-    return response != null
-        && response.members().stream().anyMatch(member -> member.id().equals(config.id()));
+  /** Returns the failure of a temporary error. Throws for any other, which ends the start. */
+  private TemporaryFailure temporaryOrThrow(HttpResponse<String> answer) throws StartupException {
+    if (answer.statusCode() >= 500
+        || TEMPORARY_STATUSES.contains(answer.statusCode())
+        || TEMPORARY_CODES.contains(ClusterResponse.problem(answer.body()))) {
+      return new TemporaryFailure(text(answer), null);
+    }
+    throw refusedBy(answer);
   }
 
-  private @Nullable ClusterResponse fetchCluster() throws StartupException {
-    HttpResponse<String> answer = send("GET", "/v1/cluster", "");
-    return answer == null || answer.statusCode() != 200 ? null : parse(answer);
+  private StartupException refusedBy(HttpResponse<String> answer) {
+    String code = ClusterResponse.problem(answer.body());
+    if (code.isEmpty()) {
+      return refused(join.url() + " is not a Lockstep node: it answers " + text(answer));
+    }
+    return refused(
+        "the cluster at "
+            + join.url()
+            + " refuses to add this node: "
+            + text(answer)
+            + remedy(code));
+  }
+
+  private String remedy(String code) {
+    String needed = "a token with the permissions read and admin on cluster";
+    if (code.equals("certificate-required") && config.tls() == null) {
+      return ". Start this node with --tls";
+    }
+    if (!code.equals("unauthenticated") && !code.equals("forbidden")) {
+      return "";
+    }
+    return join.tokenFile() == null
+        ? ". Write " + needed + " to a file, and name the file with " + JoinToken.OPTION
+        : ". " + JoinToken.OPTION + " " + join.tokenFile() + " must hold " + needed;
+  }
+
+  private static String text(HttpResponse<String> answer) {
+    String code = ClusterResponse.problem(answer.body());
+    return code.isEmpty()
+        ? "status " + answer.statusCode()
+        : (answer.statusCode() + " " + code + ": " + ClusterResponse.detail(answer.body()))
+            .replaceAll("\\p{Cntrl}", " ");
   }
 
   private ClusterResponse parse(HttpResponse<String> answer) throws StartupException {
@@ -176,9 +261,12 @@ final class ClusterJoiner {
       }
       Identity joined = directory.identity().join(response.cluster(), members);
       directory.join(joined, new JoinedCluster(response.founders(), response.members()));
-    } catch (IOException | IllegalArgumentException failed) {
-      throw refused(
-          "cannot store the identity that the cluster assigned: " + failed.getMessage(), failed);
+    } catch (IllegalArgumentException invalid) {
+      throw refused("the cluster assigned an invalid identity: " + invalid.getMessage(), invalid);
+    } catch (IOException failed) {
+      String cause =
+          "cannot store the identity that the cluster assigned: " + ErrorMessage.of(failed);
+      throw new StartupException(ExitCode.FATAL, config.id() + ": " + cause, failed);
     }
     LOG.info("{} has joined cluster {}", config.id(), response.cluster());
   }
@@ -199,33 +287,19 @@ final class ClusterJoiner {
         + "\"}";
   }
 
-  private @Nullable HttpResponse<String> send(String method, String path, String body)
-      throws StartupException {
-    URI target = URI.create(join.url() + path);
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder()
-            .timeout(ANSWER_TIMEOUT)
-            .header("Content-Type", "application/json")
-            .header("User-Agent", JoinUserAgent.USER_AGENT)
-            .method(method, BodyPublishers.ofString(body));
+  private HttpResponse<String> send(String method, String path, String body)
+      throws StartupException, TemporaryFailure {
     try {
-      return client.send(request.uri(HttpUrl.forRequest(target)).build(), BodyHandlers.ofString());
-    } catch (SSLHandshakeException rejected) {
-      String cause = "no TLS connection to " + join.url() + ": " + ErrorMessage.of(rejected);
-      throw new StartupException(ExitCode.TLS_REFUSED, config.id() + ": " + cause, rejected);
-    } catch (IOException noAnswer) {
-      LOG.info("{} {}: {}", method, target, noAnswer.toString());
-      failure = "no answer (" + noAnswer + ")";
-      return null;
+      return client.send(method, path, body, token);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw refused("interrupted", interrupted);
     }
   }
 
-  private void pause() throws StartupException {
+  private void pause(long millis) throws StartupException {
     try {
-      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+      sleeper.sleep(millis);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw refused("interrupted", interrupted);

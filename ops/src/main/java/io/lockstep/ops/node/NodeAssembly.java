@@ -37,6 +37,7 @@ import io.lockstep.raft.node.RecoveryRefusedException;
 import io.lockstep.raft.node.ThreadLoop;
 import io.lockstep.raft.peer.PeerOptions;
 import io.lockstep.raft.peer.PeerTransport;
+import io.lockstep.raft.peer.PeerTransportException;
 import io.lockstep.raft.spi.SnapshotStore;
 import io.lockstep.raft.storage.DataDirectory;
 import io.lockstep.raft.tls.TlsSource;
@@ -53,7 +54,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -136,11 +136,11 @@ final class NodeAssembly {
         awaitPort(StartingService.listen(vertx, httpOptions(), config.id(), () -> waiting.get()));
     // 2. Become a member: join a cluster, or form it together with the other founders.
     ThreadLoop transfers = new ThreadLoop("transfers", clock, this::fatal);
-    JoinedCluster joined = joined(directory);
-    PeerTransport transport = listen(vertx, directory, joined, transfers);
+    PeerTransport transport = becomeMember(vertx, directory, transfers);
     NodeThreads threads = new NodeThreads(transport.eventLoop(), transfers, clock, this::fatal);
-    Identity identity = identity(vertx, directory, joined, transport);
-    KnownMembers members = new KnownMembers(config, identity, joined);
+    Identity identity = directory.identity();
+    ClusterMarkerFile.of(config.data()).write(identity);
+    KnownMembers members = new KnownMembers(config, identity, joined(directory));
     // 3. Create the state machine and the coordinator. Each calls the other, so the state machine
     // gets its listener through a reference. It publishes nothing before the reference is set.
     SigningKeys keys = NodeStorage.read(() -> SigningKeys.open(directory.secret(), config.id()));
@@ -231,21 +231,60 @@ final class NodeAssembly {
   }
 
   /**
-   * Joins the cluster of {@code --join} if this is still necessary. Returns the cluster that this
-   * node has joined, now or at an earlier start. Returns null if this node is an initial member.
+   * Joins the cluster of {@code --join}, or forms one together with the other founders, unless the
+   * data directory already belongs to a cluster. Returns the transport, which listens for members.
    */
-  private @Nullable JoinedCluster joined(DataDirectory directory) throws StartupException {
-    Join join = config.join();
-    boolean formed = directory.identity().hasCluster();
-    if (join != null && !formed) {
-      SSLContext context = certificates == null ? null : certificates.toMembers();
-      ClusterJoiner joiner = new ClusterJoiner(config, join, directory, context);
-      if (!config.isFounder() || joiner.isOutside()) {
-        priority.begin();
-        waiting = () -> "asks " + join.url() + " to add it to the cluster";
-        joiner.run();
-      }
+  private PeerTransport becomeMember(Vertx vertx, DataDirectory directory, ThreadLoop transfers)
+      throws StartupException {
+    ClusterJoiner joiner = joiner(directory);
+    if (joiner != null && (!config.isFounder() || joiner.isOutside())) {
+      join(joiner);
     }
+    JoinedCluster joined = joined(directory);
+    PeerTransport transport = listen(vertx, directory, joined, transfers);
+    if (joined != null) {
+      return transport;
+    }
+    try {
+      firstStart(vertx, directory, transport);
+      return transport;
+    } catch (StartupException refused) {
+      boolean outside =
+          refused.getCause() instanceof PeerTransportException cause && cause.isOutsideCluster();
+      if (joiner == null || !outside || joiner.asksItself()) {
+        throw refused;
+      }
+      // The cluster exists, although the URL of --join did not answer.
+      await(transport.close(), ExitCode.PORT_REFUSED);
+      join(joiner);
+      return listen(vertx, directory, joined(directory), transfers);
+    }
+  }
+
+  /** Returns null without {@code --join}, and if this node already belongs to a cluster. */
+  private @Nullable ClusterJoiner joiner(DataDirectory directory) {
+    Join join = config.join();
+    if (join == null || directory.identity().hasCluster()) {
+      return null;
+    }
+    JoinClient client =
+        new JoinClient(
+            join.url(),
+            certificates == null ? () -> null : certificates::toMembers,
+            ClusterJoiner.REQUEST_TIMEOUT);
+    return new ClusterJoiner(config, join, directory, client, Thread::sleep);
+  }
+
+  private void join(ClusterJoiner joiner) throws StartupException {
+    priority.begin();
+    waiting = joiner::waiting;
+    joiner.run();
+    waiting = () -> "reads its log";
+  }
+
+  /** Returns the cluster that this node has joined; null if this node is an initial member. */
+  private @Nullable JoinedCluster joined(DataDirectory directory) throws StartupException {
+    boolean formed = directory.identity().hasCluster();
     Optional<JoinedCluster> joined =
         NodeStorage.read(() -> Optional.ofNullable(directory.joined()));
     if (joined.isEmpty() && config.cluster().isEmpty()) {
@@ -258,40 +297,25 @@ final class NodeAssembly {
     return joined.orElse(null);
   }
 
-  /**
-   * Returns the identity of the data directory. If there is no cluster yet, forms it first,
-   * together with the other founders.
-   */
-  private Identity identity(
-      Vertx vertx, DataDirectory directory, @Nullable JoinedCluster joined, PeerTransport transport)
-      throws StartupException {
-    Identity identity =
-        joined != null ? directory.identity() : firstStart(vertx, directory, transport);
-    ClusterMarkerFile.of(config.data()).write(identity);
-    return identity;
-  }
-
-  private Identity firstStart(Vertx vertx, DataDirectory directory, PeerTransport transport)
+  private void firstStart(Vertx vertx, DataDirectory directory, PeerTransport transport)
       throws StartupException {
     if (!directory.identity().hasCluster()) {
       LOG.info("{} is new and waits for all of {}", config.id(), config.cluster().keySet());
     }
     waiting = transport::waiting;
-    Identity identity =
-        await(
-            transport.firstStart(
-                formed ->
-                    vertx
-                        .executeBlocking(
-                            () -> {
-                              ClusterMarkerFile.of(config.data()).allowFounding(config.abandoned());
-                              directory.join(formed);
-                              return formed;
-                            })
-                        .mapEmpty()),
-            ExitCode.IDENTITY_REFUSED);
+    await(
+        transport.firstStart(
+            formed ->
+                vertx
+                    .executeBlocking(
+                        () -> {
+                          ClusterMarkerFile.of(config.data()).allowFounding(config.abandoned());
+                          directory.join(formed);
+                          return formed;
+                        })
+                    .mapEmpty()),
+        ExitCode.IDENTITY_REFUSED);
     waiting = () -> "reads its log";
-    return identity;
   }
 
   private RaftNode<AppliedResult> raftNode(

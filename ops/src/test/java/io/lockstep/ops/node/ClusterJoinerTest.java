@@ -1,5 +1,6 @@
 package io.lockstep.ops.node;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,6 +11,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.lockstep.http.server.BearerToken;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;
@@ -28,13 +30,21 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +63,11 @@ class ClusterJoinerTest {
   private final Queue<String> pages = new ArrayDeque<>();
   private final Queue<Answer> answers = new ArrayDeque<>();
   private final AtomicInteger asked = new AtomicInteger();
+  private final Queue<String> tokens = new ConcurrentLinkedQueue<>();
+  private final List<Long> pauses = new ArrayList<>();
+  private ClusterJoiner.Sleeper sleeper = pauses::add;
+  private volatile int pageStatus = 200;
+  private @Nullable Path tokenFile;
   private HttpServer server;
   private String scheme = "http";
   private @Nullable SSLContext context;
@@ -75,7 +90,7 @@ class ClusterJoinerTest {
     server = created;
     server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
-        "/v1/cluster", exchange -> reply(exchange, new Answer(200, pages.remove())));
+        "/v1/cluster", exchange -> reply(exchange, new Answer(pageStatus, pages.remove())));
     server.createContext(
         "/v1/cluster/members",
         exchange -> {
@@ -87,8 +102,11 @@ class ClusterJoinerTest {
 
   /** A member that accepts only certificates of its own CA. */
   private void listenWithTls(Path files, CertificateAuthority ca) throws Exception {
+    listenWithTls(TlsIdentity.load(ca.node("n1", "n1.example").writeTo(files)));
+  }
+
+  private void listenWithTls(TlsIdentity n1) throws Exception {
     server.stop(0);
-    TlsIdentity n1 = TlsIdentity.load(ca.node("n1", "n1.example").writeTo(files));
     HttpsServer https = HttpsServer.create();
     https.setHttpsConfigurator(
         new HttpsConfigurator(MemberSslContext.of(n1, null)) {
@@ -133,7 +151,8 @@ class ClusterJoinerTest {
     directory.close();
   }
 
-  private static void reply(HttpExchange exchange, Answer answer) throws IOException {
+  private void reply(HttpExchange exchange, Answer answer) throws IOException {
+    tokens.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
     byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
     try (exchange) {
       exchange.sendResponseHeaders(answer.status(), body.length);
@@ -155,9 +174,10 @@ class ClusterJoinerTest {
             PeerAddress.parse("127.0.0.1:8503"),
             Collections.emptySortedMap(),
             NodeConfig.Journal.FILE,
-            new NodeConfig.Join(url, false, null),
+            new NodeConfig.Join(url, false, null, tokenFile),
             null);
-    return new ClusterJoiner(config, config.join(), directory, context);
+    JoinClient client = new JoinClient(url, () -> context, ClusterJoiner.REQUEST_TIMEOUT);
+    return new ClusterJoiner(config, config.join(), directory, client, sleeper);
   }
 
   private static String page(String... members) {
@@ -216,11 +236,7 @@ class ClusterJoinerTest {
   @Test
   void aMemberThatLacksTheEntryIsAskedAgain() throws Exception {
     answers.addAll(Arrays.asList(new Answer(409, ALREADY), new Answer(409, ALREADY)));
-    pages.addAll(
-        Arrays.asList(
-            page(member("n1", FOUNDER)),
-            page(member("n1", FOUNDER)),
-            page(member("n1", FOUNDER), self())));
+    pages.addAll(Arrays.asList(page(member("n1", FOUNDER)), page(member("n1", FOUNDER), self())));
     join();
     assertEquals(2, asked.get());
     assertJoined();
@@ -230,11 +246,113 @@ class ClusterJoinerTest {
   void anIdOfAnotherDirectoryIsRefused() throws Exception {
     String other = page(member("n1", FOUNDER), member("n4", "4".repeat(32)));
     answers.add(new Answer(409, ALREADY));
-    pages.addAll(Arrays.asList(other, other));
+    pages.add(other);
     StartupException refused = assertThrows(StartupException.class, this::join);
     assertEquals(ExitCode.IDENTITY_REFUSED, refused.exitCode());
     assertTrue(refused.getMessage().contains("already-member"), refused::getMessage);
     assertFalse(directory.identity().hasCluster());
+  }
+
+  private static Answer problem(int status, String code) {
+    return new Answer(status, "{\"code\":\"" + code + "\",\"detail\":\"the detail\"}");
+  }
+
+  private Answer added() {
+    return new Answer(201, page(member("n1", FOUNDER), self()));
+  }
+
+  private void assertRefused(ExitCode status, String cause) {
+    StartupException refused = assertThrows(StartupException.class, this::join);
+    assertEquals(status, refused.exitCode());
+    assertTrue(refused.getMessage().contains(cause), refused::getMessage);
+  }
+
+  @Test
+  void temporaryErrorsAreRetriedWithoutALimit() throws Exception {
+    for (int i = 0; i < 25; i++) {
+      answers.addAll(
+          List.of(
+              problem(503, "no-leader"),
+              problem(504, "outcome-unknown"),
+              problem(429, "too-many-connections"),
+              problem(408, "request-timeout"),
+              problem(409, "change-in-flight"),
+              problem(409, "quorum-would-be-lost"),
+              new Answer(502, "<html>Bad Gateway</html>")));
+    }
+    answers.add(added());
+    join();
+    assertJoined();
+    assertTrue(pauses.stream().mapToLong(Long::longValue).sum() > 600_000, pauses::toString);
+    assertEquals(List.of(500L, 5_000L), List.of(Collections.min(pauses), Collections.max(pauses)));
+  }
+
+  @Test
+  void lastingErrorsEndTheStart() {
+    for (String code : List.of("member-too-old", "too-many-members", "member-not-found")) {
+      answers.add(problem(409, code));
+      assertRefused(ExitCode.IDENTITY_REFUSED, code + ": the detail");
+    }
+    answers.add(new Answer(404, "<html>Not Found</html>"));
+    assertRefused(ExitCode.IDENTITY_REFUSED, "is not a Lockstep node: it answers status 404");
+    assertEquals(List.of(), pauses);
+  }
+
+  @Test
+  void memberWithAnExpiredCertificateIsAskedAgain(@TempDir Path place) throws Exception {
+    Clock past = Clock.offset(Clock.systemUTC(), Duration.ofDays(-10));
+    CertificateAuthority ca = CertificateAuthority.create(place.resolve("ca"), "prod", past);
+    Path expired = ca.validFor(Duration.ofDays(1)).node("n1").writeTo(place.resolve("n1"));
+    listenWithTls(TlsIdentity.load(expired, past));
+    context =
+        MemberSslContext.of(TlsIdentity.load(ca.node("n4").writeTo(place.resolve("n4"))), null);
+    sleeper =
+        millis -> {
+          throw new CancellationException("the node waits for its next attempt");
+        };
+    assertThrows(CancellationException.class, this::join);
+  }
+
+  @Test
+  void eachRequestHasTheCurrentTokenOfTheFile(@TempDir Path place) throws Exception {
+    String first = BearerToken.create().text();
+    String second = BearerToken.create().text();
+    Path file = Files.writeString(place.resolve("token"), first + "\r\n");
+    tokenFile = file;
+    Queue<String> contents = new ArrayDeque<>(List.of("", second));
+    sleeper = millis -> assertDoesNotThrow(() -> Files.writeString(file, contents.remove()));
+    answers.addAll(
+        List.of(problem(503, "no-leader"), problem(503, "no-leader"), new Answer(409, ALREADY)));
+    pages.add(page(member("n1", FOUNDER), self()));
+    join();
+    assertEquals(
+        Stream.of(first, first, second, second).map(token -> "Bearer " + token).toList(),
+        List.copyOf(tokens));
+  }
+
+  @Test
+  void refusalForLackOfPermissionNamesTheOption(@TempDir Path place) throws Exception {
+    answers.add(problem(401, "unauthenticated"));
+    assertRefused(ExitCode.IDENTITY_REFUSED, "name the file with --join-token-file");
+    tokenFile = Files.writeString(place.resolve("token"), BearerToken.create().text());
+    answers.add(problem(403, "forbidden"));
+    assertRefused(ExitCode.IDENTITY_REFUSED, tokenFile + " must hold a token with the permissions");
+    answers.add(new Answer(409, ALREADY));
+    pageStatus = 403;
+    pages.add(problem(403, "forbidden").body());
+    assertRefused(ExitCode.IDENTITY_REFUSED, "the permissions read and admin on cluster");
+  }
+
+  @Test
+  void founderNeedsTheTokenFileOnlyIfItsClusterExists(@TempDir Path place) throws Exception {
+    tokenFile = place.resolve("missing");
+    pageStatus = 503;
+    pages.add(problem(503, "no-leader").body());
+    assertFalse(joining().isOutside());
+    pageStatus = 401;
+    pages.add(problem(401, "unauthenticated").body());
+    assertTrue(joining().isOutside(), "it must not form a second cluster");
+    assertRefused(ExitCode.USAGE, "there is no such file");
   }
 
   @Test

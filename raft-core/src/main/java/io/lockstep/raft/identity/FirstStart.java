@@ -44,8 +44,14 @@ public sealed interface FirstStart {
   /** Join the cluster that lists this data directory. */
   record Adopt(ClusterId cluster, SortedMap<NodeId, StorageId> members) implements FirstStart {}
 
-  /** This node must not start. {@code reason} tells the operator why, and what to do. */
-  record Refuse(String reason) implements FirstStart {}
+  /**
+   * This node must not start as a founder.
+   *
+   * @param reason tells the operator why, and what to do
+   * @param outsideCluster whether the cluster exists, and was formed with another data directory of
+   *     this node
+   */
+  record Refuse(String reason, boolean outsideCluster) implements FirstStart {}
 
   /**
    * Decides from the answers that have arrived.
@@ -57,7 +63,8 @@ public sealed interface FirstStart {
   static FirstStart decide(
       Identity own, SortedSet<NodeId> nodes, SortedMap<NodeId, Introduction> answers) {
     if (!nodes.contains(own.node())) {
-      return new Refuse("--cluster does not list this node: " + own.node() + " is not in " + nodes);
+      return new Refuse(
+          "--cluster does not list this node: " + own.node() + " is not in " + nodes, false);
     }
     if (own.cluster() != null) {
       // --cluster may list the current members. The log determines the actual membership.
@@ -82,7 +89,7 @@ public sealed interface FirstStart {
   static @Nullable Refuse veto(Identity own, Introduction peer) {
     String reason =
         own.hasCluster() || peer.cluster() == null ? null : FirstStartErrors.emptied(own, peer);
-    return reason == null ? null : new Refuse(reason);
+    return reason == null ? null : new Refuse(reason, true);
   }
 
   /** The introduction of a node without a cluster. */
@@ -124,10 +131,12 @@ public sealed interface FirstStart {
     Introduction member = null;
     for (Introduction peer : answers.values()) {
       Invariant.check(nodes.contains(peer.node()), "only nodes of --cluster are probed");
-      String reason = peer.cluster() == null ? null : FirstStartErrors.emptied(own, peer);
-      if (reason == null && !peer.nodes().equals(nodes)) {
-        reason = FirstStartErrors.otherNodes(own, nodes, peer);
+      Refuse veto = veto(own, peer);
+      if (veto != null) {
+        return veto;
       }
+      String reason =
+          peer.nodes().equals(nodes) ? null : FirstStartErrors.otherNodes(own, nodes, peer);
       NodeId twin = holders.put(peer.storage(), peer.node());
       if (reason == null && twin != null) {
         reason = FirstStartErrors.copied(twin, peer);
@@ -136,7 +145,7 @@ public sealed interface FirstStart {
         reason = FirstStartErrors.twoClusters(member, peer);
       }
       if (reason != null) {
-        return new Refuse(reason);
+        return new Refuse(reason, false);
       }
       member = peer.cluster() == null ? member : peer;
     }

@@ -85,7 +85,7 @@ final class PeerConnections {
                           ? Future.succeededFuture(local.identity())
                           : keep(keeper, local.identity().join(adopt.cluster(), adopt.members()));
                   case FirstStart.Refuse refuse ->
-                      Future.failedFuture(new PeerTransportException(refuse.reason(), null));
+                      Future.failedFuture(new PeerTransportException(refuse));
                   case FirstStart.Wait wait ->
                       throw new IllegalStateException(
                           "discovery ended without a decision: " + wait);
