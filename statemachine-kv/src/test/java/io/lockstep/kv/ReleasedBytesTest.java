@@ -17,21 +17,25 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that requests and results are encoded as in the first release, because a cluster may have
- * members of both versions. Each line of the resource files has a type and the bytes that the first
- * release wrote for it.
+ * Checks that requests and results are encoded as in each release, because a cluster may have
+ * members of several versions. Each line of the resource files has a type and the bytes that a
+ * release wrote for it. The files of the second release have only the types that it added.
  */
 class ReleasedBytesTest {
-  @Test
-  void requestsKeepTheirBytes() throws IOException {
-    check("requests.txt", bytes -> RequestCodec.encode(RequestCodec.decode(bytes)));
+  @ParameterizedTest
+  @ValueSource(strings = {"requests.txt", "second-requests.txt"})
+  void requestsKeepTheirBytes(String file) throws IOException {
+    check(file, bytes -> RequestCodec.encode(RequestCodec.decode(bytes)));
   }
 
-  @Test
-  void resultsKeepTheirBytes() throws IOException {
-    check("results.txt", bytes -> ResultCodec.encode(ResultCodec.decode(bytes)));
+  @ParameterizedTest
+  @ValueSource(strings = {"results.txt", "second-results.txt"})
+  void resultsKeepTheirBytes(String file) throws IOException {
+    check(file, bytes -> ResultCodec.encode(ResultCodec.decode(bytes)));
   }
 
   /**

@@ -3,15 +3,17 @@ package io.lockstep.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.command.Level;
 import io.lockstep.ops.upgrade.EveryState;
+import io.lockstep.ops.upgrade.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 
 /**
- * Three members under load, each of which runs the first release or this version. Clients write,
- * count, wait for locks, repeat requests and watch; one holds a lease all the time.
+ * Three members under load, each of which runs a release or this version. Clients write, count,
+ * wait for locks, repeat requests and watch; one holds a lease all the time.
  */
 final class MixedCluster implements AutoCloseable {
   private static final int SNAPSHOT_ENTRIES = 400;
@@ -27,16 +29,18 @@ final class MixedCluster implements AutoCloseable {
   private static final int ANSWERS = 50;
 
   final LocalCluster local;
+  private final Release release;
   private final FaultClients clients;
   private final HttpLockHolder holder;
   private final Recurring renewals;
   private int uses;
 
-  private MixedCluster(LocalCluster local) throws IOException {
+  private MixedCluster(LocalCluster local, Release release) throws IOException {
     this.local = local;
+    this.release = release;
     for (TestNodeProcess node : local.nodes) {
       node.argument("--snapshot-entries", Integer.toString(SNAPSHOT_ENTRIES));
-      node.firstRelease(true).start();
+      node.release(release).start();
     }
     local.nodes.forEach(node -> node.awaitReady(PATIENCE));
     clients = new FaultClients(() -> local.nodes, "upgrade", 1);
@@ -52,11 +56,11 @@ final class MixedCluster implements AutoCloseable {
             });
   }
 
-  /** Starts three members of the first release. */
-  static MixedCluster ofTheFirstRelease(Path directory) throws IOException {
+  /** Starts three members of a release. */
+  static MixedCluster of(Release release, Path directory) throws IOException {
     LocalCluster local = LocalCluster.of(3, directory);
     try {
-      return new MixedCluster(local);
+      return new MixedCluster(local, release);
     } catch (IOException | RuntimeException | Error failed) {
       local.close();
       throw failed;
@@ -64,16 +68,16 @@ final class MixedCluster implements AutoCloseable {
   }
 
   /** Stops a member, and starts the other version with its data. */
-  void replace(TestNodeProcess node, boolean byFirstRelease) throws Exception {
+  void replace(TestNodeProcess node, boolean byRelease) throws Exception {
     stop(node);
-    start(node, byFirstRelease);
+    start(node, byRelease);
   }
 
   /** Like {@link #replace}, but the member then needs a snapshot from the leader. */
-  void replaceWithSnapshot(TestNodeProcess node, boolean byFirstRelease) throws Exception {
+  void replaceWithSnapshot(TestNodeProcess node, boolean byRelease) throws Exception {
     stop(node);
     BulkWrites.write(local.except(node), WRITES_MISSED, 50, 100);
-    start(node, byFirstRelease);
+    start(node, byRelease);
     assertEquals(1, Figures.of(node, "lockstep_snapshot_installed_total"), local::logs);
   }
 
@@ -82,19 +86,19 @@ final class MixedCluster implements AutoCloseable {
     assertEquals(143, node.awaitExit(PATIENCE), node::logTail);
   }
 
-  private void start(TestNodeProcess node, boolean byFirstRelease) throws Exception {
-    node.firstRelease(byFirstRelease).start().awaitReady(PATIENCE);
+  private void start(TestNodeProcess node, boolean byRelease) throws Exception {
+    node.release(byRelease ? release : null).start().awaitReady(PATIENCE);
     clients.awaitAnswered(ANSWERS);
     awaitAgreement();
   }
 
   /** Starts a joining node, and waits until it is a member. */
-  TestNodeProcess join(String id, boolean ofFirstRelease, String... arguments) throws Exception {
+  TestNodeProcess join(String id, boolean ofRelease, String... arguments) throws Exception {
     TestNodeProcess joiner = local.joiner(id);
     for (int i = 0; i < arguments.length; i += 2) {
       joiner.argument(arguments[i], arguments[i + 1]);
     }
-    joiner.firstRelease(ofFirstRelease).start().awaitReady(PATIENCE);
+    joiner.release(ofRelease ? release : null).start().awaitReady(PATIENCE);
     local.nodes.add(joiner);
     clients.awaitAnswered(ANSWERS);
     return joiner;
@@ -144,6 +148,18 @@ final class MixedCluster implements AutoCloseable {
               return local.nodes.stream()
                   .allMatch(node -> page(node).text("leader").equals(leader.id));
             });
+  }
+
+  /** Raises the level to the newest one, when all members have reported that they know it. */
+  void raiseLevel() {
+    TestNodeProcess leader = local.leader();
+    Awaitility.await("all members know the newest level")
+        .atMost(PATIENCE)
+        .until(() -> page(leader).number("level_possible") == Level.NEWEST);
+    Http.Answer raised = Http.send("POST", leader.uri("/v1/cluster:upgrade"), "", PATIENCE);
+    assertEquals(Level.NEWEST, raised.number("level"), raised::toString);
+    clients.awaitAnswered(ANSWERS);
+    awaitAgreement();
   }
 
   /** Stops the load. Fails if a response was not allowed by the contract. */

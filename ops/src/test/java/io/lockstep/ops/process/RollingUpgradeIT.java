@@ -1,18 +1,28 @@
 package io.lockstep.ops.process;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.ops.upgrade.Credentials;
+import io.lockstep.ops.upgrade.Release;
+import io.lockstep.ops.upgrade.Team;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Members of the first release are upgraded to this version one by one under load, and downgraded
- * again. Responses follow the contract, and all members have the same state after each step. {@code
+ * Members of a release are upgraded to this version one by one under load, and downgraded again.
+ * Responses follow the contract, and all members have the same state after each step. {@code
  * -Dupgrade.orders=all} runs every order.
  */
 class RollingUpgradeIT {
-  private static final boolean FIRST_RELEASE = true;
+  private static final boolean RELEASE = true;
   private static final boolean THIS_VERSION = false;
 
   private static final List<List<Integer>> ORDERS =
@@ -25,8 +35,8 @@ class RollingUpgradeIT {
           List.of(2, 1, 0));
 
   @Test
-  void membersAreUpgradedAndDowngraded(@TempDir Path directory) throws Exception {
-    try (MixedCluster cluster = MixedCluster.ofTheFirstRelease(directory)) {
+  void membersOfTheFirstReleaseAreUpgradedAndDowngraded(@TempDir Path directory) throws Exception {
+    try (MixedCluster cluster = MixedCluster.of(Release.FIRST, directory)) {
       TestNodeProcess n1 = cluster.local.nodes.get(0);
       TestNodeProcess n2 = cluster.local.nodes.get(1);
       TestNodeProcess n3 = cluster.local.nodes.get(2);
@@ -35,7 +45,7 @@ class RollingUpgradeIT {
       cluster.use(n2, n1);
       cluster.replace(n2, THIS_VERSION);
       cluster.lead(n1);
-      cluster.replaceWithSnapshot(n2, FIRST_RELEASE);
+      cluster.replaceWithSnapshot(n2, RELEASE);
       cluster.replace(n2, THIS_VERSION);
       cluster.replace(n3, THIS_VERSION);
       cluster.check();
@@ -43,12 +53,60 @@ class RollingUpgradeIT {
   }
 
   @Test
+  @LongRun
+  void membersOfTheSecondReleaseAreUpgradedWhilePermissionsAreEnforced(@TempDir Path directory)
+      throws Exception {
+    try (MixedCluster cluster = MixedCluster.of(Release.SECOND, directory)) {
+      TestNodeProcess n1 = cluster.local.nodes.get(0);
+      TestNodeProcess n2 = cluster.local.nodes.get(1);
+      TestNodeProcess n3 = cluster.local.nodes.get(2);
+      String administrator = enforcePermissions(n1);
+      Team old = Team.create(n1.clientPort, administrator, "old-");
+      cluster.replaceWithSnapshot(n1, THIS_VERSION);
+      cluster.use(n1, n2);
+      old.assertWorks(n1.clientPort);
+      cluster.use(n2, n1);
+      old.assertWorks(n2.clientPort);
+      Team mixed = Team.create(n1.clientPort, administrator, "mixed-");
+      Http.Answer early =
+          Http.send("POST", n1.uri("/v1/cluster:upgrade"), "", Duration.ofMinutes(1));
+      assertEquals("member-too-old", early.text("code"), early::toString);
+      cluster.replace(n2, THIS_VERSION);
+      cluster.replaceWithSnapshot(n2, RELEASE);
+      mixed.assertWorks(n2.clientPort);
+      cluster.replace(n2, THIS_VERSION);
+      cluster.replace(n3, THIS_VERSION);
+      cluster.raiseLevel();
+      old.assertWorks(n3.clientPort);
+      mixed.assertWorks(n3.clientPort);
+      cluster.check();
+    }
+  }
+
+  /**
+   * Enforces permissions, and returns the token of an administrator. The clients of the cluster
+   * have no credentials. They get a role other than {@code root}, so that members check their
+   * requests.
+   */
+  private static String enforcePermissions(TestNodeProcess node) throws Exception {
+    String role =
+        Arrays.stream(ObjectKind.values())
+            .map(kind -> "{\"on\":\"" + kind.text() + "\",\"may\":[\"read\",\"write\",\"admin\"]}")
+            .collect(Collectors.joining(",", "{\"permissions\":[", "]}"));
+    String created = Curl.administrate(node.data, "PUT", "/v1/roles/load", role);
+    assertTrue(created.endsWith(" 201"), created);
+    created = Curl.administrate(node.data, "PUT", "/v1/users/anonymous", "{\"roles\":[\"load\"]}");
+    assertTrue(created.endsWith(" 201"), created);
+    return Credentials.enforceWithAdministrator(node.data);
+  }
+
+  @Test
   @EnabledIfSystemProperty(named = "upgrade.orders", matches = "all")
   void membersAreUpgradedAndDowngradedInEveryOrder(@TempDir Path directory) throws Exception {
-    try (MixedCluster cluster = MixedCluster.ofTheFirstRelease(directory)) {
+    try (MixedCluster cluster = MixedCluster.of(Release.FIRST, directory)) {
       List<TestNodeProcess> nodes = cluster.local.nodes;
       for (List<Integer> order : ORDERS) {
-        for (boolean program : List.of(THIS_VERSION, FIRST_RELEASE)) {
+        for (boolean program : List.of(THIS_VERSION, RELEASE)) {
           for (int next : order) {
             cluster.replace(nodes.get(next), program);
           }
@@ -61,13 +119,13 @@ class RollingUpgradeIT {
   @Test
   @EnabledIfSystemProperty(named = "upgrade.orders", matches = "all")
   void membersOfBothVersionsJoinAndLeave(@TempDir Path directory) throws Exception {
-    try (MixedCluster cluster = MixedCluster.ofTheFirstRelease(directory)) {
+    try (MixedCluster cluster = MixedCluster.of(Release.FIRST, directory)) {
       TestNodeProcess n1 = cluster.local.nodes.get(0);
       TestNodeProcess n2 = cluster.local.nodes.get(1);
       TestNodeProcess n4 = cluster.join("n4", THIS_VERSION);
       cluster.lead(n4);
-      cluster.join("n5", FIRST_RELEASE);
-      cluster.join("o1", FIRST_RELEASE, "--join-as", "observer");
+      cluster.join("n5", RELEASE);
+      cluster.join("o1", RELEASE, "--join-as", "observer");
       cluster.leave("o1");
       cluster.leave("n5");
       cluster.lead(n2);

@@ -30,7 +30,7 @@ final class TestNodeProcess {
   private Supplier<String> accounts = this::account;
   private String cluster = "";
   private @Nullable NetworkHost host;
-  private boolean firstRelease;
+  private @Nullable Release release;
   private String address = "127.0.0.1";
   private boolean tls;
   private Process process;
@@ -78,10 +78,15 @@ final class TestNodeProcess {
         .argument("--peer-address", own.name() + ".example:" + peerPort);
   }
 
+  /** Sets the release that the next start runs; null for this version. */
+  TestNodeProcess release(@Nullable Release next) {
+    release = next;
+    return this;
+  }
+
   /** Sets whether the next start runs the first release instead of this version. */
   TestNodeProcess firstRelease(boolean first) {
-    firstRelease = first;
-    return this;
+    return release(first ? Release.FIRST : null);
   }
 
   /** Call before the start. Uses another address, with the TLS files in this directory. */
@@ -115,7 +120,7 @@ final class TestNodeProcess {
       command.addAll(List.of("--cluster", cluster));
     }
     command.addAll(extraArguments);
-    ProcessBuilder builder = firstRelease ? Release.command(command) : Launcher.command(command);
+    ProcessBuilder builder = release == null ? Launcher.command(command) : release.command(command);
     if (host != null) {
       builder.command(host.command(builder.command()));
     }

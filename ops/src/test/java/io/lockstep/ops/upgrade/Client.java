@@ -1,6 +1,7 @@
 package io.lockstep.ops.upgrade;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.awaitility.Awaitility;
 
 /** A client of one node. */
 final class Client implements AutoCloseable {
@@ -26,12 +28,30 @@ final class Client implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final HttpClient http;
   private final String address;
 
+  /** Empty for a client without credentials. */
+  private final String token;
+
   Client(int port) {
-    this.address = "http://127.0.0.1:" + port;
+    this(
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(),
+        "http://127.0.0.1:" + port,
+        "");
+  }
+
+  private Client(HttpClient http, String address, String token) {
+    this.http = http;
+    this.address = address;
+    this.token = token;
+  }
+
+  /** A client that sends this token. It shares the connections of this client, and ends with it. */
+  Client with(String otherToken) {
+    return new Client(http, address, otherToken);
   }
 
   /**
@@ -54,7 +74,11 @@ final class Client implements AutoCloseable {
   }
 
   private HttpRequest.Builder request(String method, String target, byte[] body) {
-    return HttpRequest.newBuilder(URI.create(address + target))
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + target));
+    if (!token.isEmpty()) {
+      request.header("Authorization", "Bearer " + token);
+    }
+    return request
         .timeout(TIMEOUT)
         .method(
             method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
@@ -74,6 +98,27 @@ final class Client implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(interrupted);
     }
+  }
+
+  /** Sends a request that must get this status. Repeats it while no leader accepts it. */
+  Answer expect(int status, String method, String target, String body, String... headers) {
+    Answer answer =
+        Awaitility.await(method + " " + target)
+            .atMost(PATIENCE)
+            .pollDelay(Duration.ZERO)
+            .until(() -> send(method, target, body, headers), answered -> !notApplied(answered));
+    assertEquals(
+        status, answer.status(), () -> method + " " + target + " " + body + ": " + answer.text());
+    return answer;
+  }
+
+  private static boolean notApplied(Answer answer) {
+    return answer.status() >= 500 && answer.text().contains("\"outcome\":\"not_applied\"");
+  }
+
+  /** Sends a POST request that must get the status 200. */
+  JsonNode post(String target, String body) {
+    return expect(200, "POST", target, body).json();
   }
 
   /** Sends a request without waiting for the response. */

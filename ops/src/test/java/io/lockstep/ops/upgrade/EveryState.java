@@ -1,7 +1,5 @@
 package io.lockstep.ops.upgrade;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.lockstep.ops.upgrade.Client.Answer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,8 +12,6 @@ import org.awaitility.Awaitility;
  */
 public final class EveryState {
   private static final String DAY = "\"ttl\":\"24h\"";
-
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final Client client;
   private final String prefix;
@@ -48,30 +44,6 @@ public final class EveryState {
     return reads;
   }
 
-  private Answer ask(int status, String method, String target, String body, String... headers) {
-    Answer answer =
-        Awaitility.await(method + " " + target)
-            .atMost(PATIENCE)
-            .pollDelay(Duration.ZERO)
-            .until(
-                () -> client.send(method, target, body, headers),
-                answered -> !notApplied(answered));
-    if (answer.status() != status) {
-      throw new IllegalStateException(
-          method + " " + target + " " + body + ": " + answer.status() + " " + answer.text());
-    }
-    return answer;
-  }
-
-  /** Whether to retry the request, as during an election. */
-  private static boolean notApplied(Answer answer) {
-    return answer.status() >= 500 && answer.text().contains("\"outcome\":\"not_applied\"");
-  }
-
-  private JsonNode post(String target, String body) {
-    return ask(200, "POST", target, body).json();
-  }
-
   private String at(String kind, String name) {
     String target = "/v1/" + kind + "/" + prefix + name;
     reads.add(target);
@@ -79,21 +51,25 @@ public final class EveryState {
   }
 
   private String lease(String more) {
-    return ask(201, "POST", "/v1/leases", "{" + DAY + more + "}").json().get("id").asText();
+    return client
+        .expect(201, "POST", "/v1/leases", "{" + DAY + more + "}")
+        .json()
+        .get("id")
+        .asText();
   }
 
   private void keys() {
-    ask(201, "PUT", at("kv", "text"), "blue");
-    ask(200, "PUT", at("kv", "text"), "green", "Content-Type", "text/plain");
-    ask(201, "PUT", at("kv", "%ff%00%fe"), "\u0000\u0001binary");
-    ask(201, "PUT", at("kv", "empty"), "");
-    ask(201, "PUT", at("kv", "own-ttl") + "?ttl=24h", "x");
-    ask(201, "PUT", at("kv", "deleted"), "x");
-    ask(200, "DELETE", at("kv", "deleted"), "");
-    ask(201, "PUT", at("kv", "large"), "0123456789abcdef".repeat(64));
-    post("/v1/counters/" + prefix + "counter:add", "{\"delta\":41}");
-    post("/v1/counters/" + prefix + "counter:add", "{\"delta\":1}");
-    post(
+    client.expect(201, "PUT", at("kv", "text"), "blue");
+    client.expect(200, "PUT", at("kv", "text"), "green", "Content-Type", "text/plain");
+    client.expect(201, "PUT", at("kv", "%ff%00%fe"), "\u0000\u0001binary");
+    client.expect(201, "PUT", at("kv", "empty"), "");
+    client.expect(201, "PUT", at("kv", "own-ttl") + "?ttl=24h", "x");
+    client.expect(201, "PUT", at("kv", "deleted"), "x");
+    client.expect(200, "DELETE", at("kv", "deleted"), "");
+    client.expect(201, "PUT", at("kv", "large"), "0123456789abcdef".repeat(64));
+    client.post("/v1/counters/" + prefix + "counter:add", "{\"delta\":41}");
+    client.post("/v1/counters/" + prefix + "counter:add", "{\"delta\":1}");
+    client.post(
         "/v1/txn",
         "{\"then\":[{\"put\":\"%1$st/a\",\"value\":\"x\"},".formatted(prefix)
             + "{\"put\":\"%1$st/b\",\"value\":\"y\",%2$s}]}".formatted(prefix, DAY));
@@ -101,20 +77,20 @@ public final class EveryState {
 
   private void leases() {
     String lease = lease(",\"labels\":{\"host\":\"" + prefix + "db1\",\"zone\":\"a\"}");
-    ask(201, "PUT", at("kv", "on-lease") + "?lease=" + lease, "x");
-    post("/v1/locks/" + prefix + "on-lease:acquire", "{\"lease\":\"" + lease + "\"}");
+    client.expect(201, "PUT", at("kv", "on-lease") + "?lease=" + lease, "x");
+    client.post("/v1/locks/" + prefix + "on-lease:acquire", "{\"lease\":\"" + lease + "\"}");
     reads.add("/v1/leases/" + lease + "?attached");
     String ended = lease("");
-    ask(201, "PUT", at("kv", "on-ended-lease") + "?lease=" + ended, "x");
-    ask(200, "DELETE", "/v1/leases/" + ended, "");
+    client.expect(201, "PUT", at("kv", "on-ended-lease") + "?lease=" + ended, "x");
+    client.expect(200, "DELETE", "/v1/leases/" + ended, "");
     reads.add("/v1/leases/" + ended);
   }
 
   private void locks() {
     String held = at("locks", "exclusive");
-    long released = post(held + ":acquire", "{" + DAY + "}").get("token").asLong();
-    post(held + ":release", "{\"token\":" + released + "}");
-    post(held + ":acquire", "{" + DAY + ",\"owner\":\"a\",\"lock_delay\":\"1h\"}");
+    long released = client.post(held + ":acquire", "{" + DAY + "}").get("token").asLong();
+    client.post(held + ":release", "{\"token\":" + released + "}");
+    client.post(held + ":acquire", "{" + DAY + ",\"owner\":\"a\",\"lock_delay\":\"1h\"}");
     keep(held + ":acquire", ",\"owner\":\"b\"");
     keep(held + ":acquire", ",\"mode\":\"shared\"");
     client.leave("POST", held + ":acquire", "{" + DAY + ",\"wait\":\"60s\",\"owner\":\"c\"}");
@@ -122,14 +98,14 @@ public final class EveryState {
         .until(() -> client.send("GET", held, "").json().get("queue_length").asInt() == 3);
     reads.add(held + "?history");
     String shared = at("locks", "shared");
-    post(shared + ":acquire", "{" + DAY + ",\"mode\":\"shared\",\"owner\":\"a\"}");
-    post(shared + ":acquire", "{" + DAY + ",\"mode\":\"shared\",\"owner\":\"b\"}");
+    client.post(shared + ":acquire", "{" + DAY + ",\"mode\":\"shared\",\"owner\":\"a\"}");
+    client.post(shared + ":acquire", "{" + DAY + ",\"mode\":\"shared\",\"owner\":\"b\"}");
     String forced = at("locks", "forced");
-    post(forced + ":acquire", "{" + DAY + "}");
-    ask(200, "DELETE", forced + "?force=true&reason=it+hangs", "");
+    client.post(forced + ":acquire", "{" + DAY + "}");
+    client.expect(200, "DELETE", forced + "?force=true&reason=it+hangs", "");
     reads.add(forced + "?history");
     String names = "{" + DAY + ",\"names\":[\"%1$sx\",\"%1$sy\"]".formatted(prefix);
-    post("/v1/locks:acquire", names + ",\"owner\":\"several\"}");
+    client.post("/v1/locks:acquire", names + ",\"owner\":\"several\"}");
     keep("/v1/locks:acquire", ",\"names\":[\"%1$sw\",\"%1$sx\"]".formatted(prefix));
     at("locks", "w");
     at("locks", "x");
@@ -139,13 +115,13 @@ public final class EveryState {
   /** Creates a waiter that outlives its connection. */
   private void keep(String target, String more) {
     String body = "{" + DAY + ",\"keep\":true,\"queue_ttl\":\"24h\"" + more + "}";
-    ask(202, "POST", target, body);
+    client.expect(202, "POST", target, body);
   }
 
   /** Acquires a lock with a short lease. The lock delay keeps it closed after the lease expires. */
   private String expiringLock() {
     String closed = at("locks", "closed");
-    post(closed + ":acquire", "{\"ttl\":\"1s\",\"lock_delay\":\"1h\",\"owner\":\"lost\"}");
+    client.post(closed + ":acquire", "{\"ttl\":\"1s\",\"lock_delay\":\"1h\",\"owner\":\"lost\"}");
     reads.add(closed + "?history");
     return closed;
   }
@@ -160,29 +136,29 @@ public final class EveryState {
 
   private void semaphores() {
     String semaphore = at("semaphores", "api");
-    post(semaphore + ":acquire", "{" + DAY + ",\"permits\":2,\"limit\":3,\"owner\":\"a\"}");
-    post(semaphore + ":acquire", "{" + DAY + ",\"permits\":1,\"limit\":3,\"owner\":\"b\"}");
+    client.post(semaphore + ":acquire", "{" + DAY + ",\"permits\":2,\"limit\":3,\"owner\":\"a\"}");
+    client.post(semaphore + ":acquire", "{" + DAY + ",\"permits\":1,\"limit\":3,\"owner\":\"b\"}");
     keep(semaphore + ":acquire", ",\"permits\":3,\"limit\":3");
   }
 
   private void elections() {
     String election = at("elections", "leader");
     String first = "{" + DAY + ",\"value\":\"http://a\",\"owner\":\"a\",\"priority\":1}";
-    long token = post(election + ":campaign", first).get("token").asLong();
+    long token = client.post(election + ":campaign", first).get("token").asLong();
     keep(election + ":campaign", ",\"owner\":\"b\",\"value\":\"http://b\",\"priority\":-1");
     keep(election + ":campaign", ",\"owner\":\"c\",\"value_base64\":\"AP8=\",\"priority\":7");
-    post(election + ":proclaim", "{\"token\":" + token + ",\"value\":\"http://a2\"}");
+    client.post(election + ":proclaim", "{\"token\":" + token + ",\"value\":\"http://a2\"}");
   }
 
   private void latchesAndPeriods() {
-    post(at("fences", "disk") + ":advance", "{\"token\":47}");
+    client.post(at("fences", "disk") + ":advance", "{\"token\":47}");
     String latch = at("latches", "begun");
-    ask(202, "POST", latch + ":arrive", "{\"parties\":3,\"id\":\"a\"}");
-    ask(202, "POST", latch + ":arrive", "{\"parties\":3,\"id\":\"b\"}");
-    post(at("latches", "open") + ":arrive", "{\"parties\":1,\"id\":\"a\"}");
+    client.expect(202, "POST", latch + ":arrive", "{\"parties\":3,\"id\":\"a\"}");
+    client.expect(202, "POST", latch + ":arrive", "{\"parties\":3,\"id\":\"b\"}");
+    client.post(at("latches", "open") + ":arrive", "{\"parties\":1,\"id\":\"a\"}");
     String once = "/v1/once/" + prefix + "nightly";
     long done = claim(once, "monday");
-    post(once + ":done", "{\"token\":" + done + "}");
+    client.post(once + ":done", "{\"token\":" + done + "}");
     claim(once, "tuesday");
     reads.add(once + "?period=monday");
     reads.add(once + "?period=tuesday");
@@ -191,25 +167,26 @@ public final class EveryState {
 
   private long claim(String once, String period) {
     String body = "{\"period\":\"" + period + "\"," + DAY + "}";
-    return post(once + ":claim", body).get("token").asLong();
+    return client.post(once + ":claim", body).get("token").asLong();
   }
 
   private void ids() {
-    post("/v1/ids/" + prefix + "order:next?count=3", "");
-    post("/v1/ids/" + prefix + "stamped:next?format=hlc", "");
+    client.post("/v1/ids/" + prefix + "order:next?count=3", "");
+    client.post("/v1/ids/" + prefix + "stamped:next?format=hlc", "");
     String lease = "/v1/worker-ids/" + prefix + "pool:lease";
-    post(lease, "{\"bits\":2," + DAY + "}");
-    String lost = post(lease, "{\"bits\":2," + DAY + "}").get("lease").asText();
-    ask(200, "DELETE", "/v1/leases/" + lost, "");
+    client.post(lease, "{\"bits\":2," + DAY + "}");
+    String lost = client.post(lease, "{\"bits\":2," + DAY + "}").get("lease").asText();
+    client.expect(200, "DELETE", "/v1/leases/" + lost, "");
   }
 
   private void answers() {
     String key = at("kv", "once");
-    ask(201, "PUT", key, "x", "Idempotency-Key", prefix + "put");
-    ask(412, "PUT", key + "?if_revision=1", "x", "Idempotency-Key", prefix + "refused");
+    client.expect(201, "PUT", key, "x", "Idempotency-Key", prefix + "put");
+    client.expect(412, "PUT", key + "?if_revision=1", "x", "Idempotency-Key", prefix + "refused");
     String acquire = "/v1/locks/" + prefix + "noted:acquire";
-    ask(200, "POST", acquire, "{" + DAY + "}", "Idempotency-Key", prefix + "lock");
-    ask(200, "POST", "/v1/ids/" + prefix + "order:next", "", "Idempotency-Key", prefix + "id");
+    client.expect(200, "POST", acquire, "{" + DAY + "}", "Idempotency-Key", prefix + "lock");
+    client.expect(
+        200, "POST", "/v1/ids/" + prefix + "order:next", "", "Idempotency-Key", prefix + "id");
     for (String request : List.of("put", "refused", "lock", "id", "never")) {
       at("requests", request);
     }

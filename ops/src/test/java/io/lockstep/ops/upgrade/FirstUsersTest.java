@@ -24,7 +24,7 @@ class FirstUsersTest {
   @Test
   void usersSurviveARestartAndARestore() throws Exception {
     Path old = directory.resolve("old.backup");
-    try (InputStream in = ReleasedDataTest.resource("state.backup")) {
+    try (InputStream in = Release.FIRST.open("state.backup")) {
       Files.copy(in, old);
     }
     NodeConfig config = restored(old, "n1");

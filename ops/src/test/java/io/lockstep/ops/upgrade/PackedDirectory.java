@@ -23,7 +23,13 @@ final class PackedDirectory {
     try (Stream<Path> found = Files.walk(directory);
         ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(zip))) {
       out.setLevel(Deflater.BEST_COMPRESSION);
-      List<Path> paths = found.filter(path -> !path.equals(directory)).sorted().toList();
+      List<Path> paths =
+          found
+              .filter(path -> !path.equals(directory))
+              // A killed node leaves its socket behind.
+              .filter(path -> Files.isDirectory(path) || Files.isRegularFile(path))
+              .sorted()
+              .toList();
       for (Path path : paths) {
         boolean folder = Files.isDirectory(path);
         out.putNextEntry(new ZipEntry(directory.relativize(path) + (folder ? "/" : "")));

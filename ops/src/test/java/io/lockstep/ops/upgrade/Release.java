@@ -12,7 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,10 +24,10 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
-/** Runs the first release. The README next to its jar describes how it was built. */
-public final class Release {
-  private static final URL JAR =
-      Objects.requireNonNull(Release.class.getResource("/released/first/lockstep.jar"));
+/** A released version. The README next to its files describes how they were made. */
+public enum Release {
+  FIRST,
+  SECOND;
 
   /** Matches the file names of this version's own jars. */
   private static final Pattern MODULE =
@@ -48,13 +51,35 @@ public final class Release {
           "-Xms64m",
           "-XX:TieredStopAtLevel=1");
 
-  private Release() {}
+  private static final String REPLICA = "io.lockstep.ops.upgrade.ReleasedReplica";
+  private static final Map<Release, Class<?>> REPLICA_TYPES = new ConcurrentHashMap<>();
+
+  /** Opens a file of this release. */
+  InputStream open(String name) throws IOException {
+    return resource(name).openStream();
+  }
+
+  /** Reads a text file of this release. */
+  String read(String name) throws IOException {
+    try (InputStream in = open(name)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private URL resource(String name) {
+    String path = "/released/" + name().toLowerCase(Locale.ROOT) + "/" + name;
+    return Objects.requireNonNull(Release.class.getResource(path), path);
+  }
+
+  private URL jar() {
+    return resource("lockstep.jar");
+  }
 
   /**
    * A command of the release, not started yet. It uses the libraries of this version, and no class
    * cache.
    */
-  public static ProcessBuilder command(List<String> arguments) throws IOException {
+  public ProcessBuilder command(List<String> arguments) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(JVM_OPTIONS);
@@ -63,10 +88,10 @@ public final class Release {
     return new ProcessBuilder(command).redirectErrorStream(true);
   }
 
-  private static String classPath() throws IOException {
+  private String classPath() throws IOException {
     try (Stream<Path> libraries = Files.list(Path.of("target", "lockstep", "lib"))) {
       return Stream.concat(
-              Stream.of(Path.of(JAR.toURI())),
+              Stream.of(Path.of(jar().toURI())),
               libraries
                   .filter(jar -> !MODULE.matcher(jar.getFileName().toString()).matches())
                   .sorted())
@@ -78,57 +103,53 @@ public final class Release {
   }
 
   /** A replica that runs the classes of the release. */
-  static Replica replica() {
+  Replica replica() {
     try {
-      return (Replica) Replicas.TYPE.getConstructor().newInstance();
+      return (Replica)
+          REPLICA_TYPES
+              .computeIfAbsent(this, Release::compileReplica)
+              .getConstructor()
+              .newInstance();
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  /** The class {@code ReleasedReplica}, compiled and linked against the release's jar. */
-  private static final class Replicas {
-    private static final String NAME = "io.lockstep.ops.upgrade.ReleasedReplica";
-    static final Class<?> TYPE = compile();
-
-    private static Class<?> compile() {
-      try {
-        Path classes = Files.createTempDirectory(Path.of("target"), "released-replica");
-        Path shared =
-            Path.of(Replica.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        List<String> options =
-            List.of(
-                "-proc:none",
-                "-d",
-                classes.toString(),
-                "-cp",
-                Path.of(JAR.toURI()) + File.pathSeparator + shared);
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        boolean compiled =
-            compiler.getTask(null, null, null, options, null, List.of(source())).call();
-        if (!compiled) {
-          throw new IllegalStateException(NAME + " does not compile against the first release");
-        }
-        URL[] places = {classes.toUri().toURL(), JAR};
-        return Class.forName(NAME, true, new URLClassLoader(places, new Libraries()));
-      } catch (IOException | URISyntaxException | ClassNotFoundException e) {
-        throw new IllegalStateException(e);
+  /** Compiles the class {@code ReleasedReplica}, and links it against the jar of the release. */
+  private Class<?> compileReplica() {
+    try {
+      Path classes = Files.createTempDirectory(Path.of("target"), "released-replica");
+      Path shared =
+          Path.of(Replica.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      List<String> options =
+          List.of(
+              "-proc:none",
+              "-d",
+              classes.toString(),
+              "-cp",
+              Path.of(jar().toURI()) + File.pathSeparator + shared);
+      JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+      boolean compiled =
+          compiler.getTask(null, null, null, options, null, List.of(source())).call();
+      if (!compiled) {
+        throw new IllegalStateException(REPLICA + " does not compile against " + jar());
       }
+      URL[] places = {classes.toUri().toURL(), jar()};
+      return Class.forName(REPLICA, true, new URLClassLoader(places, new Libraries()));
+    } catch (IOException | URISyntaxException | ClassNotFoundException e) {
+      throw new IllegalStateException(e);
     }
+  }
 
-    private static JavaFileObject source() throws IOException {
-      String file = "/released/first/ReleasedReplica.source";
-      try (InputStream in = Objects.requireNonNull(Release.class.getResourceAsStream(file))) {
-        String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        URI place = URI.create("string:///" + NAME.replace('.', '/') + ".java");
-        return new SimpleJavaFileObject(place, JavaFileObject.Kind.SOURCE) {
-          @Override
-          public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-            return text;
-          }
-        };
+  private JavaFileObject source() throws IOException {
+    String text = read("ReleasedReplica.source");
+    URI place = URI.create("string:///" + REPLICA.replace('.', '/') + ".java");
+    return new SimpleJavaFileObject(place, JavaFileObject.Kind.SOURCE) {
+      @Override
+      public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+        return text;
       }
-    }
+    };
   }
 
   /** The classes that both versions share: the libraries and {@link Replica}. */

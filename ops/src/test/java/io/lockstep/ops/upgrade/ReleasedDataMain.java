@@ -14,8 +14,9 @@ import org.awaitility.Awaitility;
 
 /**
  * Creates the files that {@link ReleasedDataTest} reads, with an installed release: data
- * directories of each journal after a stop and after a kill, a backup, and the responses of that
- * release. Arguments: the folder of the release, and an empty folder for the files.
+ * directories of each journal after a stop and after a kill, a backup, the credentials of the
+ * users, and the responses of that release. Arguments: the folder of the release, and an empty
+ * folder for the files.
  */
 public final class ReleasedDataMain {
   static final String CLIENT_URL = "http://n1.example:8400";
@@ -27,7 +28,7 @@ public final class ReleasedDataMain {
       List.of(
           "key", "lock", "election", "semaphore", "lease", "fence", "sequence", "once", "member");
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private final Path launcher;
   private final Path out;
@@ -53,29 +54,36 @@ public final class ReleasedDataMain {
     Path backup = out.resolve("state.backup");
     List<String> reads = new ArrayList<>();
     List<String> past = new ArrayList<>();
+    Credentials credentials;
     try (Node node = new Node(journal, data)) {
-      node.client.send("POST", "/v1/cluster/limits", "{\"idle_lock_age_max\":\"20h\"}");
+      String root = Credentials.enforceWithAdministrator(data);
+      Client client = node.client.with(root);
+      client.post("/v1/cluster/limits", "{\"idle_lock_age_max\":\"20h\"}");
+      Team first;
       try (ServerSocket observer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        addObserver(node.client, observer.getLocalPort());
-        reads.addAll(new EveryState(node.client, "a-").write());
-        long middle = writeUntilSnapshot(node.client, data.resolve("snapshots"));
+        addObserver(client, observer.getLocalPort());
+        reads.addAll(new EveryState(client, "a-").write());
+        first = Team.create(client, "a-");
+        long middle = writeUntilSnapshot(client, data.resolve("snapshots"));
         past.add("/v1/kv/?prefix&limit=1000&at_revision=" + middle);
-        node.client.send("DELETE", "/v1/cluster/members/n2", "");
+        client.expect(200, "DELETE", "/v1/cluster/members/n2", "");
       }
-      reads.addAll(new EveryState(node.client, "b-").write());
+      reads.addAll(new EveryState(client, "b-").write());
+      credentials = new Credentials(root, List.of(first, Team.create(client, "b-")));
+      credentials.teams().forEach(team -> reads.addAll(team.reads()));
       addSharedReads(reads, past);
       if (!Files.exists(backup)) {
-        Files.write(backup, node.client.send("GET", "/v1/backup", "").body());
+        Files.write(backup, client.expect(200, "GET", "/v1/backup", "").body());
       }
       node.end(end.equals("killed"));
     }
     PackedDirectory.pack(data, out.resolve(name + ".zip"));
     past.addAll(reads);
-    record(journal, data, past, out.resolve(name + ".txt"));
+    record(journal, data, credentials, past, name);
     Path restored = work.resolve("restored");
     if (!Files.exists(restored)) {
       restore(backup, restored);
-      record("chronicle", restored, reads, out.resolve("state.backup.txt"));
+      record("chronicle", restored, credentials, reads, "state.backup");
     }
   }
 
@@ -84,10 +92,8 @@ public final class ReleasedDataMain {
         "{\"id\":\"n2\",\"peer\":\"127.0.0.1:%d\",\"client\":\"http://n2.example:8400\","
                 .formatted(port)
             + "\"storage_id\":\"4f1c9a52d3e84b06a7c5f0e1d2b3a495\",\"role\":\"observer\"}";
-    Client.Answer answer = client.send("POST", "/v1/cluster/members", body);
-    if (answer.status() != 201) {
-      throw new IllegalStateException(answer.text());
-    }
+    // The default header of the JDK's client identifies a node of the first release.
+    client.expect(201, "POST", "/v1/cluster/members", body, "User-Agent", "operator");
   }
 
   /** Writes until there is a snapshot. Returns a revision within the history. */
@@ -106,6 +112,9 @@ public final class ReleasedDataMain {
 
   private static void addSharedReads(List<String> reads, List<String> past) {
     reads.add("/v1/cluster/limits");
+    reads.add("/v1/auth");
+    reads.add("/v1/users");
+    reads.add("/v1/roles");
     reads.add("/v1/kv/?prefix&limit=1000");
     reads.add("/v1/kv/?keys&limit=1000");
     reads.add("/v1/leases?limit=1000");
@@ -135,16 +144,20 @@ public final class ReleasedDataMain {
     }
   }
 
-  private void record(String journal, Path data, List<String> targets, Path file) throws Exception {
+  private void record(
+      String journal, Path data, Credentials credentials, List<String> targets, String name)
+      throws Exception {
+    credentials.write(out.resolve(name + ".json"));
     try (Node node = new Node(journal, data)) {
+      Client client = node.client.with(credentials.administrator());
       for (String prefix : List.of("a-", "b-")) {
         // The waiter that was connected to the previous process is removed shortly after the start.
         String lock = "/v1/locks/" + prefix + "exclusive";
         Awaitility.await()
             .atMost(PATIENCE)
-            .until(() -> node.client.send("GET", lock, "").json().get("queue_length").asInt() < 3);
+            .until(() -> client.send("GET", lock, "").json().get("queue_length").asInt() < 3);
       }
-      RecordedReads.record(node.client, targets, file);
+      RecordedReads.record(client, targets, out.resolve(name + ".txt"));
     }
   }
 

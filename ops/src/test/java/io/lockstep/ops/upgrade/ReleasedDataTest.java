@@ -1,8 +1,8 @@
 package io.lockstep.ops.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.lockstep.kv.command.Level;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
 import io.lockstep.ops.config.NodeConfig;
@@ -14,16 +14,15 @@ import io.lockstep.ops.node.NodeProcess;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.peer.PeerAddress;
 import io.lockstep.raft.peer.Ports;
-import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Test;
@@ -34,71 +33,131 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * This version opens data of the first release, and returns the same responses. {@link
- * ReleasedDataMain} created the files; the README next to them describes how.
+ * This version opens data of each release, and returns the same responses, also after the level is
+ * raised. {@link ReleasedDataMain} created the files; the README next to them describes how.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class ReleasedDataTest {
   static final NodeId N1 = new NodeId("n1");
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final String BACKUP = "state.backup";
 
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"chronicle-stopped", "chronicle-killed", "file-stopped", "file-killed"})
-  void dataDirectoryOfTheFirstReleaseGivesTheSameAnswers(String name) throws Exception {
-    Path data = directory.resolve("n1");
-    try (InputStream zip = resource(name + ".zip")) {
-      PackedDirectory.unpack(zip, data);
-    }
-    assertSameAnswers(data, Journal.named(name.substring(0, name.indexOf('-'))), name);
+  @ValueSource(
+      strings = {"chronicle-stopped", "chronicle-killed", "file-stopped", "file-killed", BACKUP})
+  void dataOfTheFirstReleaseGivesTheSameResponses(String name) throws Exception {
+    NodeConfig config = unpack(Release.FIRST, name);
+    String recorded = Release.FIRST.read(name + ".txt");
+    run(
+        config,
+        client -> {
+          assertLevel(Level.FIRST, client);
+          assertSameResponses(client, recorded);
+          client.post("/v1/cluster:upgrade", "");
+          assertLevel(Level.NEWEST, client);
+          assertSameResponses(client, recorded);
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"chronicle-stopped", "chronicle-killed", "file-stopped", "file-killed", BACKUP})
+  void dataOfTheSecondReleaseWorksAfterTheLevelIsRaised(String name) throws Exception {
+    NodeConfig config = unpack(Release.SECOND, name);
+    String recorded = Release.SECOND.read(name + ".txt");
+    Credentials credentials = Credentials.of(Release.SECOND, name);
+    run(
+        config,
+        client -> {
+          Client administrator = client.with(credentials.administrator());
+          assertLevel(Level.SECOND, administrator);
+          assertSameResponses(administrator, recorded);
+          administrator.post("/v1/cluster:upgrade", "");
+        });
+    run(
+        config,
+        client -> {
+          Client administrator = client.with(credentials.administrator());
+          assertLevel(Level.NEWEST, administrator);
+          assertSameResponses(administrator, recorded);
+          // A restore ends all grants.
+          assertTeamsWork(client, credentials, !name.equals(BACKUP));
+        });
   }
 
   @Test
-  void aBackupOfTheFirstReleaseGivesTheSameResponses() throws Exception {
-    Path backup = directory.resolve("backup");
-    try (InputStream in = resource("state.backup")) {
-      Files.copy(in, backup);
+  void usersOfTheSecondReleaseWorkBeforeTheLevelIsRaised() throws Exception {
+    Credentials credentials = Credentials.of(Release.SECOND, "file-killed");
+    run(
+        unpack(Release.SECOND, "file-killed"),
+        client -> {
+          assertTeamsWork(client, credentials, true);
+          assertLevel(Level.SECOND, client.with(credentials.administrator()));
+        });
+  }
+
+  private static void assertTeamsWork(Client client, Credentials credentials, boolean withLocks) {
+    client.expect(401, "GET", "/v1/kv/?prefix", "");
+    for (Team team : credentials.teams()) {
+      team.assertCredentialsWork(client);
+      team.assertRemovedCredentialsAreRefused(client);
+      team.assertLeasesCanBeRenewed(client);
+      if (withLocks) {
+        team.assertLocksCanBeRenewed(client);
+        team.assertRetryIsReplayed(client);
+        team.assertLockPassesToTheWaiter(client);
+      }
+      team.assertLeaseEndsWithItsKey(client);
     }
+  }
+
+  /** Creates a data directory from a zip file or the backup of a release. */
+  private NodeConfig unpack(Release release, String name) throws Exception {
     Path data = directory.resolve("n1");
-    NewCluster.make(data, N1, Journal.CHRONICLE, BackupReader.read(backup), 0);
-    assertSameAnswers(data, Journal.CHRONICLE, "state.backup");
+    if (name.equals(BACKUP)) {
+      Path backup = directory.resolve("backup");
+      try (InputStream in = release.open(name)) {
+        Files.copy(in, backup);
+      }
+      NewCluster.make(data, N1, Journal.CHRONICLE, BackupReader.read(backup), 0);
+      return config(data, Journal.CHRONICLE);
+    }
+    try (InputStream zip = release.open(name + ".zip")) {
+      PackedDirectory.unpack(zip, data);
+    }
+    return config(data, Journal.named(name.substring(0, name.indexOf('-'))));
   }
 
-  static InputStream resource(String name) {
-    InputStream found = ReleasedDataTest.class.getResourceAsStream("/released/first/" + name);
-    assertNotNull(found, name);
-    return found;
-  }
-
-  private static void assertSameAnswers(Path data, Journal journal, String name) throws Exception {
-    NodeConfig config = config(data, journal);
+  private static void run(NodeConfig config, Consumer<Client> requests) throws Exception {
     NodeProcess node = NodeProcess.start(config);
     try (Client client = new Client(config.client().port())) {
-      List<String> recorded = recorded(name);
-      AtomicReference<List<String>> differences = new AtomicReference<>(List.of("not asked"));
-      // Waiters that were connected to the previous process are removed shortly after the start.
-      try {
-        Awaitility.await()
-            .atMost(PATIENCE)
-            .pollDelay(Duration.ZERO)
-            .pollInterval(Duration.ofMillis(250))
-            .until(
-                () -> {
-                  differences.set(RecordedReads.differences(client, recorded));
-                  return differences.get().isEmpty();
-                });
-      } catch (ConditionTimeoutException late) {
-        assertEquals("", String.join("\n", differences.get()), late.getMessage());
-      }
+      requests.accept(client);
     } finally {
       node.stop();
     }
   }
 
-  private static List<String> recorded(String name) throws IOException {
-    try (InputStream in = resource(name + ".txt")) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+  private static void assertLevel(int level, Client client) {
+    assertEquals(level, client.expect(200, "GET", "/v1/cluster", "").json().path("level").asInt());
+  }
+
+  private static void assertSameResponses(Client client, String recorded) {
+    AtomicReference<List<String>> differences = new AtomicReference<>(List.of("not asked"));
+    // Waiters that were connected to the previous process are removed shortly after the start.
+    try {
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(250))
+          .until(
+              () -> {
+                differences.set(RecordedReads.differences(client, recorded.lines().toList()));
+                return differences.get().isEmpty();
+              });
+    } catch (ConditionTimeoutException late) {
+      assertEquals("", String.join("\n", differences.get()), late.getMessage());
     }
   }
 
