@@ -13,6 +13,7 @@ import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;
@@ -130,6 +131,26 @@ class ConsoleTest {
       browser.run(enter("keys input", ""));
       Waiting.until("the page may not show all keys", () -> shows(browser, "forbidden"));
       assertFalse(shows(browser, "other"));
+    }
+  }
+
+  @Test
+  void dashboardRoleOfTheHowToCanUseTheWholePage() throws Exception {
+    String howTo = Files.readString(Path.of("../docs/how-to/control-access.md"));
+    String role = matches("/v1/roles/dashboard -d '([^']*)'", howTo).getFirst();
+    TestUsers users = new TestUsers(trio.follower);
+    String administrator = users.administrator();
+    assertEquals(201, http.put("/v1/roles/dashboard", role, administrator).status());
+    users.apply(new AccessChange.PutUser("grafana", List.of("dashboard"), null));
+    String header = users.token("grafana");
+    users.mode(AuthMode.ENFORCE);
+    requireBrowser();
+    String url = "http://127.0.0.1:" + trio.follower.port() + "/";
+    try (Browser browser = new Browser(BROWSER, directory, url)) {
+      Waiting.until("the page asks for a token", () -> shows(browser, "unauthenticated"));
+      browser.run(enter("token", header.substring(header.lastIndexOf(' ') + 1)));
+      String errors = "document.querySelectorAll('.facts.bad').length";
+      Waiting.until("each part of the page is shown", () -> browser.run(errors).equals("0"));
     }
   }
 
