@@ -63,6 +63,12 @@ class UserFieldsTest {
   }
 
   @Test
+  void prefixLongerThanAnyKeyIsRefused() throws Exception {
+    putRole(201, "'on':'key','prefix':'" + "k".repeat(1_025) + "'");
+    putRole(400, "'on':'key','prefix':'" + "k".repeat(1_026) + "'");
+  }
+
+  @Test
   void roleThatDoesNotExistIsReportedUntilItIsCreated() throws Exception {
     String roles = "{'roles':['r','root']}";
     for (JsonNode response :

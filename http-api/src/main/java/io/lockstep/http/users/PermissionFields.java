@@ -4,6 +4,7 @@ import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Verb;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads and writes the permissions of roles as JSON. */
 final class PermissionFields {
   private static final String BASE64 = "_b64";
+
+  /** A zero byte after the longest key names the next possible key. */
+  private static final int BOUND_BYTES_MAX = Limits.KEY_BYTES_MAX + 1;
 
   private PermissionFields() {}
 
@@ -46,10 +50,10 @@ final class PermissionFields {
   }
 
   private static KeyRange names(JsonBody json) {
-    Bytes name = json.bytes("name", "name_b64");
-    Bytes prefix = json.bytes("prefix", "prefix_b64");
-    Bytes from = json.bytes("from", "from_b64");
-    Bytes to = json.bytes("to", "to_b64");
+    Bytes name = bound(json, "name");
+    Bytes prefix = bound(json, "prefix");
+    Bytes from = bound(json, "from");
+    Bytes to = bound(json, "to");
     int given = (name == null ? 0 : 1) + (prefix == null ? 0 : 1) + (from == null ? 0 : 1);
     if (given > 1 || to != null && from == null) {
       throw json.refuse(
@@ -62,6 +66,14 @@ final class PermissionFields {
       return KeyRange.prefix(prefix);
     }
     return from == null ? Permission.ALL_NAMES : new KeyRange(from, to);
+  }
+
+  private static @Nullable Bytes bound(JsonBody json, String field) {
+    Bytes bound = json.bytes(field, field + BASE64);
+    if (bound != null && bound.length() > BOUND_BYTES_MAX) {
+      throw json.refuse(field, "must be at most " + BOUND_BYTES_MAX + " bytes long");
+    }
+    return bound;
   }
 
   /**
