@@ -2,6 +2,7 @@ package io.lockstep.kv.access;
 
 import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Role;
@@ -92,9 +93,20 @@ public final class AccessTable {
     return mode;
   }
 
-  /** The log index of the last change; 0 if there was none. */
+  /**
+   * The log index of the last change; 0 if there was none. From {@link Level#THIRD} on, adding a
+   * login token does not count as a change.
+   */
   public long version() {
     return version;
+  }
+
+  /**
+   * The {@code ifVersion} of a change that requires this table. The value 0 means "no condition",
+   * so from {@link Level#THIRD} on, 1 stands for a table that was never changed.
+   */
+  public long condition(long level) {
+    return level >= Level.THIRD ? Math.max(1, version) : version;
   }
 
   /** The user with this name; null if there is none. */

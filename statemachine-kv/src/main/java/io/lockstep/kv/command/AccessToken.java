@@ -2,6 +2,7 @@ package io.lockstep.kv.command;
 
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A secret with which a client proves that it acts for a user.
@@ -36,8 +37,23 @@ public record AccessToken(
   /** The maximum number of tokens per user. */
   public static final int TOKENS_MAX = 500;
 
+  /** The maximum number of login tokens per user. A further login replaces the oldest. */
+  public static final int LOGIN_TOKENS_MAX = 400;
+
   public AccessToken {
     roles = List.copyOf(roles);
+  }
+
+  /**
+   * The token that must give way to a new login token: the oldest login token, if the user is at a
+   * limit. Null if there is room, or no login token.
+   *
+   * @param valid the user's tokens that have not expired, oldest first
+   */
+  public static @Nullable AccessToken replacedByLogin(List<AccessToken> valid) {
+    List<AccessToken> logins = valid.stream().filter(AccessToken::isLogin).toList();
+    boolean isFull = logins.size() >= LOGIN_TOKENS_MAX || valid.size() >= TOKENS_MAX;
+    return isFull && !logins.isEmpty() ? logins.getFirst() : null;
   }
 
   /** Whether a login with a password created the token. */
