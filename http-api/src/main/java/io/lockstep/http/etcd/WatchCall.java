@@ -41,6 +41,7 @@ final class WatchCall {
   /** Serves the requests in the body. A client cannot send more of them later. */
   static void serve(EtcdCall call, List<ProtoJson> messages) {
     List<WatchRequest> requests = messages.stream().map(WatchCall::parse).toList();
+    call.exchange().serverContext().requestMemory().moveToWatches(call.exchange());
     call.read(
         requests.stream()
             .filter(WatchRequest.Create.class::isInstance)

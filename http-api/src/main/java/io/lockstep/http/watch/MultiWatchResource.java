@@ -81,6 +81,7 @@ public final class MultiWatchResource implements Resource {
         body -> {
           exchange.varies(HeaderNames.ACCEPT);
           List<Requested> requests = parse(JsonBody.parse(body));
+          exchange.serverContext().requestMemory().moveToWatches(exchange);
           List<Need> needs =
               requests.stream().map(request -> Needs.of(request.selection())).toList();
           if (requests.stream().allMatch(request -> request.from() > 0)) {
