@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,11 +29,15 @@ final class AuditFile implements AuditLog {
   private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
   private static final int LINES_MAX = 20_000;
 
+  /** Bounds the memory of the queued lines. One line can name all keys of a large transaction. */
+  static final int CHARACTERS_MAX = 16 << 20;
+
   /** Ends the wait of the thread for a line. It is not written. */
   private static final String WAKE_UP = "";
 
   private final Path file;
   private final BlockingQueue<String> lines = new ArrayBlockingQueue<>(LINES_MAX);
+  private final Semaphore freeCharacters = new Semaphore(CHARACTERS_MAX);
   private final LongAdder dropped = new LongAdder();
   private final Thread writer = Thread.ofPlatform().daemon().name("audit").unstarted(this::run);
   private volatile boolean closing;
@@ -62,7 +67,10 @@ final class AuditFile implements AuditLog {
 
   @Override
   public void write(String line) {
-    if (!lines.offer(line)) {
+    if (!freeCharacters.tryAcquire(line.length())) {
+      dropped.increment();
+    } else if (!lines.offer(line)) {
+      freeCharacters.release(line.length());
       dropped.increment();
     }
   }
@@ -101,6 +109,7 @@ final class AuditFile implements AuditLog {
     lines.drainTo(batch);
     batch.removeIf(WAKE_UP::equals);
     int records = batch.size();
+    freeCharacters.release(batch.stream().mapToInt(String::length).sum());
     long missing = dropped.sumThenReset();
     if (missing > 0) {
       batch.add("{\"dropped_lines\":" + missing + "}");

@@ -29,6 +29,21 @@ class AuditFileTest {
   }
 
   @Test
+  void longLinesAreDroppedWhileTheQueuedOnesFillTheirMemory() throws IOException, StartupException {
+    Path file = directory.resolve("audit.log");
+    AuditFile log = AuditFile.open(file);
+    log.close(PATIENCE); // From here on, only the test writes batches.
+    String half = "x".repeat(AuditFile.CHARACTERS_MAX / 2);
+    IntStream.range(0, 3).forEach(i -> log.write(half));
+    log.writeBatch(List.of());
+    log.write(half);
+    log.writeBatch(List.of());
+    List<String> lines =
+        Files.readAllLines(file).stream().map(line -> line.equals(half) ? "half" : line).toList();
+    assertEquals(List.of("half", "half", "{\"dropped_lines\":1}", "half"), lines);
+  }
+
+  @Test
   void repeatedFailuresCountOnlyTheLostLines() throws IOException, StartupException {
     Path file = directory.resolve("audit.log");
     AuditFile log = AuditFile.open(file);
