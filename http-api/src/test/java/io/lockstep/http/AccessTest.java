@@ -116,7 +116,7 @@ class AccessTest {
       Waiting.until("the client waits", () -> node.coordinator.openRequests().lockWaits() == 1);
       users.apply(new AccessChange.RemoveUser("app"));
       Response ended = waiting.answer(false);
-      assertEquals(403, ended.status(), ended::text);
+      assertEquals(401, ended.status(), ended::text);
       assertEquals("unknown", ended.json().get("outcome").asText(), "it may just have succeeded");
       assertTrue(isCut(watch), "the watch ends");
     }

@@ -134,6 +134,7 @@ final class ClusterCalls {
 
   private static void change(EtcdCall call, MembershipChange change) {
     Coordinator coordinator = call.coordinator();
+    call.exchange().record().membershipChange(change);
     coordinator.changeMembership(
         change,
         call.exchange().deadlineNanos(0),

@@ -230,6 +230,7 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
     }
 
     private void finish(AppliedResult applied) {
+      exchange().record().applied(applied);
       switch (applied.result()) {
         case Result.Success success ->
             handler.handle(applied.revision(), Mutations.expect(kind, success));

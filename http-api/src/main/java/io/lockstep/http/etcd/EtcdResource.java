@@ -111,7 +111,9 @@ public final class EtcdResource implements Resource {
         exchange.route("etcd v3");
         requireMethod(exchange.method().equals("POST"));
         UNSUPPORTED.check(exchange);
-        call(call, path.substring(path.indexOf('/', 1) + 1));
+        String name = path.substring(path.indexOf('/', 1) + 1);
+        exchange.record().operation("POST /v3/" + name);
+        call(call, name);
       }
     }
   }
@@ -154,12 +156,20 @@ public final class EtcdResource implements Resource {
       case "lease/leases", "kv/lease/leases" ->
           withMessage(call, message -> LeaseCalls.leases(call));
       case "lease/keepalive", "kv/lease/keepalive" ->
-          call.exchange()
-              .body(body -> call.run(() -> LeaseKeepAlive.serve(call, ProtoJson.stream(body))));
+          call.exchange().body(body -> call.run(() -> keepAlive(call, ProtoJson.stream(body))));
       case "watch" ->
           call.exchange()
               .body(body -> call.run(() -> WatchCall.serve(call, ProtoJson.stream(body))));
       default -> withMessage(call, message -> callOtherService(call, name, message));
+    }
+  }
+
+  private static void keepAlive(EtcdCall call, List<ProtoJson> messages) {
+    if (messages.isEmpty()) {
+      // No renewal checks the client, so check here that it is known.
+      call.read(List.of(), _ -> LeaseKeepAlive.serve(call, messages));
+    } else {
+      LeaseKeepAlive.serve(call, messages);
     }
   }
 

@@ -19,6 +19,7 @@ final class EtcdStream {
   EtcdStream(EtcdCall call, Runnable drained) {
     this.call = call;
     this.out = new ResponseStream(call.exchange(), drained);
+    out.onDenied((json, reason) -> write(json, EtcdError.of(reason)));
   }
 
   void begin(long revision) {
@@ -41,9 +42,14 @@ final class EtcdStream {
   /** Sends an error and ends the stream. */
   void fail(EtcdError error) {
     JsonWriter json = call.exchange().json();
-    error.writeToStream(json);
-    out.write(json.plain("\n"));
+    write(json, error);
+    out.write(json);
     out.end();
+  }
+
+  private static void write(JsonWriter json, EtcdError error) {
+    error.writeToStream(json);
+    json.plain("\n");
   }
 
   /** Whether the send buffer is full, so that the sender must wait for the client to read. */

@@ -18,11 +18,9 @@ import io.lockstep.http.service.TicketWait;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.LockName;
-import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Permits;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.TicketId;
-import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
@@ -95,7 +93,7 @@ final class TicketRequests {
               TicketWait wait = coordinator.poll(name, ticket, null, waitMillis, deadline, reply);
               exchange.onDisconnect(wait::cancel);
             };
-    exchange.access().whenAllowed(Need.onLock(Verb.WRITE, name), poll);
+    TicketPermission.beforePoll(exchange, coordinator.view(), name, ticket, poll);
   }
 
   /** Removes the waiter from the queue, or releases the lock if the ticket was granted. */
@@ -227,6 +225,10 @@ final class TicketRequests {
 
     @Override
     protected void answered(SubmissionResult result) {
+      TicketPermission.beforeShowing(exchange(), result, () -> show(result));
+    }
+
+    private void show(SubmissionResult result) {
       if (result instanceof SubmissionResult.Unknown) {
         // The poll may have restarted the ticket's queue_ttl, but its result is unknown.
         exchange().problem(Problems.of(RequestRefusal.NOT_CONFIRMED));

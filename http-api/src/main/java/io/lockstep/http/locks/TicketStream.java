@@ -1,5 +1,6 @@
 package io.lockstep.http.locks;
 
+import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Streams the status of a ticket as server-sent events, and polls the ticket while the stream is
  * open. While the ticket is queued, the stream sends a {@code queued} event with its position
  * immediately and then every few seconds. The last event is {@code held} or {@code elected} after a
- * grant, {@code ended} if the ticket ended without a grant, or {@code goodbye} if this node can no
- * longer report the status.
+ * grant, {@code ended} if the ticket ended without a grant, {@code goodbye} if this node can no
+ * longer report the status, or {@code denied} if the client has lost its token or a permission.
  */
 final class TicketStream {
   private static final long INTERVAL_MILLIS = 5_000;
@@ -41,6 +42,7 @@ final class TicketStream {
     this.name = name;
     this.ticket = ticket;
     this.out = new ResponseStream(exchange, () -> {});
+    out.onDenied(TicketStream::writeDenied);
   }
 
   void start() {
@@ -128,6 +130,11 @@ final class TicketStream {
     out.end();
   }
 
+  private static void writeDenied(JsonWriter json, Problem reason) {
+    json.plain("event: denied\ndata: ").begin();
+    AccessProblems.writeDenial(json, reason).end().plain("\n\n");
+  }
+
   /** Continues the stream with the result of a poll. */
   private final class PollReply extends AnswerTask {
     PollReply() {
@@ -136,7 +143,7 @@ final class TicketStream {
 
     @Override
     protected void answered(SubmissionResult result) {
-      handle(result);
+      TicketPermission.beforeShowing(exchange, result, () -> handle(result));
     }
   }
 }

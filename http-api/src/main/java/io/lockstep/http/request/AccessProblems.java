@@ -55,6 +55,17 @@ public final class AccessProblems {
         .with(new Problem.Member.Json("needs", needs(missing)));
   }
 
+  /** Writes the fields of the last event of a stream whose client has lost its access. */
+  public static JsonWriter writeDenial(JsonWriter json, Problem reason) {
+    json.field("code", reason.code().text()).field("detail", reason.detail());
+    for (Problem.Member member : reason.members()) {
+      if (member instanceof Problem.Member.Json(String name, JsonWriter value)) {
+        json.name(name).raw(value);
+      }
+    }
+    return json;
+  }
+
   private static JsonWriter needs(Need missing) {
     JsonWriter json = new JsonWriter(64);
     write(json, missing);
@@ -77,6 +88,19 @@ public final class AccessProblems {
               .end();
       case Need.OnlyNodes() -> begin(json, ObjectKind.CLUSTER, Verb.ADMIN).end();
     }
+  }
+
+  /** Writes a permission of a role as a JSON object. */
+  public static void write(JsonWriter json, Permission permission) {
+    json.begin().field("on", permission.on().text());
+    writeNames(json, permission.names());
+    json.name("may").beginArray();
+    for (Verb verb : Verb.values()) {
+      if (permission.allows(verb)) {
+        json.value(verb.text());
+      }
+    }
+    json.endArray().end();
   }
 
   private static JsonWriter begin(JsonWriter json, ObjectKind on, Verb verb) {

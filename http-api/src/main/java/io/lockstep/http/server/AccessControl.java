@@ -13,12 +13,15 @@ import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.KnownRequest;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
+import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Principal;
+import io.lockstep.kv.command.RequestKey;
 import io.lockstep.raft.RaftStatus;
 import io.vertx.core.http.HttpHeaders;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,9 +115,10 @@ public final class AccessControl {
   void whenAllowed(Exchange exchange, AccessCheck check, Runnable then) {
     KvView present = coordinator.view();
     Need missing = missing(exchange, present, check);
-    boolean isAllowed = missing == null || !isEnforced(present, check);
+    boolean isAllowed =
+        !isEnforced(present, check) || missing == null && isKnown(exchange, present);
     // The log entry of a command names the client, so this node must identify the client first.
-    boolean isNamed = check instanceof AccessCheck.ForNeed || isIdentified(exchange);
+    boolean isNamed = !(check instanceof AccessCheck.ForCommand) || isIdentified(exchange);
     if (isAllowed && isNamed) {
       admit(exchange, check, missing);
       then.run();
@@ -170,10 +174,12 @@ public final class AccessControl {
    */
   void require(Exchange exchange, KvView view, AccessCheck check) {
     Need missing = missing(exchange, view, check);
-    if (missing != null && isEnforced(view, check)) {
-      count(exchange, missing);
-      exchange.access().refused(check, missing);
-      throw new ProblemException(outcomeOfRetry(exchange, view, problem(exchange, missing)));
+    Problem refusal = refusal(exchange, view, check, missing);
+    if (refusal != null) {
+      if (missing != null) {
+        count(exchange, missing);
+      }
+      throw new ProblemException(outcomeOfRetry(exchange, view, refusal));
     }
     admit(exchange, check, missing);
   }
@@ -205,7 +211,8 @@ public final class AccessControl {
 
   /** Whether {@link #require} would throw. */
   boolean isRefused(Exchange exchange, KvView view, AccessCheck check) {
-    return isEnforced(view, check) && missing(exchange, view, check) != null;
+    return isEnforced(view, check)
+        && (missing(exchange, view, check) != null || !isKnown(exchange, view));
   }
 
   private static boolean isEnforced(KvView view, AccessCheck check) {
@@ -222,23 +229,63 @@ public final class AccessControl {
   private void count(Exchange exchange, Need missing) {
     refused.add(
         new RefusedRequests.Kind(
-            exchange.access().user(), exchange.address(), exchange.routeName(), missing));
+            exchange.access().user(), exchange.address(), exchange.record().operation(), missing));
   }
 
-  /** Whether the client's user exists and its token has not expired. */
-  boolean isKnown(Exchange exchange) {
-    return !isExpired(exchange) && authorization(exchange, coordinator.local().view()).isKnown();
+  /** The current state of this node. */
+  KvView view() {
+    return coordinator.view();
   }
 
-  private boolean isExpired(Exchange exchange) {
-    return exchange.access().caller().isExpiredAt(coordinator.wallMillis());
+  /** Whether the client's user exists, and its token is valid if it sent one. */
+  boolean isKnown(Exchange exchange, KvView view) {
+    return tokenRefusal(exchange, view) == null && authorization(exchange, view).isKnown();
   }
 
-  /** Throws if permissions are enforced and the client is not known. */
-  void requireKnown(Exchange exchange, KvView view) {
-    if (view.access().mode() == AuthMode.ENFORCE && !authorization(exchange, view).isKnown()) {
-      throw new ProblemException(unauthenticated(exchange));
+  /** Why the client's token is not valid at this moment; null if it is valid or there is none. */
+  @Nullable String tokenRefusal(Exchange exchange, KvView view) {
+    Caller caller = exchange.access().caller();
+    if (caller.hasUnknownToken()) {
+      return caller.tokenRefusal();
     }
+    if (caller.untilMillis() != Long.MAX_VALUE && caller.isExpiredAt(coordinator.wallMillis())) {
+      return "the token has expired: get a new one from its issuer";
+    }
+    Principal principal = caller.principal();
+    return principal.token().isEmpty() || isValidNow(view, principal.text())
+        ? null
+        : Caller.UNKNOWN.tokenRefusal();
+  }
+
+  /**
+   * Whether a token of the cluster exists and has not expired. The time of {@code view} is not
+   * enough to decide this, because it stands still while the log gets no entries.
+   */
+  private boolean isValidNow(KvView view, String principal) {
+    if (view.access().rights(principal, AccessToken.FOREVER).isKnown()) {
+      return true;
+    }
+    RaftStatus status = coordinator.status();
+    long now = view.clusterTimeMillis();
+    if (status.confirmedAtNanos() != RaftStatus.NEVER) {
+      long ageNanos = coordinator.clock().nanoTime() - status.confirmedAtNanos();
+      now =
+          Math.max(
+              now, status.confirmedClusterTimeMillis() + TimeUnit.NANOSECONDS.toMillis(ageNanos));
+    }
+    return view.access().rights(principal, now).isKnown();
+  }
+
+  /**
+   * Whether the cluster ignores the idempotency key of a request. It stores no answers for a client
+   * that may change nothing, because they would take the room of the answers of other users.
+   */
+  boolean ignoresKey(Exchange exchange, RequestKey key) {
+    KvView view = coordinator.view();
+    Authorization client = reader(exchange, view);
+    return client != null
+        && client.rights().isReadOnly()
+        && view.request(key.scope(), key.text()) == null;
   }
 
   /**
@@ -258,42 +305,39 @@ public final class AccessControl {
     return coordinator.view().access().mode() == AuthMode.ENFORCE;
   }
 
-  /** The error if the client has lost a permission of {@code check}; null if it has not. */
-  @Nullable Problem refusal(Exchange exchange, AccessCheck check) {
-    // The cluster time of this view advances even without new log entries, so tokens expire.
-    KvView view = coordinator.local().view();
-    if (!isEnforced(view, check)) {
-      return null;
-    }
-    if (isExpired(exchange)) {
-      return unauthenticated(exchange);
-    }
-    Need missing = missing(exchange, view, check);
-    if (missing == null) {
+  /** The error if {@code view} refuses the client at this moment; null if it does not. */
+  @Nullable Problem refusal(Exchange exchange, KvView view, AccessCheck check) {
+    return refusal(exchange, view, check, missing(exchange, view, check));
+  }
+
+  private @Nullable Problem refusal(
+      Exchange exchange, KvView view, AccessCheck check, @Nullable Need missing) {
+    if (!isEnforced(view, check) || missing == null && isKnown(exchange, view)) {
       return null;
     }
     exchange.access().refused(check, missing);
-    return problem(exchange, missing);
-  }
-
-  private static Problem problem(Exchange exchange, Need missing) {
-    return exchange.access().caller().isAuthenticated()
-        ? AccessProblems.forbidden(missing)
-        : unauthenticated(exchange);
+    return missing != null
+            && exchange.access().caller().isAuthenticated()
+            && tokenRefusal(exchange, view) == null
+        ? AccessProblems.forbidden(check.reported(missing))
+        : unauthenticated(exchange, view);
   }
 
   /** The error for a client without valid credentials. */
-  static Problem unauthenticated(Exchange exchange) {
-    String refusal = exchange.access().caller().tokenRefusal();
+  Problem unauthenticated(Exchange exchange, KvView view) {
+    String refusal = tokenRefusal(exchange, view);
     Problem problem =
         Problem.of(
             ProblemCode.UNAUTHENTICATED,
-            refusal != null
-                ? refusal
-                : "this request needs a user: send 'Authorization: Bearer TOKEN' or a client"
-                    + " certificate");
+            refusal != null ? refusal : whyUnknown(exchange.access().caller()));
     // The token may have been valid at the first attempt, and this node does not know its user.
     boolean mayBeRetry = refusal != null && exchange.header(HeaderNames.IDEMPOTENCY_KEY) != null;
     return mayBeRetry ? problem.withOutcome(RequestOutcome.UNKNOWN) : problem;
+  }
+
+  private static String whyUnknown(Caller caller) {
+    return caller.isAuthenticated()
+        ? "there is no user '" + caller.principal().user() + "': ask an administrator to create it"
+        : "this request needs a user: send 'Authorization: Bearer TOKEN' or a client certificate";
   }
 }

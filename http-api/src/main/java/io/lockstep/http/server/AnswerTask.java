@@ -30,6 +30,8 @@ public abstract class AnswerTask extends LoopTask implements SubmissionCallback 
   protected final void run() {
     SubmissionResult given = result;
     if (given != null) {
+      // If the client has lost a permission, the exchange ends here, and a grant is given back.
+      exchange.access().recheck();
       arrived(given);
     }
   }

@@ -1,14 +1,14 @@
 package io.lockstep.http.server;
 
-import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.RequestOutcome;
+import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Need;
-import io.lockstep.kv.command.ObjectKind;
-import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.command.Result;
+import io.lockstep.raft.MembershipChange;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * outcome. Contains no value, no header and no secret.
  */
 final class AuditRecord {
-  private static final int OBJECTS_MAX = 20;
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
   private static final int FIRST_ERROR = 400;
+  private static final int SERVER_ERROR = 500;
 
   private AuditRecord() {}
 
@@ -28,68 +28,97 @@ final class AuditRecord {
    * are always logged.
    *
    * @param status the HTTP status; 0 if the client disconnected before the response
-   * @param outcome the outcome that an error response reported; null if there was no error
+   * @param reported the outcome that an error response reported; null if it reported none
    */
-  static void write(Exchange exchange, int status, @Nullable RequestOutcome outcome) {
+  static void write(Exchange exchange, int status, @Nullable RequestOutcome reported) {
     AuditLog log = exchange.serverContext().audit();
     if (log == null) {
       return;
     }
-    List<Need> needs = exchange.access().needs();
+    RequestAccess access = exchange.access();
+    AuditObjects objects = new AuditObjects();
+    access.checks().forEach(check -> check.forEachNeed(objects::add));
     boolean refused = status == UNAUTHORIZED || status == FORBIDDEN;
-    boolean login = exchange.access().loginUser() != null;
-    if (refused || login || !needs.stream().allMatch(AuditRecord::reads)) {
-      log.write(line(exchange, needs, status, outcome));
+    if (refused || access.loginUser() != null || objects.hasChange()) {
+      JsonWriter json = begin(exchange);
+      writeChange(json, exchange, refused);
+      writeObjects(json, exchange, objects, refused);
+      end(json, exchange.record(), status, reported == null ? outcomeOf(status) : reported);
+      log.write(new String(json.array(), 0, json.size(), StandardCharsets.UTF_8));
     }
   }
 
-  private static String line(
-      Exchange exchange, List<Need> needs, int status, @Nullable RequestOutcome outcome) {
-    NodeInfo node = exchange.serverContext().nodeInfo();
+  private static JsonWriter begin(Exchange exchange) {
+    long wallMillis = exchange.serverContext().nodeInfo().wallMillis();
     JsonWriter json =
         new JsonWriter(256)
             .begin()
-            .field("at", Instant.ofEpochMilli(node.wallMillis()).toString())
+            .field("at", Instant.ofEpochMilli(wallMillis).toString())
             .field("user", exchange.access().user())
             .field("by", exchange.access().credential())
             .field("from", exchange.address())
-            .field("route", exchange.routeName());
+            .field("route", exchange.record().operation());
     String login = exchange.access().loginUser();
-    if (login != null) {
-      json.field("login", login);
-    }
-    json.name("objects").beginArray();
-    for (Need need : needs.subList(0, Math.min(needs.size(), OBJECTS_MAX))) {
-      AccessProblems.write(json, need);
-    }
-    json.endArray();
-    if (needs.size() > OBJECTS_MAX) {
-      json.field("more_objects", needs.size() - OBJECTS_MAX);
-    }
-    json.field("outcome", text(status, outcome))
-        .field("status", status)
-        .field("revision", node.revision())
-        .field("request_id", exchange.id())
-        .end();
-    return new String(json.array(), 0, json.size(), StandardCharsets.UTF_8);
+    return login == null ? json : json.field("login", login);
   }
 
-  private static boolean reads(Need need) {
-    return switch (need) {
-      case Need.OnName on -> on.verb() == Verb.READ;
-      case Need.OnRange on -> on.verb() == Verb.READ && on.on() != ObjectKind.BACKUP;
-      case Need.OnLease on -> on.verb() == Verb.READ;
-      case Need.OnlyNodes _ -> false;
-    };
+  private static void writeChange(JsonWriter json, Exchange exchange, boolean refused) {
+    MembershipChange membership = exchange.record().membershipChange();
+    Command command = lastCommand(exchange);
+    if (membership != null) {
+      AuditChanges.write(json, membership);
+    } else if (command != null) {
+      AuditChanges.write(json, command, !refused);
+    }
   }
 
-  private static String text(int status, @Nullable RequestOutcome outcome) {
-    if (outcome != null) {
-      return outcome.text();
+  /** Of a transaction that was executed, lists only the conditions and the steps that ran. */
+  private static void writeObjects(
+      JsonWriter json, Exchange exchange, AuditObjects requested, boolean refused) {
+    AppliedResult applied = exchange.record().applied();
+    Need lacking = exchange.access().lacking();
+    if (refused) {
+      requested.writeRefused(json, lacking);
+    } else if (lastCommand(exchange) instanceof Command.Txn txn
+        && applied != null
+        && applied.result() instanceof Result.TxnDone done) {
+      AuditObjects.ofExecuted(txn, done).write(json);
+      if (!txn.transaction().conditions().isEmpty()) {
+        json.field("branch", done.then() ? "then" : "else");
+      }
+    } else {
+      requested.write(json);
     }
-    if (status == 0) {
-      return RequestOutcome.UNKNOWN.text();
+  }
+
+  private static @Nullable Command lastCommand(Exchange exchange) {
+    for (AccessCheck check : exchange.access().checks().reversed()) {
+      if (check instanceof AccessCheck.ForCommand(Command command)) {
+        return command;
+      }
     }
-    return (status < FIRST_ERROR ? RequestOutcome.APPLIED : RequestOutcome.NOT_APPLIED).text();
+    return null;
+  }
+
+  private static void end(
+      JsonWriter json, RequestRecord request, int status, RequestOutcome outcome) {
+    json.field("outcome", outcome.text());
+    AppliedResult applied = request.applied();
+    if (applied != null && applied.replayed()) {
+      json.field("replayed", true);
+    }
+    json.field("status", status);
+    if (outcome != RequestOutcome.UNKNOWN) {
+      json.field("revision", request.revision());
+    }
+    json.field("request_id", request.id()).end();
+  }
+
+  /** The errors of etcd's API report no outcome, and a write that timed out may be applied. */
+  private static RequestOutcome outcomeOf(int status) {
+    if (status == 0 || status >= SERVER_ERROR) {
+      return RequestOutcome.UNKNOWN;
+    }
+    return status < FIRST_ERROR ? RequestOutcome.APPLIED : RequestOutcome.NOT_APPLIED;
   }
 }

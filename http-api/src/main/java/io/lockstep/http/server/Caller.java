@@ -17,13 +17,19 @@ record Caller(
   /** A client without credentials. */
   static final Caller ANONYMOUS = new Caller(Principal.ANONYMOUS, "none", null, Long.MAX_VALUE);
 
+  /**
+   * Stands for each refused token. No token has this id, so the client has no permissions, not even
+   * those of the user {@code anonymous}.
+   */
+  private static final Principal REFUSED = new Principal(Principal.ANONYMOUS.user(), "refused");
+
   /** A client with a token that this node does not know. */
   static final Caller UNKNOWN =
       refused("the token is unknown, revoked or expired: ask an administrator for a new one");
 
   /** A client whose token this node refuses for {@code reason}. */
   static Caller refused(String reason) {
-    return new Caller(Principal.ANONYMOUS, "unknown token", reason, Long.MAX_VALUE);
+    return new Caller(REFUSED, "unknown token", reason, Long.MAX_VALUE);
   }
 
   /** Whether the request has a token that this node does not know or refuses. */
@@ -38,7 +44,7 @@ record Caller(
 
   /** Whether the client has valid credentials. */
   boolean isAuthenticated() {
-    return !principal.equals(Principal.ANONYMOUS);
+    return !principal.equals(Principal.ANONYMOUS) && !hasUnknownToken();
   }
 
   static Caller of(Principal principal, String credential) {

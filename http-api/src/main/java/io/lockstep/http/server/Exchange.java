@@ -10,7 +10,6 @@ import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.request.Target;
-import io.lockstep.http.request.TraceParent;
 import io.lockstep.raft.bytes.Bytes;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.vertx.core.buffer.Buffer;
@@ -31,7 +30,6 @@ public final class Exchange {
   private static final long TIMEOUT_MILLIS_MIN = 100;
   private static final long TIMEOUT_MILLIS_MAX = 60_000;
   private static final long TIMEOUT_MILLIS_DEFAULT = 5_000;
-  private static final int SERVER_ERROR = 500;
   private static final int FIRST_BODY_BYTES_MAX = 16 << 10;
 
   /**
@@ -46,28 +44,16 @@ public final class Exchange {
   private final Connection connection;
   private final HttpLoop loop;
   private final ServerContext serverContext;
-  private final long startedNanos;
-  private final @Nullable String traceId;
-  private final String id;
-
-  /** When the last byte of the request arrived. */
-  private long arrivedNanos;
-
-  /** The wait that the client requested. It does not count when slow writes are logged. */
-  private long waitNanos;
-
+  private final RequestRecord record;
+  private final RequestAccess access;
   private @Nullable Target target;
   private @Nullable Query query;
-  private String route = "other";
   private boolean over;
+  private boolean waitsForClients;
   private long errorRevision;
   private int leaderLoad;
   private @Nullable Runnable onDisconnect;
   private @Nullable ErrorFormat errorFormat;
-  private final RequestAccess access;
-
-  /** The outcome that an error response has reported. */
-  private @Nullable RequestOutcome reported;
 
   Exchange(HttpServerRequest request, Connection connection, HttpLoop loop, ServerContext parts) {
     this.request = request;
@@ -76,14 +62,8 @@ public final class Exchange {
     this.connection = connection;
     this.loop = loop;
     this.serverContext = parts;
-    this.startedNanos = parts.nodeInfo().nanoTime();
-    this.arrivedNanos = startedNanos;
-    this.traceId =
-        request.getHeader(HeaderNames.TRACE_PARENT) == null
-            ? null
-            : TraceParent.traceId(request.headers().getAll(HeaderNames.TRACE_PARENT));
+    this.record = new RequestRecord(this, parts);
     this.access = new RequestAccess(this, parts.access());
-    this.id = RequestIds.of(request.getHeader(HeaderNames.REQUEST_ID), traceId, parts);
   }
 
   /** The request's method, in capitals. */
@@ -175,21 +155,20 @@ public final class Exchange {
     return host == null ? "" : host;
   }
 
-  /**
-   * Ends a waiting or streaming request, because the client has lost a permission. Has no effect on
-   * other requests, which get their result soon.
-   */
-  void revoke(Problem problem) {
+  /** The facts about this request that the logs and the metrics report. */
+  public RequestRecord record() {
+    return record;
+  }
+
+  /** Whether this request waits for something that may take long, such as a lock. */
+  boolean isWaiting() {
+    return waitsForClients || onDisconnect != null;
+  }
+
+  /** Runs {@code respond}, and then cancels the wait as if the client had disconnected. */
+  void cancel(Runnable respond) {
     Runnable action = onDisconnect;
-    if (over || action == null && !response.headWritten()) {
-      return;
-    }
-    if (response.headWritten()) {
-      connection.close();
-      return;
-    }
-    // The wait may have succeeded at the same moment.
-    problem(isRead() ? problem : problem.withOutcome(RequestOutcome.UNKNOWN));
+    respond.run();
     if (action != null) {
       action.run();
     }
@@ -202,12 +181,12 @@ public final class Exchange {
 
   /** The id of the request, which the response contains. */
   public String id() {
-    return id;
+    return record.id();
   }
 
   /** Sets the route name for metrics and the log. It must come from a small fixed set. */
   public void route(String name) {
-    route = name;
+    record.route(name);
   }
 
   /** The time at which the request times out, extended by {@code waitMillis}. */
@@ -217,13 +196,17 @@ public final class Exchange {
         text == null
             ? TIMEOUT_MILLIS_DEFAULT
             : Durations.millis("Request-Timeout", text, TIMEOUT_MILLIS_MIN, TIMEOUT_MILLIS_MAX);
-    waitNanos = TimeUnit.MILLISECONDS.toNanos(waitMillis);
-    return startedNanos + TimeUnit.MILLISECONDS.toNanos(millis) + waitNanos;
+    record.waitsFor(TimeUnit.MILLISECONDS.toNanos(waitMillis));
+    return record.startedNanos() + TimeUnit.MILLISECONDS.toNanos(millis + waitMillis);
   }
 
-  /** Marks this request as waiting for other clients, so that it is never logged as slow. */
+  /**
+   * Marks this request as waiting for other clients. It is then never logged as slow, and it ends
+   * if the client loses a permission.
+   */
   public void waitForClients() {
-    waitNanos = Long.MAX_VALUE / 2;
+    waitsForClients = true;
+    record.waitsFor(Long.MAX_VALUE / 2);
   }
 
   /** Whether the response is complete, or the client has disconnected. */
@@ -231,19 +214,27 @@ public final class Exchange {
     return over;
   }
 
-  /** Runs {@code action} if the client disconnects before the response is complete. */
+  /**
+   * Runs {@code action} if the client disconnects or loses a permission before the response is
+   * complete.
+   */
   public void onDisconnect(Runnable action) {
     onDisconnect = action;
   }
 
-  /** Runs a step of this request. If it throws, responds with an error. */
+  /**
+   * Runs a step of this request. If it throws, responds with an error. Ends a waiting or streaming
+   * request instead, if its client has lost a permission.
+   */
   public void run(Runnable step) {
     try {
-      step.run();
+      if (access.recheck()) {
+        step.run();
+      }
     } catch (ProblemException e) {
       problem(e.problem());
     } catch (RuntimeException e) {
-      loop.log().bug(logLabel(), e, serverContext.nodeInfo().nanoTime());
+      record.bug(e);
       writeProblem(
           Problem.of(
                   ProblemCode.INTERNAL,
@@ -301,9 +292,9 @@ public final class Exchange {
     }
   }
 
-  /** Records that the whole body has arrived. The time of a slow write counts from here. */
+  /** Records that the whole body has arrived. */
   void bodyRead() {
-    arrivedNanos = serverContext.nodeInfo().nanoTime();
+    record.bodyRead();
   }
 
   /** Throws if the request has a body. */
@@ -455,9 +446,8 @@ public final class Exchange {
 
   /** Responds with an error, and logs it if it is the server's fault. */
   public void problem(Problem problem) {
-    if (!over && problem.status() >= SERVER_ERROR) {
-      long now = serverContext.nodeInfo().nanoTime();
-      loop.log().failed(logLabel(), problem, now - startedNanos, now);
+    if (!over) {
+      record.failed(problem);
     }
     writeProblem(problem);
   }
@@ -470,13 +460,13 @@ public final class Exchange {
       connection.close();
       return;
     }
-    reported = problem.outcome();
+    record.reported(problem.outcome());
     long revision = errorRevision == 0 ? serverContext.nodeInfo().revision() : errorRevision;
     JsonWriter json = json();
     ErrorFormat format = errorFormat;
     int status = problem.status();
     if (format == null) {
-      problem.write(json, id, revision, serverContext.nodeInfo().leader());
+      problem.write(json, id(), revision, serverContext.nodeInfo().leader());
     } else {
       status = format.write(json, problem);
     }
@@ -507,9 +497,7 @@ public final class Exchange {
    * @param operation the operation and its effect
    */
   public void audit(String operation) {
-    String by =
-        client() instanceof ClientIdentity.Known known ? " by=\"" + known.owner() + '"' : "";
-    loop.log().audit(logLabel(), operation + by);
+    record.audit(operation);
   }
 
   /** Responds with an error and closes the connection. The rest of the request is ignored. */
@@ -534,7 +522,7 @@ public final class Exchange {
   void disconnected() {
     if (!over) {
       over = true;
-      AuditRecord.write(this, 0, reported);
+      record.disconnected();
       Runnable action = onDisconnect;
       onDisconnect = null;
       if (action != null) {
@@ -544,6 +532,7 @@ public final class Exchange {
   }
 
   private void setHeaders(int status, long revision, @Nullable CharSequence contentType) {
+    record.revision(revision);
     response.setStatusCode(status);
     if (contentType != null) {
       response.putHeader(HttpHeaders.CONTENT_TYPE, contentType);
@@ -555,7 +544,7 @@ public final class Exchange {
         .putHeader(HeaderNames.REVISION, Long.toString(revision))
         .putHeader(HeaderNames.LEADER, nodeInfo.leader())
         .putHeader(HeaderNames.NODE, nodeInfo.node())
-        .putHeader(HeaderNames.REQUEST_ID, id);
+        .putHeader(HeaderNames.REQUEST_ID, id());
   }
 
   private void complete(int status) {
@@ -563,28 +552,7 @@ public final class Exchange {
     onDisconnect = null;
     long now = serverContext.nodeInfo().nanoTime();
     connection.end(this, now);
-    serverContext.listener().answered(route, status, now - startedNanos);
-    logIfSlow(status, now);
-    AuditRecord.write(this, status, reported);
-  }
-
-  /** The name of the route in metrics and in the log. */
-  String routeName() {
-    return route;
-  }
-
-  private RequestLog.Label logLabel() {
-    return new RequestLog.Label(route, id, traceId);
-  }
-
-  /** Logs a write that took too long. Skips reads, because large reads and streams take long. */
-  private void logIfSlow(int status, long nowNanos) {
-    long nanos = nowNanos - arrivedNanos - waitNanos;
-    long limit = TimeUnit.MILLISECONDS.toNanos(loop.options().times().slowWriteMillis());
-    if (nanos > limit && status < SERVER_ERROR && !isRead()) {
-      String timing = response.headers().get(HeaderNames.SERVER_TIMING);
-      loop.log().slow(logLabel(), status, timing, nowNanos - startedNanos, nowNanos);
-    }
+    record.answered(status, now);
   }
 
   /** Whether the method is GET or HEAD, which change nothing. */

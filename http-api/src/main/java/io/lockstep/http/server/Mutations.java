@@ -65,6 +65,7 @@ public final class Mutations {
       case SubmissionResult.Done(AppliedResult applied, Timing timing) -> {
         exchange.with(HeaderNames.SERVER_TIMING, ServerTiming.of(timing));
         exchange.errorRevision(applied.revision());
+        exchange.record().applied(applied);
         exchange.leaderLoad(LeaseFields.leaderLoadOf(timing));
         if (applied.replayed()) {
           exchange.with(HeaderNames.IDEMPOTENCY_REPLAYED, HeaderNames.TRUE);
@@ -99,7 +100,8 @@ public final class Mutations {
   }
 
   private static boolean hasIdempotencyKey(Exchange exchange) {
-    return exchange.header(HeaderNames.IDEMPOTENCY_KEY) != null;
+    return exchange.header(HeaderNames.IDEMPOTENCY_KEY) != null
+        && !exchange.access().isKeyIgnored();
   }
 
   /** Responds with the reason why a command was refused. */

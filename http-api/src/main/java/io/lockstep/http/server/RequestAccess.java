@@ -1,10 +1,13 @@
 package io.lockstep.http.server;
 
 import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.access.AccessTable;
 import io.lockstep.kv.apply.Authorization;
-import io.lockstep.kv.apply.Needs;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
@@ -26,6 +29,14 @@ public final class RequestAccess {
   private @Nullable Need lacking;
   private boolean needsToken;
   private boolean allowed;
+  private boolean keyIgnored;
+  private boolean revoked;
+
+  /** The response, once it has begun as a stream. */
+  private @Nullable ResponseStream stream;
+
+  /** The users and roles with which {@link #recheck} last passed all checks; null for none. */
+  private @Nullable AccessTable checkedWith;
 
   /**
    * Creates the access state of one request.
@@ -65,7 +76,13 @@ public final class RequestAccess {
   public Request request(@Nullable RequestKey key, Command command) {
     // Use the current user: the client may have been identified again since the key was read.
     RequestKey own = key == null ? null : new RequestKey(user(), key.text(), key.fingerprint());
-    return new Request(caller().principal().text(), own, command);
+    keyIgnored = own != null && control().ignoresKey(exchange, own);
+    return new Request(caller().principal().text(), keyIgnored ? null : own, command);
+  }
+
+  /** Whether {@link #request} left out the idempotency key, so that no answer is stored. */
+  boolean isKeyIgnored() {
+    return keyIgnored;
   }
 
   /** Runs {@code then} if the client may submit {@code command}. May run it asynchronously. */
@@ -76,6 +93,16 @@ public final class RequestAccess {
   /** Runs {@code then} if the client has the permission {@code need}. May run it asynchronously. */
   public void whenAllowed(Need need, Runnable then) {
     control().whenAllowed(exchange, new AccessCheck.ForNeed(need), then);
+  }
+
+  /** Runs {@code then} if the client may poll a ticket for {@code locks}. May run it later. */
+  public void whenAllowedToPoll(List<LockName> locks, Runnable then) {
+    AccessCheck check = new AccessCheck.ForTicket(locks);
+    if (checks.contains(check)) {
+      then.run(); // The request has passed this check, and recheck repeats it.
+    } else {
+      control().whenAllowed(exchange, check, then);
+    }
   }
 
   /**
@@ -125,7 +152,8 @@ public final class RequestAccess {
    * If so, {@link #recheck} ends the request when the token or the user is no longer valid.
    */
   boolean replacesCertificate() {
-    needsToken = control != null && caller().isAuthenticated() && control.isKnown(exchange);
+    needsToken =
+        control != null && caller().isAuthenticated() && control.isKnown(exchange, control.view());
     return needsToken;
   }
 
@@ -144,8 +172,7 @@ public final class RequestAccess {
    * only its own data.
    */
   public void requireKnown(KvView view) {
-    control().requireKnown(exchange, view);
-    allowed = true;
+    control().require(exchange, view, new AccessCheck.ForAnyUser());
   }
 
   /**
@@ -162,31 +189,26 @@ public final class RequestAccess {
     checks.add(check);
   }
 
-  /** Records for the audit log that {@code check} ends the request for lack of {@code missing}. */
-  void refused(AccessCheck check, Need missing) {
+  /**
+   * Records for the audit log that {@code check} ends the request.
+   *
+   * @param missing null if the client lacks no permission, but is not known
+   */
+  void refused(AccessCheck check, @Nullable Need missing) {
     lacking = missing;
     if (!checks.contains(check)) {
       checks.add(check);
     }
   }
 
-  /**
-   * All permissions that the request has needed so far. A refused one comes first, because an audit
-   * line lists only the first few.
-   */
-  List<Need> needs() {
-    List<Need> needs = new ArrayList<>();
-    for (AccessCheck check : checks) {
-      switch (check) {
-        case AccessCheck.ForNeed(Need need) -> needs.add(need);
-        case AccessCheck.ForCommand(Command command) -> Needs.of(command, needs::add);
-      }
-    }
-    if (lacking != null) {
-      needs.remove(lacking);
-      needs.addFirst(lacking);
-    }
-    return needs;
+  /** The checks that the request has passed or failed so far. */
+  List<AccessCheck> checks() {
+    return checks;
+  }
+
+  /** The permission for which the request was refused; null for none. */
+  @Nullable Need lacking() {
+    return lacking;
   }
 
   /** Records that every client may make this request. */
@@ -204,18 +226,60 @@ public final class RequestAccess {
         !success || allowed || !isEnforced(), "permissions are checked before a response");
   }
 
-  /** Ends a waiting or streaming request if the client has lost a required permission. */
-  void recheck() {
-    if (needsToken && !control().isKnown(exchange)) {
-      exchange.revoke(AccessControl.unauthenticated(exchange));
-      return;
+  /** Records that the response has begun as a stream. */
+  void streamsTo(ResponseStream begun) {
+    stream = begun;
+  }
+
+  /**
+   * Ends a waiting or streaming request, and returns false, if the client has lost its token or a
+   * required permission. Other requests continue, because they get their result soon.
+   *
+   * <p>Call this after reading the state and before sending it. The check then sees each revocation
+   * that the log has before that state.
+   */
+  boolean recheck() {
+    if (control == null || exchange.isOver() || stream == null && !exchange.isWaiting()) {
+      return true;
     }
-    for (AccessCheck check : checks) {
-      Problem refusal = control().refusal(exchange, check);
-      if (refusal != null) {
-        exchange.revoke(refusal);
-        return;
+    Problem refusal = revoked ? null : refusal(control.view());
+    if (refusal != null) {
+      revoked = true;
+      if (stream != null) {
+        stream.deny(refusal);
+      } else {
+        // The wait may have succeeded at the same moment.
+        Problem problem = exchange.isRead() ? refusal : refusal.withOutcome(RequestOutcome.UNKNOWN);
+        exchange.cancel(() -> exchange.problem(problem));
       }
     }
+    return !revoked;
+  }
+
+  /** The error if {@code view} refuses the client; null if it does not. */
+  private @Nullable Problem refusal(KvView view) {
+    if (view.access().mode() != AuthMode.ENFORCE && !needsToken) {
+      return null;
+    }
+    if (view.access() == checkedWith && control().tokenRefusal(exchange, view) == null) {
+      return null;
+    }
+    if (caller != null && !caller.isAuthenticated()) {
+      identifyAgain();
+    }
+    if (needsToken && !control().isKnown(exchange, view)) {
+      return control().unauthenticated(exchange, view);
+    }
+    boolean needsLease = false;
+    for (AccessCheck check : checks) {
+      Problem refusal = control().refusal(exchange, view, check);
+      if (refusal != null) {
+        return refusal;
+      }
+      needsLease |= check instanceof AccessCheck.ForNeed(Need.OnLease _);
+    }
+    // The right to watch a lease also depends on the lease, so the next call must check it again.
+    checkedWith = needsLease ? null : view.access();
+    return null;
   }
 }

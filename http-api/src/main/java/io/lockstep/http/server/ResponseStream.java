@@ -1,13 +1,17 @@
 package io.lockstep.http.server;
 
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.Problem;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A streamed response. It pauses when the client leaves too much unread, and continues when there
- * is room again. Owned by the exchange's loop.
+ * is room again. It checks the client's permissions before each write. Owned by the exchange's
+ * loop.
  */
 public final class ResponseStream {
   private final Exchange exchange;
@@ -25,6 +29,17 @@ public final class ResponseStream {
   private Runnable beforeEarlyEnd = () -> {};
   private boolean retainsState;
   private int status;
+
+  /** Writes the last frame for a client that has lost a permission; null if there is none. */
+  private @Nullable BiConsumer<JsonWriter, Problem> deniedFrame;
+
+  private boolean denied;
+
+  /** Whether the data of the next write is a piece of a longer frame. */
+  private boolean writesPieces;
+
+  /** Whether the client has received only a part of a frame. */
+  private boolean insideFrame;
 
   /**
    * Creates a stream.
@@ -46,6 +61,26 @@ public final class ResponseStream {
       response.writeHead();
     }
     exchange.loop().addStream(this);
+    exchange.access().streamsTo(this);
+  }
+
+  /**
+   * Sets the writer of the last frame, which tells a client that it has lost its token or a
+   * permission. Without one, the connection is closed, so that the response is incomplete.
+   */
+  public void onDenied(BiConsumer<JsonWriter, Problem> frame) {
+    deniedFrame = frame;
+  }
+
+  /** Declares that the following writes are the pieces of one frame. */
+  public void beginPieces() {
+    writesPieces = true;
+  }
+
+  /** Declares that the last piece of the frame was written. */
+  public void endPieces() {
+    writesPieces = false;
+    insideFrame &= denied;
   }
 
   /**
@@ -56,24 +91,31 @@ public final class ResponseStream {
     if (!paused && !exchange.isOver()) {
       paused = !exchange.unsent().hasRoom(exchange.loop().options().sizes().streamBytesMax());
     }
-    return paused || exchange.isOver();
+    return paused || denied || exchange.isOver();
   }
 
-  /** Sends a copy of {@code text}. */
-  public void write(JsonWriter text) {
-    if (!exchange.isOver() && text.size() > 0) {
+  /** Sends a copy of {@code text}. Returns false if the stream takes no more data. */
+  public boolean write(JsonWriter text) {
+    boolean isOpen = isOpen();
+    if (isOpen && text.size() > 0) {
       write(Buffer.buffer(text.size()).appendBytes(text.array(), 0, text.size()));
     }
+    return isOpen;
   }
 
   /** Sends a copy of {@code bytes}. */
   public void write(byte[] bytes) {
-    if (!exchange.isOver()) {
+    if (isOpen()) {
       write(Buffer.buffer(bytes));
     }
   }
 
+  private boolean isOpen() {
+    return !exchange.isOver() && exchange.access().recheck();
+  }
+
   private void write(Buffer buffer) {
+    insideFrame = writesPieces;
     exchange.unsent().add(buffer.length(), response.write(buffer), this::sent);
   }
 
@@ -91,7 +133,37 @@ public final class ResponseStream {
 
   /** Ends the response. */
   public void end() {
-    exchange.endStream(status);
+    if (denied) {
+      exchange.onDisconnect(() -> {}); // The writer has finished, so there is nothing to cancel.
+    } else {
+      exchange.endStream(status);
+    }
+  }
+
+  /**
+   * Sends no more data, because the client has lost its token or a permission. Ends the response in
+   * a separate task, because this may be called while the writer is in the middle of its work.
+   */
+  void deny(Problem reason) {
+    denied = true;
+    exchange
+        .loop()
+        .context()
+        .runOnContext(_ -> exchange.loop().attempt("ending a stream", () -> endDenied(reason)));
+  }
+
+  private void endDenied(Problem reason) {
+    if (exchange.isOver()) {
+      return;
+    }
+    if (deniedFrame == null || insideFrame) {
+      exchange.cut();
+      return;
+    }
+    JsonWriter text = exchange.json();
+    deniedFrame.accept(text, reason);
+    write(Buffer.buffer(text.toArray()));
+    exchange.cancel(() -> exchange.endStream(status));
   }
 
   /**

@@ -24,6 +24,7 @@ final class HttpWatchOutput implements WatchOutput {
 
   @Override
   public void begin(WatchFormat format, long revision) {
+    out.onDenied((text, reason) -> WatchFrameWriter.denied(text, format, reason));
     out.begin(
         200,
         revision,
@@ -51,6 +52,16 @@ final class HttpWatchOutput implements WatchOutput {
   @Override
   public void write(byte[] bytes) {
     out.write(bytes);
+  }
+
+  @Override
+  public void hold() {
+    out.beginPieces();
+  }
+
+  @Override
+  public void release() {
+    out.endPieces();
   }
 
   @Override

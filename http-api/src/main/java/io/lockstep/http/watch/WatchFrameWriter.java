@@ -1,7 +1,9 @@
 package io.lockstep.http.watch;
 
+import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
+import io.lockstep.http.request.Problem;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockMode;
@@ -79,6 +81,13 @@ final class WatchFrameWriter {
   static void diverged(JsonWriter out, WatchFormat format, long retryMillis) {
     begin(out, format, "diverged", 0);
     out.field("code", "diverged").field("retry_ms", retryMillis);
+    end(out, format);
+  }
+
+  /** Reports that the client has lost its token or a permission. The stream ends. */
+  static void denied(JsonWriter out, WatchFormat format, Problem reason) {
+    begin(out, format, "denied", 0);
+    AccessProblems.writeDenial(out, reason);
     end(out, format);
   }
 

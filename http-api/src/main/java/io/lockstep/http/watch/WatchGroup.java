@@ -132,11 +132,13 @@ final class WatchGroup implements ProgressStream {
     @Override
     public void hold() {
       frameOwner = this;
+      out.hold();
     }
 
     @Override
     public void release() {
       frameOwner = null;
+      out.release();
       drained();
     }
 
