@@ -2,7 +2,6 @@ package io.lockstep.http.server;
 
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.request.Problems;
 import io.lockstep.raft.bytes.Bytes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -11,11 +10,15 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Reads the body of one request into memory. Enforces a size limit and a timeout. */
+/**
+ * Reads the body of one request into memory. Enforces a size limit, a timeout, and the limit of
+ * {@link RequestMemory}.
+ */
 final class BodyReader {
   private static final byte[] EMPTY = new byte[0];
 
   private final Exchange exchange;
+  private final RequestMemory memory;
   private final int bytesMax;
   private final ProblemCode tooLargeCode;
   private final Consumer<Bytes> whenRead;
@@ -33,6 +36,7 @@ final class BodyReader {
       long nowNanos,
       Consumer<Bytes> whenRead) {
     this.exchange = exchange;
+    this.memory = exchange.serverContext().requestMemory();
     this.bytesMax = bytesMax;
     this.tooLargeCode = tooLargeCode;
     this.whenRead = whenRead;
@@ -47,7 +51,10 @@ final class BodyReader {
     request.handler(this::chunk).endHandler(nothing -> end()).exceptionHandler(e -> failed());
   }
 
-  /** Refuses the request if its body takes too long. Returns whether this reader is done. */
+  /**
+   * Refuses the request if its body takes too long. Returns whether this reader is done, and holds
+   * no memory.
+   */
   boolean expireAt(long nowNanos) {
     long millis = exchange.loop().options().times().bodyMillisMax();
     if (!done && exchange.isOver()) {
@@ -57,7 +64,7 @@ final class BodyReader {
           Problem.of(ProblemCode.BODY_TIMEOUT, "the body did not arrive within " + millis + " ms")
               .with("limit", millis));
     }
-    return done;
+    return done && !memory.sweep(exchange);
   }
 
   private void chunk(Buffer chunk) {
@@ -72,12 +79,8 @@ final class BodyReader {
     if (array.length - size < length) {
       int wanted = Math.max(size + length, Math.max(array.length * 2, sizeHint));
       int grown = Math.min(bytesMax, wanted);
-      if (!reserve(grown - array.length)) {
-        refuse(
-            Problem.of(
-                    ProblemCode.OVERLOADED,
-                    "this node is reading too many request bodies: retry later")
-                .retryAfter(Problems.jittered()));
+      if (!memory.reserve(exchange, grown)) {
+        refuse(RequestMemory.exhausted());
         return;
       }
       array = Arrays.copyOf(array, grown);
@@ -89,11 +92,16 @@ final class BodyReader {
   private void end() {
     if (!done) {
       done = true;
-      byte[] body = size == array.length ? array : Arrays.copyOf(array, size);
-      release(array.length);
+      Bytes body = Bytes.wrap(size == array.length ? array : Arrays.copyOf(array, size));
       array = EMPTY;
       exchange.bodyRead();
-      exchange.run(() -> whenRead.accept(Bytes.wrap(body)));
+      boolean isValue = tooLargeCode == ProblemCode.VALUE_TOO_LARGE;
+      long needed = isValue ? RequestMemory.ofValue(body) : RequestMemory.ofJson(body);
+      if (memory.reserve(exchange, needed)) {
+        exchange.run(() -> whenRead.accept(body));
+      } else {
+        exchange.problem(RequestMemory.exhausted());
+      }
     }
   }
 
@@ -114,16 +122,7 @@ final class BodyReader {
   /** Ignores the rest of the body, and releases its memory. */
   private void discard() {
     done = true;
-    release(array.length);
     array = EMPTY;
-  }
-
-  /** Reserves memory for the body. Returns false if the loop's budget for bodies is used up. */
-  private boolean reserve(int bytes) {
-    return exchange.loop().reserveBodyBytes(bytes);
-  }
-
-  private void release(int bytes) {
-    exchange.loop().releaseBodyBytes(bytes);
+    memory.release(exchange);
   }
 }

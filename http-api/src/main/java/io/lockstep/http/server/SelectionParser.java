@@ -27,6 +27,9 @@ public final class SelectionParser {
    * @param field the parameter or field that contained the kind
    */
   public static Selection of(@Nullable String kind, Bytes name, boolean prefix, String field) {
+    if (prefix) {
+      Keys.requirePrefix(name);
+    }
     if (kind == null || kind.equals(KEY)) {
       if (!prefix) {
         Keys.require(name);

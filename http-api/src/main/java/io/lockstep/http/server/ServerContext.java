@@ -31,32 +31,6 @@ public record ServerContext(
     @Nullable AuditLog audit,
     boolean forAdministrator) {
 
-  /** Creates a context with the default limit for large requests. */
-  public ServerContext(
-      NodeInfo nodeInfo,
-      RequestListener listener,
-      String idPrefix,
-      AtomicLong ids,
-      UnsentLimit unsent,
-      RetainedStateLimit retainedStates,
-      @Nullable ClientPortTls tls,
-      @Nullable AccessControl access,
-      @Nullable AuditLog audit,
-      boolean forAdministrator) {
-    this(
-        nodeInfo,
-        listener,
-        idPrefix,
-        ids,
-        unsent,
-        new RequestMemory(HttpOptions.Sizes.DEFAULT.bodiesBytesMax()),
-        retainedStates,
-        tls,
-        access,
-        audit,
-        forAdministrator);
-  }
-
   /** A copy for the admin socket, which has no TLS and treats every client as an administrator. */
   public ServerContext atAdminSocket() {
     return new ServerContext(
