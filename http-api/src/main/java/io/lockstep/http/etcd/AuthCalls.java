@@ -145,7 +145,7 @@ final class AuthCalls {
             return;
           }
           call.submit(
-              new Command.ChangeAccess(view.access().version(), change),
+              new Command.ChangeAccess(view.access().condition(view.level()), change),
               Result.AccessChanged.class,
               (revision, result) -> call.answerHeader(revision),
               error -> retry.onError(error, () -> attempt(call, decide, retry)));

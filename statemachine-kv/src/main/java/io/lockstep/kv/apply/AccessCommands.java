@@ -18,6 +18,7 @@ import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Failure.ReservedName;
 import io.lockstep.kv.command.Failure.TooManyAccessNames;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.Result;
@@ -44,7 +45,7 @@ final class AccessCommands {
       return new LevelTooLow(LEVEL);
     }
     AccessTable table = draft.access.table();
-    if (command.ifVersion() != 0 && command.ifVersion() != table.version()) {
+    if (command.ifVersion() != 0 && command.ifVersion() != table.condition(draft.level)) {
       return new AccessHasChanged();
     }
     return switch (command.change()) {
@@ -137,12 +138,28 @@ final class AccessCommands {
         tokens.add(token);
       }
     }
+    long until = add.ttlMillis() == 0 ? AccessToken.FOREVER : draft.now + add.ttlMillis();
+    AccessToken added = new AccessToken(add.id(), add.label(), add.hash(), add.roles(), until);
+    boolean isLogin = draft.level >= Level.THIRD && added.isLogin();
+    AccessToken replaced = isLogin ? AccessToken.replacedByLogin(tokens) : null;
+    if (replaced != null) {
+      tokens.remove(replaced);
+    }
     if (tokens.size() >= AccessToken.TOKENS_MAX) {
       return new TooManyAccessNames(AccessToken.TOKENS_MAX);
     }
-    long until = add.ttlMillis() == 0 ? AccessToken.FOREVER : draft.now + add.ttlMillis();
-    tokens.add(new AccessToken(add.id(), add.label(), add.hash(), add.roles(), until));
-    return store(draft, new User(user.name(), user.roles(), user.password(), tokens), true);
+    tokens.add(added);
+    User changed = new User(user.name(), user.roles(), user.password(), tokens);
+    return isLogin ? storeLogin(draft, changed) : store(draft, changed, true);
+  }
+
+  /**
+   * Ignores the quota, because a client must log in before it can delete anything. Keeps the
+   * version, so that logins conflict neither with each other nor with changes by administrators.
+   */
+  private static Result storeLogin(Draft draft, User user) {
+    AccessTable table = draft.access.table();
+    return changed(draft, table.with(user, table.version()), true);
   }
 
   private static Result remove(Draft draft, String name, String id) {
