@@ -29,7 +29,9 @@ import picocli.CommandLine.Parameters;
       "Exit status: 0 done; 2 wrong options; 71 the backup or the directory cannot be used."
     })
 public final class RestoreCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "FILE", description = "The backup, from GET /v1/backup.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The backup, from GET /v1/backup. It may be compressed with gzip.")
   private String file = "";
 
   @Option(

@@ -8,8 +8,6 @@ import io.lockstep.ops.config.StartupException;
 import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.spi.SnapshotSource;
 import io.lockstep.raft.spi.UnreadableSnapshotException;
-import io.lockstep.raft.storage.Disk;
-import io.lockstep.raft.storage.LocalSnapshotDirectory;
 import io.lockstep.raft.storage.SnapshotFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,15 +17,21 @@ import java.nio.file.Path;
 public final class BackupReader {
   private BackupReader() {}
 
-  /** Reads a backup. Refuses a file that is incomplete, damaged or of another format. */
+  /**
+   * Reads a backup, which may be compressed with gzip. Refuses a file that is incomplete, damaged
+   * or of another format.
+   */
   public static RecoveredState read(Path file) throws StartupException {
-    Path parent = file.toAbsolutePath().getParent();
-    if (!Files.isRegularFile(file) || parent == null) {
+    if (Files.notExists(file)) {
       throw new StartupException(ExitCode.USAGE, "there is no file " + file);
     }
-    LocalSnapshotDirectory directory = new LocalSnapshotDirectory(parent, Disk.LOCAL);
-    String name = file.toAbsolutePath().getFileName().toString();
-    try (SnapshotSource source = SnapshotFiles.read(directory, name)) {
+    if (Files.isDirectory(file)) {
+      throw new StartupException(
+          ExitCode.USAGE,
+          file
+              + " is a folder. Name a backup file, or use 'lockstep recover' for a data directory");
+    }
+    try (SnapshotSource source = SnapshotFiles.read(BackupFile.open(file), file.toString())) {
       State state = KvSnapshot.read(source);
       if (source.next() != null) {
         throw UnreadableSnapshotException.damaged(file + " has data after the end of the backup");

@@ -35,13 +35,15 @@ final class SnapshotFileReader implements SnapshotSource {
   private boolean ended;
 
   /**
-   * Opens a file and reads its header. If the file is damaged, {@code advice} is appended to the
-   * exception message.
+   * Reads the header. The reader closes the file, also if this fails.
+   *
+   * @param path names the file in messages
+   * @param advice ends the message about a damaged file
    */
-  SnapshotFileReader(SnapshotDirectory directory, String name, String advice) throws IOException {
-    this.path = directory.describe(name);
+  SnapshotFileReader(ReadableFile file, String path, String advice) throws IOException {
+    this.path = path;
     this.advice = advice;
-    this.file = directory.open(name);
+    this.file = file;
     try {
       this.meta = readHeader();
     } catch (Malformed e) {

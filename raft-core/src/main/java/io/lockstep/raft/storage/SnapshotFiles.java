@@ -11,8 +11,10 @@ import io.lockstep.raft.spi.SnapshotStore;
 import io.lockstep.raft.spi.StateSnapshot;
 import io.lockstep.raft.spi.UnreadableSnapshotException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
@@ -106,12 +108,29 @@ public final class SnapshotFiles implements SnapshotStore {
    * the digest is checked at its end.
    */
   public static SnapshotSource read(SnapshotDirectory directory, String name) throws IOException {
-    return new SnapshotFileReader(directory, name, "");
+    return read(directory.open(name), directory.describe(name));
+  }
+
+  /**
+   * As {@link #read(SnapshotDirectory, String)}, for an open file. Closing the result closes it.
+   */
+  public static SnapshotSource read(SnapshotDirectory.ReadableFile file, String path)
+      throws IOException {
+    return new SnapshotFileReader(file, path, "");
+  }
+
+  /** Whether these first bytes of a file are those of a snapshot, or a part of them. */
+  public static boolean beginsLikeSnapshot(byte[] start) {
+    byte[] magic = ByteBuffer.allocate(Integer.BYTES).putInt(SnapshotFormat.MAGIC).array();
+    int length = Math.min(start.length, magic.length);
+    return length > 0 && Arrays.equals(start, 0, length, magic, 0, length);
   }
 
   private SnapshotFileReader reader(String name) throws IOException {
     return new SnapshotFileReader(
-        directory, name, "; the file stays for inspection until there is a newer snapshot");
+        directory.open(name),
+        directory.describe(name),
+        "; the file stays for inspection until there is a newer snapshot");
   }
 
   @Override
