@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.ops.config.ExitCode;
+import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.CertificateName;
 import io.lockstep.raft.tls.TlsIdentity;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +69,17 @@ class CertsCommandTest {
     succeeds("user alice --ca @ca --out @alice");
     assertEquals(
         "urn:lockstep:prod:user:alice", TlsIdentity.load(directory.resolve("alice")).name().uri());
+  }
+
+  @Test
+  void expiredCaAndFileAsOutputFolderAreRefused() throws Exception {
+    Clock past = Clock.offset(Clock.systemUTC(), Duration.ofDays(-4_000));
+    CertificateAuthority.create(directory.resolve("old"), "prod", past);
+    Run expired = certs("node n1 --ca @old --out @n1");
+    assertEquals(74, expired.status());
+    assertTrue(expired.err().contains("old expired on 20"), expired.err());
+    Run file = certs("node n1 --ca @ca --out @ca/ca.crt --renew");
+    assertTrue(file.err().contains("ca.crt is a file. Name a folder"), file.err());
   }
 
   @Test

@@ -1,7 +1,11 @@
 package io.lockstep.http.server;
 
 import io.lockstep.raft.tls.CertificateName;
+import io.lockstep.raft.tls.TlsIdentity;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
+import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
@@ -58,16 +62,22 @@ final class ClientCertificateVerifier {
       return refused(
           owner, "is not valid before " + validFrom + ", and this node's clock shows " + now, name);
     }
-    boolean ofCluster = isTrusted(clusterAuthorities, chain);
-    if (ofCluster && name != null && name.cluster().equals(cluster)) {
+    CertificateException byCluster = rejection(clusterAuthorities, chain);
+    if (byCluster == null && name != null && name.cluster().equals(cluster)) {
       return new ClientIdentity.Known(name.name(), name.kind() == CertificateName.Kind.NODE);
     }
-    if (clientAuthorities != null && isTrusted(clientAuthorities, chain)) {
-      // Only the cluster's CA can name members, so this certificate always identifies a user.
-      return new ClientIdentity.Known(commonName(certificate), false);
+    CertificateException byClients = null;
+    if (clientAuthorities != null) {
+      byClients = rejection(clientAuthorities, chain);
+      if (byClients == null) {
+        // Only the cluster's CA can name members, so this certificate always identifies a user.
+        return new ClientIdentity.Known(commonName(certificate), false);
+      }
     }
-    if (!ofCluster) {
-      return refused(owner, "was issued by a CA that this node does not trust", name);
+    if (byCluster != null) {
+      CertificateException rejected =
+          byClients != null && isUnknownIssuer(byCluster) ? byClients : byCluster;
+      return refused(owner, cause(chain, rejected, now), name);
     }
     if (name == null) {
       return refused(owner, "does not name a user or member of a Lockstep cluster", null);
@@ -88,13 +98,37 @@ final class ClientCertificateVerifier {
             + " --ca CA --out DIR");
   }
 
-  private static boolean isTrusted(X509TrustManager authorities, X509Certificate[] chain) {
+  /** Returns null if the CAs accept the chain. */
+  private static @Nullable CertificateException rejection(
+      X509TrustManager authorities, X509Certificate[] chain) {
     try {
       authorities.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
-      return true;
+      return null;
     } catch (CertificateException untrusted) {
-      return false;
+      return untrusted;
     }
+  }
+
+  private static boolean isUnknownIssuer(CertificateException rejected) {
+    return rejected.getCause() instanceof CertPathBuilderException
+        || (rejected.getCause() instanceof CertPathValidatorException invalid
+            && invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR);
+  }
+
+  /** Says why the CAs have rejected a certificate that has not expired itself. */
+  private static String cause(X509Certificate[] chain, CertificateException rejected, Instant now) {
+    for (X509Certificate authority : chain) {
+      Instant until = authority.getNotAfter().toInstant();
+      if (now.isAfter(until)) {
+        return "depends on the CA '" + commonName(authority) + "', which expired at " + until;
+      }
+    }
+    if (isUnknownIssuer(rejected)) {
+      return "was issued by a CA that this node does not trust: "
+          + TlsIdentity.quoted(chain[0].getIssuerX500Principal())
+          + ". If that is an intermediate CA, send its certificate too";
+    }
+    return "is not accepted: " + printable(String.valueOf(rejected.getMessage()));
   }
 
   private static String principal(CertificateName name) {
@@ -117,6 +151,10 @@ final class ClientCertificateVerifier {
     } catch (InvalidNameException unreadable) {
       found = subject;
     }
-    return found.replaceAll("[^\\P{C}]", "?");
+    return printable(found);
+  }
+
+  private static String printable(String text) {
+    return text.replaceAll("[^\\P{C}]", "?");
   }
 }

@@ -25,12 +25,9 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** TLS on the client port. New connections use the latest certificates. Thread-safe. */
 public final class ClientPortTls {
-  private static final Logger LOG = LoggerFactory.getLogger(ClientPortTls.class);
   private static final String THREAD_POOL = "lockstep-tls";
 
   static {
@@ -65,11 +62,12 @@ public final class ClientPortTls {
     this.vertx = vertx;
     this.certificates = certificates;
     this.handshakes = vertx.createSharedWorkerExecutor(THREAD_POOL, threads);
-    this.loaded = load();
-    certificates.cluster().onChange(changed -> reload());
+    TlsSource cluster = certificates.cluster();
     TlsSource clients = certificates.clients();
+    this.loaded = load(cluster.current(), clients == null ? null : clients.current());
+    cluster.onChange(next -> prepare(next, clients == null ? null : clients.current()));
     if (clients != null) {
-      clients.onChange(changed -> reload());
+      clients.onChange(next -> prepare(cluster.current(), next));
     }
   }
 
@@ -109,19 +107,12 @@ public final class ClientPortTls {
     }
   }
 
-  private void reload() {
-    try {
-      loaded = load();
-    } catch (IllegalStateException unusable) {
-      LOG.error(
-          "the client port keeps its old certificate, because the new one is unusable", unusable);
-    }
+  private Runnable prepare(TlsIdentity cluster, @Nullable TlsIdentity clients) {
+    Loaded next = load(cluster, clients);
+    return () -> loaded = next;
   }
 
-  private Loaded load() {
-    TlsIdentity cluster = certificates.cluster().current();
-    TlsSource source = certificates.clients();
-    TlsIdentity clients = source == null ? null : source.current();
+  private Loaded load(TlsIdentity cluster, @Nullable TlsIdentity clients) {
     TlsIdentity server = clients == null ? cluster : clients;
     X509Certificate[] authorities =
         Stream.concat(
@@ -134,11 +125,11 @@ public final class ClientPortTls {
           new ClientCertificateVerifier(
               cluster.name().cluster(),
               trustManagerOf(cluster),
-              clients == null ? null : trustManagerOf(clients),
+              clients == null || clients.authorities().isEmpty() ? null : trustManagerOf(clients),
               Clock.systemUTC());
       SslContext context =
           SslContextBuilder.forServer(server.keyCert().getKeyManagerFactory(vertx))
-              .sslProvider(TlsProvider.of(certificates.cluster().engine()))
+              .sslProvider(TlsProvider.of(server.engine(certificates.cluster().engine())))
               .protocols("TLSv1.3", "TLSv1.2")
               .clientAuth(ClientAuth.OPTIONAL)
               .trustManager(new CertificateRecorder(authorities, verifier))
@@ -151,7 +142,7 @@ public final class ClientPortTls {
               .build();
       return new Loaded(context, verifier);
     } catch (Exception unusable) {
-      throw new IllegalStateException(unusable);
+      throw new IllegalStateException("the client port cannot use it: " + unusable, unusable);
     }
   }
 

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -195,7 +196,18 @@ public final class CertsCommand implements Callable<Integer> {
         throw new IllegalArgumentException(
             "--days is between 1 and " + CertificateAuthority.CA_VALIDITY.toDays());
       }
-      return CertificateAuthority.open(authorityDirectory).validFor(Duration.ofDays(days));
+      CertificateAuthority authority = CertificateAuthority.open(authorityDirectory);
+      X509Certificate own = authority.trusted().getFirst();
+      if (Instant.now().isAfter(own.getNotAfter().toInstant())) {
+        throw new TlsFilesException(
+            "the CA in "
+                + authorityDirectory
+                + " expired on "
+                + lastDay(own)
+                + ". Create its successor: lockstep certs ca --next --dir "
+                + authorityDirectory);
+      }
+      return authority.validFor(Duration.ofDays(days));
     }
 
     private Path directory(String name) {
@@ -215,7 +227,7 @@ public final class CertsCommand implements Callable<Integer> {
         throw new TlsFilesException(
             file
                 + " belongs to "
-                + owner
+                + (owner == null ? TlsIdentity.quoted(earlier.getSubjectX500Principal()) : owner)
                 + ", not to "
                 + name
                 + ". Name another folder with --out");
@@ -226,6 +238,10 @@ public final class CertsCommand implements Callable<Integer> {
     private void write(IssuedCertificate issued, String name, PrintWriter out)
         throws StartupException, IOException {
       Path directory = directory(name);
+      if (Files.isRegularFile(directory)) {
+        throw new StartupException(
+            ExitCode.TLS_REFUSED, directory + " is a file. Name a folder with --out");
+      }
       try {
         if (renew) {
           issued.replaceIn(directory);

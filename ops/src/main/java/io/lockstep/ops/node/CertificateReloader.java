@@ -2,17 +2,17 @@ package io.lockstep.ops.node;
 
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.tls.CertificateName;
 import io.lockstep.raft.tls.TlsFilesException;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.raft.tls.TlsSource;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +26,6 @@ final class CertificateReloader {
 
   private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
   private static final Duration DAY = Duration.ofDays(1);
-  private static final List<String> NAMES =
-      List.of(TlsIdentity.CERTIFICATE_FILE, TlsIdentity.KEY_FILE, TlsIdentity.AUTHORITIES_FILE);
 
   private final Path directory;
   private final Loading loading;
@@ -57,10 +55,11 @@ final class CertificateReloader {
     this.directory = directory;
     this.loading = loading;
     this.clock = clock;
-    this.loaded = contents();
+    this.loaded = TlsIdentity.contentsOf(directory);
     this.seen = loaded;
     this.reported = loaded;
     this.source = TlsSource.of(loading.load(directory, clock));
+    LOG.info("loaded the certificate in {}: {}", directory, summary(source.current()));
   }
 
   /** Loads the files for the first time. */
@@ -79,15 +78,15 @@ final class CertificateReloader {
    * because an operator may be copying the new files one by one.
    */
   void check() {
-    List<Bytes> found = contents();
-    if (!found.equals(loaded)) {
+    List<Bytes> found = TlsIdentity.contentsOf(directory);
+    boolean settled = found.equals(seen);
+    seen = found;
+    // When a certificate expires, unchanged files may still have another valid path.
+    if (!found.equals(loaded) || clock.instant().isAfter(source.current().expires())) {
       try {
-        TlsIdentity next = loading.load(directory, clock);
-        loaded = found;
-        source.replace(next);
-        LOG.info("loaded the new certificate in {}", directory);
-      } catch (TlsFilesException refused) {
-        if (found.equals(seen) && !found.equals(reported)) {
+        reload(found, settled);
+      } catch (TlsFilesException | IllegalStateException refused) {
+        if (settled && !found.equals(reported) && !found.equals(loaded)) {
           reported = found;
           LOG.warn(
               "cannot load the changed files in {}. The node keeps the old certificate, which"
@@ -98,44 +97,59 @@ final class CertificateReloader {
         }
       }
     }
-    seen = found;
     warnOfExpiry();
   }
 
-  private List<Bytes> contents() {
-    List<Bytes> contents = new ArrayList<>();
-    for (String name : NAMES) {
-      try {
-        contents.add(Bytes.wrap(Files.readAllBytes(directory.resolve(name))));
-      } catch (IOException unreadable) {
-        contents.add(Bytes.utf8(unreadable.toString()));
-      }
+  private void reload(List<Bytes> found, boolean settled) throws TlsFilesException {
+    TlsIdentity next = loading.load(directory, clock);
+    if (!settled && next.authorities().isEmpty() && !source.current().authorities().isEmpty()) {
+      return; // A copy may be replacing ca.crt just now. Without it, clients would be refused.
     }
-    return contents;
+    source.replace(next);
+    loaded = found;
+    reported = found;
+    LOG.info("loaded the new certificate in {}: {}", directory, summary(next));
+  }
+
+  private static String summary(TlsIdentity identity) {
+    X509Certificate certificate = identity.certificate();
+    return "serial "
+        + certificate.getSerialNumber().toString(16).toUpperCase(Locale.ROOT)
+        + ", issued by "
+        + TlsIdentity.quoted(certificate.getIssuerX500Principal())
+        + ", expires at "
+        + identity.expires();
   }
 
   private void warnOfExpiry() {
     Instant now = clock.instant();
-    Instant expires = source.current().expires();
+    TlsIdentity identity = source.current();
+    Instant expires = identity.expires();
     if (now.isBefore(expires.minus(WARNING)) || now.isBefore(warned.plus(DAY))) {
       return;
     }
     warned = now;
+    X509Certificate first = identity.firstToExpire();
+    String subject =
+        first.equals(identity.certificate())
+            ? "the certificate"
+            : "the CA certificate " + TlsIdentity.quoted(first.getSubjectX500Principal());
+    String advice =
+        "Renew it"
+            + (CertificateName.of(first) == null
+                ? ""
+                : " with 'lockstep certs node ID --renew' on the machine with the CA")
+            + ", and copy the new files to this folder; no restart is needed";
     if (now.isBefore(expires)) {
-      LOG.warn(
-          "the certificate in {} expires at {}, in {} days. Renew it with 'lockstep certs node ID"
-              + " --renew' on the machine with the CA, and copy the new files to this folder; no"
-              + " restart is needed",
-          directory,
-          expires,
-          Duration.between(now, expires).toDays());
+      long days = Duration.between(now, expires).toDays();
+      LOG.warn("{} in {} expires at {}, in {} days. {}", subject, directory, expires, days, advice);
     } else {
       LOG.error(
-          "the certificate in {} expired at {}, so members and clients reject this node. Renew it"
-              + " with 'lockstep certs node ID --renew' on the machine with the CA, and copy the"
-              + " new files to this folder; no restart is needed",
+          "{} in {} expired at {}, so members and clients reject this node. {}",
+          subject,
           directory,
-          expires);
+          expires,
+          advice);
     }
   }
 }

@@ -11,15 +11,21 @@ import io.lockstep.raft.tls.TlsFilesException;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.raft.tls.TlsSource;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The certificates of {@code --tls} and {@code --tls-clients}. */
 final class NodeCertificates {
   /** How often to {@link #check}. */
   static final long PERIOD_MILLIS = 10_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
 
   private final Clock clock;
   private final CertificateReloader node;
@@ -42,14 +48,38 @@ final class NodeCertificates {
               folders.node(), (directory, at) -> ofMember(directory, at, self, cluster), clock);
       Path forClients = folders.clients();
       return new NodeCertificates(
-          clock,
-          node,
-          forClients == null
-              ? null
-              : CertificateReloader.open(forClients, TlsIdentity::loadForClients, clock));
+          clock, node, forClients == null ? null : openForClients(forClients, clock));
     } catch (TlsFilesException refused) {
       throw new StartupException(ExitCode.TLS_REFUSED, ErrorMessage.of(refused), refused);
     }
+  }
+
+  private static CertificateReloader openForClients(Path directory, Clock clock)
+      throws TlsFilesException {
+    CertificateReloader clients =
+        CertificateReloader.open(directory, TlsIdentity::loadForClients, clock);
+    TlsSource source = clients.source();
+    warnOfClientAuthorities(directory, source.current());
+    source.onChange(
+        next ->
+            next.authorities().equals(source.current().authorities())
+                ? () -> {}
+                : () -> warnOfClientAuthorities(directory, next));
+    return clients;
+  }
+
+  /** Tools put the CA of the port's own certificate into ca.crt, which may be a public CA. */
+  private static void warnOfClientAuthorities(Path directory, TlsIdentity clients) {
+    List<X509Certificate> authorities = clients.authorities();
+    if (authorities.isEmpty()) {
+      return;
+    }
+    LOG.warn(
+        "the client port admits every certificate of the CAs in {} ({}{}), as the user in its"
+            + " common name. If these CAs also issue certificates to others, remove the file",
+        directory.resolve(TlsIdentity.AUTHORITIES_FILE),
+        TlsIdentity.quoted(authorities.getFirst().getSubjectX500Principal()),
+        authorities.size() == 1 ? "" : " and " + (authorities.size() - 1) + " more");
   }
 
   private static TlsIdentity ofMember(

@@ -1,10 +1,12 @@
 package io.lockstep.ops.node;
 
+import static io.lockstep.raft.tls.ForeignCertificate.trust;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -13,6 +15,7 @@ import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.config.TlsFolders;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.tls.CertificateAuthority;
+import io.lockstep.raft.tls.ForeignCertificate;
 import io.lockstep.raft.tls.TlsIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +27,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,16 +69,28 @@ class NodeCertificatesTest {
     files = ca.node("n1").writeTo(directory.resolve("n1"));
     cluster = new ClusterNameFile(Files.createDirectory(directory.resolve("data")));
     lines.start();
-    logger().addAppender(lines);
+    loggers().forEach(logger -> logger.addAppender(lines));
+    loggers().forEach(logger -> logger.setLevel(Level.INFO));
   }
 
   @AfterEach
   void stopListening() {
-    logger().detachAppender(lines);
+    loggers().forEach(logger -> logger.detachAppender(lines));
+    loggers().forEach(logger -> logger.setLevel(null));
   }
 
-  private static Logger logger() {
-    return (Logger) LoggerFactory.getLogger(CertificateReloader.class);
+  private static List<Logger> loggers() {
+    return List.of(
+        (Logger) LoggerFactory.getLogger(CertificateReloader.class),
+        (Logger) LoggerFactory.getLogger(NodeCertificates.class));
+  }
+
+  private void assertLogged(String... fragments) {
+    List<String> said = log();
+    assertEquals(fragments.length, said.size(), said::toString);
+    for (int i = 0; i < fragments.length; i++) {
+      assertTrue(said.get(i).contains(fragments[i]), said::toString);
+    }
   }
 
   private List<String> log() {
@@ -84,7 +100,10 @@ class NodeCertificatesTest {
   }
 
   private NodeCertificates open() throws StartupException {
-    return NodeCertificates.open(new TlsFolders(files, null), N1, cluster, clock);
+    NodeCertificates opened =
+        NodeCertificates.open(new TlsFolders(files, null), N1, cluster, clock);
+    assertLogged("loaded the certificate in " + files);
+    return opened;
   }
 
   private void refused(String cause) {
@@ -128,6 +147,79 @@ class NodeCertificatesTest {
         next.resolve("tls.crt"), files.resolve("tls.crt"), StandardCopyOption.REPLACE_EXISTING);
     certificates.check();
     assertEquals(TlsIdentity.certificateIn(next), certificates.node().current().certificate());
+  }
+
+  @Test
+  void logAndMetricDescribeTheServedCertificate() throws Exception {
+    NodeCertificates certificates = open();
+    Duration before = certificates.remaining();
+    AtomicBoolean usable = new AtomicBoolean();
+    certificates
+        .node()
+        .onChange(
+            next -> {
+              if (!usable.get()) {
+                throw new IllegalStateException("the port cannot use it");
+              }
+              return () -> {};
+            });
+    ForeignCertificate root = ForeignCertificate.root("Root", 300);
+    ForeignCertificate next = root.member(90);
+    trust(next.writeTo(files, next), root);
+    certificates.check();
+    certificates.check();
+    assertLogged("the port cannot use it");
+    assertEquals(before, certificates.remaining());
+    usable.set(true);
+    certificates.check();
+    assertLogged(
+        "loaded the new certificate in %s: serial %X, issued by 'CN=Root', expires at %s"
+            .formatted(files, next.certificate().getSerialNumber(), next.expires()));
+    assertEquals(Duration.between(clock.now, next.expires()), certificates.remaining());
+  }
+
+  @Test
+  void warningNamesTheCaThatExpiresFirst() throws Exception {
+    ForeignCertificate root = ForeignCertificate.root("Root", 10);
+    ForeignCertificate own = root.member(90);
+    trust(own.writeTo(files, own), root);
+    open().check();
+    assertLogged("the CA certificate 'CN=Root' in " + files + " expires at " + root.expires());
+  }
+
+  @Test
+  void expiryOfAnUnneededCaChangesToTheShorterChain() throws Exception {
+    ForeignCertificate root = ForeignCertificate.root("Root", 300);
+    ForeignCertificate crossSigned = ForeignCertificate.root("Old", 300).signAgain(root, 40);
+    ForeignCertificate own = root.member(200);
+    trust(own.writeTo(files, own, crossSigned), root);
+    NodeCertificates certificates = open();
+    clock.now = crossSigned.expires().plusSeconds(1);
+    certificates.check();
+    assertLogged("expires at " + own.expires());
+  }
+
+  @Test
+  void caFileOfTheClientPortIsOptionalAndCausesAWarning() throws Exception {
+    ForeignCertificate root = ForeignCertificate.root("Public", 300);
+    ForeignCertificate own = root.member(90);
+    Path acme = own.writeTo(directory.resolve("acme"), own);
+    TlsFolders folders = new TlsFolders(files, acme);
+    NodeCertificates certificates = NodeCertificates.open(folders, N1, cluster, clock);
+    assertLogged("loaded the certificate in " + files, "loaded the certificate in " + acme);
+
+    trust(acme, root);
+    certificates.check();
+    String warning = "admits every certificate of the CAs in " + acme + "/ca.crt ('CN=Public')";
+    assertLogged(warning, "loaded the new certificate");
+    NodeCertificates.open(folders, N1, cluster, clock);
+    assertLogged("loaded the certificate", "loaded the certificate", warning);
+
+    trust(acme);
+    certificates.check();
+    assertEquals(1, certificates.clients().current().authorities().size(), "a copy may be running");
+    certificates.check();
+    assertEquals(List.of(), certificates.clients().current().authorities());
   }
 
   @Test

@@ -53,25 +53,28 @@ final class PeerTls {
   /** Loads the certificate now, and again whenever it is renewed. */
   Future<Void> prepare() {
     source.onChange(
-        next ->
-            load(next)
-                .onSuccess(done -> log.info("new connections to peers use the new certificate"))
-                .onFailure(
-                    why ->
-                        log.info(
-                            "cannot use the new certificate for peers; keeping the old one: {}",
-                            why)));
-    return load(source.current());
-  }
-
-  private Future<Void> load(TlsIdentity identity) {
+        next -> {
+          Contexts made = contexts(next);
+          return () -> {
+            contexts = made;
+            log.info("new connections to peers use the new certificate");
+          };
+        });
     return threads
-        .executeBlocking(() -> contexts(identity))
+        .executeBlocking(() -> contexts(source.current()))
         .onSuccess(made -> contexts = made)
         .mapEmpty();
   }
 
-  private Contexts contexts(TlsIdentity identity) throws Exception {
+  private Contexts contexts(TlsIdentity identity) {
+    try {
+      return build(identity);
+    } catch (Exception unusable) {
+      throw new IllegalStateException("the peer port cannot use it: " + unusable, unusable);
+    }
+  }
+
+  private Contexts build(TlsIdentity identity) throws Exception {
     SslContext server =
         SslContextBuilder.forServer(identity.keyCert().getKeyManagerFactory(vertx))
             .trustManager(identity.trust().getTrustManagerFactory(vertx))

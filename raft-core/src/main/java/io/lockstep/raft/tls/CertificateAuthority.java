@@ -129,8 +129,10 @@ public final class CertificateAuthority {
           file + " is missing. Create the CA: lockstep certs ca --cluster NAME --dir " + directory);
     }
     List<X509Certificate> trusted = PemFile.read(file).certificates();
+    PrivateKeyFile keys = PrivateKeyFile.read(keyFile);
+    String cause = " is not the key of any CA in " + file + ". Copy both files again";
     for (X509Certificate own : trusted) {
-      PrivateKey key = PrivateKeyFile.find(keyFile, own.getPublicKey());
+      PrivateKey key = keys.keyOf(own);
       Matcher subject = subject(own);
       if (key != null && subject.matches()) {
         List<X509Certificate> ownFirst = new ArrayList<>(trusted);
@@ -139,12 +141,15 @@ public final class CertificateAuthority {
         return new CertificateAuthority(
             subject.group(1), key, List.copyOf(ownFirst), Clock.systemUTC(), DEFAULT_VALIDITY);
       }
+      if (key != null) {
+        cause =
+            " belongs to "
+                + TlsIdentity.quoted(own.getSubjectX500Principal())
+                + ", but this command uses only a CA that was created by: lockstep certs ca"
+                + " --cluster NAME";
+      }
     }
-    throw new TlsFilesException(
-        keyFile
-            + " does not match any CA in "
-            + file
-            + " that was created by: lockstep certs ca --cluster NAME");
+    throw new TlsFilesException(keyFile + cause);
   }
 
   /**

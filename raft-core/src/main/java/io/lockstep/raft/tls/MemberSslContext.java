@@ -38,6 +38,8 @@ public final class MemberSslContext {
       List<X509Certificate> others = new ArrayList<>();
       others.addAll(Arrays.asList(trusting(null).getAcceptedIssuers()));
       if (clients != null) {
+        // The ports of the other members usually have certificates from the same CA as this one.
+        others.add(clients.chain().getLast());
         others.addAll(clients.authorities());
       }
       TrustManager accepted =

@@ -1,13 +1,13 @@
 package io.lockstep.raft.tls;
 
 import io.lockstep.raft.Invariant;
-import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.storage.Disk;
+import io.lockstep.raft.storage.FileKind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -15,12 +15,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -28,73 +31,81 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A file with certificates or a key, either in PEM format or as a single DER value. A PEM file may
- * have any line endings, a byte-order mark, and other text around its blocks.
+ * A file with certificates or a key, in PEM or DER format. A PEM file may have any line endings, a
+ * byte-order mark, UTF-16, and other text around its blocks.
  */
 final class PemFile {
   private static final String CERTIFICATE = "CERTIFICATE";
-
-  private static final Pattern BLOCK =
-      Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
-  private static final byte DER_SEQUENCE = 0x30;
+  private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");
   private static final int LINE_CHARS = 64;
 
+  /** Far more than a bundle of all public CAs needs. */
+  private static final int MEBIBYTES_MAX = 16;
+
   private final Path path;
-  private final List<Block> blocks;
+  private final byte[] bytes;
+  private final List<Block> blocks = new ArrayList<>();
 
   /**
    * One PEM block, or the whole content of a DER file.
    *
-   * @param type the label in the {@code BEGIN} line, such as {@code PRIVATE KEY}; empty in a DER
-   *     file
+   * @param type the label in the {@code BEGIN} line, such as {@code PRIVATE KEY}
    * @param text the lines between the {@code BEGIN} and {@code END} lines
-   * @param der the decoded value
    */
-  record Block(String type, String text, Bytes der) {}
+  record Block(String type, String text) {}
 
-  private PemFile(Path path, List<Block> blocks) {
+  private PemFile(Path path, byte[] bytes) throws TlsFilesException {
     this.path = path;
-    this.blocks = blocks;
+    this.bytes = bytes;
+    // Without its zero bytes, UTF-16 is ASCII. JSON and environment files write a line end as \n.
+    String text =
+        new String(bytes, StandardCharsets.ISO_8859_1)
+            .replace("\0", "")
+            .replace("\\r", "")
+            .replace("\\n", "\n");
+    Matcher begin = BEGIN.matcher(text);
+    while (begin.find()) {
+      String end = "-----END " + begin.group(1) + "-----";
+      int next = text.indexOf("-----", begin.end());
+      if (!text.startsWith(end, next)) {
+        throw refusal("is cut short: the line " + end + " is missing. Copy it again");
+      }
+      blocks.add(new Block(begin.group(1), text.substring(begin.end(), next)));
+    }
+    if (blocks.isEmpty() && !Der.label(bytes).isEmpty()) {
+      blocks.add(new Block(Der.label(bytes), Base64.getEncoder().encodeToString(bytes)));
+    }
   }
 
   static PemFile read(Path path) throws TlsFilesException {
-    byte[] bytes;
-    try {
-      bytes = Files.readAllBytes(path);
+    return new PemFile(path, bytes(path));
+  }
+
+  /** Reads the content of a file that is not too large. */
+  static byte[] bytes(Path path) throws TlsFilesException {
+    if (Files.isDirectory(path)) {
+      throw new TlsFilesException(
+          path + " is a folder, not a file. Docker creates one if the file to mount is missing");
+    }
+    try (InputStream in = Files.newInputStream(path)) {
+      byte[] bytes = in.readNBytes(MEBIBYTES_MAX << 20);
+      if (in.read() >= 0) {
+        throw new TlsFilesException(
+            path + " has more than " + MEBIBYTES_MAX + " MiB, so it is no certificate or key");
+      }
+      return bytes;
     } catch (NoSuchFileException missing) {
-      throw new TlsFilesException(path + " is missing", missing);
+      throw new TlsFilesException(
+          path + (Files.isSymbolicLink(path) ? " is a link to a missing file" : " is missing"),
+          missing);
     } catch (AccessDeniedException denied) {
       throw new TlsFilesException(
-          path + " cannot be read: permission denied. Make the user that runs the node its owner",
+          path
+              + " cannot be read: permission denied. The user that runs the node must be able to"
+              + " read the file and to enter the folders above it",
           denied);
     } catch (IOException failed) {
       throw new TlsFilesException(path + " cannot be read: " + failed.getMessage(), failed);
-    }
-    List<Block> blocks = new ArrayList<>();
-    Matcher found = BLOCK.matcher(new String(bytes, encoding(bytes)));
-    while (found.find()) {
-      blocks.add(new Block(found.group(1), found.group(2), decode(path, found.group(2))));
-    }
-    if (blocks.isEmpty() && bytes.length > 0 && bytes[0] == DER_SEQUENCE) {
-      blocks.add(new Block("", "", Bytes.wrap(bytes)));
-    }
-    return new PemFile(path, blocks);
-  }
-
-  /** Detects UTF-16 by its byte-order mark, because PowerShell writes files in UTF-16. */
-  private static Charset encoding(byte[] bytes) {
-    boolean utf16 =
-        bytes.length > 1
-            && (bytes[0] == (byte) 0xFE && bytes[1] == (byte) 0xFF
-                || bytes[0] == (byte) 0xFF && bytes[1] == (byte) 0xFE);
-    return utf16 ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1;
-  }
-
-  private static Bytes decode(Path path, String text) throws TlsFilesException {
-    try {
-      return Bytes.wrap(Base64.getMimeDecoder().decode(text));
-    } catch (IllegalArgumentException cutOff) {
-      throw new TlsFilesException(path + " is damaged: copy it again", cutOff);
     }
   }
 
@@ -102,33 +113,96 @@ final class PemFile {
     return blocks;
   }
 
-  /** All certificates of the file, at least one. */
+  boolean isEmpty() {
+    return blocks.isEmpty() && FileKind.of(bytes) == FileKind.EMPTY;
+  }
+
+  /** Returns the DER value in a block of this file. */
+  byte[] decode(Block block) throws TlsFilesException {
+    String damaged = "is damaged: a part of its " + block.type() + " is missing. Copy it again";
+    try {
+      byte[] der = Base64.getMimeDecoder().decode(block.text());
+      if (!Der.isSequence(der)) {
+        throw refusal(damaged);
+      }
+      return der;
+    } catch (IllegalArgumentException notBase64) {
+      throw new TlsFilesException(path + " " + damaged, notBase64);
+    }
+  }
+
+  /** All distinct certificates of the file, at least one. */
   List<X509Certificate> certificates() throws TlsFilesException {
-    List<X509Certificate> certificates = new ArrayList<>();
+    Set<X509Certificate> certificates = new LinkedHashSet<>();
     for (Block block : blocks) {
-      if (block.type().isEmpty() || block.type().endsWith(CERTIFICATE)) {
-        certificates.add(certificate(block.der()));
+      if (block.type().endsWith(CERTIFICATE) || block.type().equals("PKCS7")) {
+        certificates.addAll(certificates(block));
       }
     }
     if (certificates.isEmpty()) {
-      throw new TlsFilesException(
-          path
-              + " holds no certificate"
-              + (blocks.isEmpty() ? "" : " but a " + blocks.getFirst().type())
-              + ": it must be in PEM format and contain the line -----BEGIN CERTIFICATE-----");
+      throw lacks("certificate", CERTIFICATE);
     }
-    return certificates;
+    return List.copyOf(certificates);
   }
 
-  private X509Certificate certificate(Bytes der) throws TlsFilesException {
+  private List<X509Certificate> certificates(Block block) throws TlsFilesException {
+    byte[] der = decode(block);
     try {
-      return (X509Certificate)
-          CertificateFactory.getInstance("X.509")
-              .generateCertificate(new ByteArrayInputStream(der.toArray()));
+      CertificateFactory factory = CertificateFactory.getInstance("X.509");
+      InputStream in = new ByteArrayInputStream(der);
+      // Other data may follow a certificate, as in a TRUSTED CERTIFICATE of openssl.
+      Collection<? extends Certificate> found =
+          Der.label(der).equals("PKCS7")
+              ? factory.generateCertificates(in)
+              : List.of(factory.generateCertificate(in));
+      return found.stream().map(X509Certificate.class::cast).toList();
     } catch (CertificateException malformed) {
       throw new TlsFilesException(
-          path + " holds no readable certificate: copy or create it again", malformed);
+          path
+              + " holds no readable certificate ("
+              + malformed.getMessage()
+              + "): copy or create it again",
+          malformed);
     }
+  }
+
+  /**
+   * Returns the refusal of a file without the expected content. It says what the file holds.
+   *
+   * @param content the name of the expected content
+   * @param type its label in a PEM file
+   */
+  TlsFilesException lacks(String content, String type) {
+    String start = "holds no " + content;
+    String form = "it must be in PEM format and contain the line -----BEGIN " + type + "-----";
+    if (blocks.isEmpty()) {
+      FileKind kind = FileKind.of(bytes);
+      String text = new String(bytes, StandardCharsets.ISO_8859_1).strip();
+      if (text.startsWith("LS0tLS1CRUdJT")) {
+        return refusal(
+            start
+                + ". It is encoded in base64, as in a Kubernetes secret: decode it with base64 -d");
+      }
+      return refusal(start + (kind == null ? ": " + form : ". It is " + kind.description()));
+    }
+    String found = blocks.getFirst().type();
+    return refusal(
+        start
+            + switch (found) {
+              case "PKCS12" ->
+                  ". It is a PKCS #12 file: convert it with openssl pkcs12 -in "
+                      + path
+                      + (type.equals(CERTIFICATE) ? " -nokeys" : " -nocerts -nodes")
+                      + " -out FILE";
+              case "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST" ->
+                  " but a CERTIFICATE REQUEST, from which a CA has yet to create the certificate";
+              default -> " but " + (found.matches("[EOR].*") ? "an " : "a ") + found + ": " + form;
+            });
+  }
+
+  /** Returns an exception whose message is the path of this file and then {@code cause}. */
+  TlsFilesException refusal(String cause) {
+    return new TlsFilesException(path + " " + cause);
   }
 
   /** Encodes certificates as the blocks of a PEM file. */

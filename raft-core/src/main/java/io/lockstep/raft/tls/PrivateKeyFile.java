@@ -1,82 +1,91 @@
 package io.lockstep.raft.tls;
 
-import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.tls.PemFile.Block;
-import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the private key of a certificate: PKCS #8, or the older formats that openssl and
- * cert-manager write for RSA and elliptic curves.
+ * A file with private keys: PKCS #8, or the older formats that openssl and cert-manager write for
+ * RSA and elliptic curves.
  */
 final class PrivateKeyFile {
-  private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA");
+  private static final List<String> ALGORITHMS =
+      List.of("EC", "RSA", "EdDSA", "RSASSA-PSS", "DSA", "XDH");
   private static final String PKCS8 = "PRIVATE KEY";
-  private static final int DER_SEQUENCE = 0x30;
-  private static final int DER_OCTETS = 0x04;
   private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
 
-  private PrivateKeyFile() {}
+  private final PemFile file;
+  private final List<Block> keys;
 
-  /** Reads the private key that belongs to {@code publicKey}, the public key of a certificate. */
-  static PrivateKey read(Path path, PublicKey publicKey) throws TlsFilesException {
-    PrivateKey key = find(path, publicKey);
-    if (key == null) {
-      throw new TlsFilesException(path + " is not the key of the certificate beside it");
-    }
-    return key;
+  private PrivateKeyFile(PemFile file, List<Block> keys) {
+    this.file = file;
+    this.keys = keys;
   }
 
-  /** As {@link #read}, but returns null if the key in the file belongs to another certificate. */
-  static @Nullable PrivateKey find(Path path, PublicKey publicKey) throws TlsFilesException {
+  /** Reads a file that has at least one key without a password. */
+  static PrivateKeyFile read(Path path) throws TlsFilesException {
+    PemFile file = PemFile.read(path);
     List<Block> keys =
-        PemFile.read(path).blocks().stream()
-            .filter(block -> block.type().isEmpty() || block.type().endsWith(PKCS8))
+        file.blocks().stream()
+            .filter(block -> block.type().matches("(RSA |EC |DSA |ENCRYPTED )?" + PKCS8))
             .toList();
     if (keys.isEmpty()) {
-      throw new TlsFilesException(
-          path + " holds no private key: it must contain the line -----BEGIN PRIVATE KEY-----");
+      throw file.lacks("private key", PKCS8);
     }
-    Block block = keys.getFirst();
-    if (block.type().startsWith("ENCRYPTED") || block.text().contains("ENCRYPTED")) {
+    List<Block> plain = keys.stream().filter(block -> !isEncrypted(block)).toList();
+    if (plain.isEmpty()) {
       throw new TlsFilesException(
           path
               + " is encrypted with a password. Write it without one: openssl pkey -in "
               + path
               + " -out FILE");
     }
-    boolean oldFormat = !block.type().isEmpty() && !block.type().equals(PKCS8);
-    if (oldFormat && !block.type().startsWith(publicKey.getAlgorithm())) {
-      return null;
+    return new PrivateKeyFile(file, plain);
+  }
+
+  /** The older formats mark an encrypted key with a header. */
+  private static boolean isEncrypted(Block key) {
+    return key.type().startsWith("ENCRYPTED") || key.text().contains("4,ENCRYPTED");
+  }
+
+  /** Returns the key of this certificate; null if the file has only keys of other certificates. */
+  @Nullable PrivateKey keyOf(X509Certificate certificate) throws TlsFilesException {
+    PublicKey publicKey = certificate.getPublicKey();
+    for (Block block : keys) {
+      byte[] der = file.decode(block);
+      boolean oldFormat = !Der.label(der).equals(PKCS8);
+      PrivateKey key = parse(oldFormat ? pkcs8(der, publicKey) : der);
+      if (key == null && !oldFormat) {
+        throw file.refusal("holds no private key that can be read: copy or create it again");
+      }
+      if (key != null && fits(key, publicKey)) {
+        return key;
+      }
     }
-    PrivateKey key = parse(path, oldFormat ? pkcs8(block.der(), publicKey) : block.der().toArray());
-    return fits(key, publicKey) ? key : null;
+    return null;
   }
 
   static String pem(PrivateKey key) {
     return PemFile.pem(PKCS8, key.getEncoded());
   }
 
-  private static PrivateKey parse(Path path, byte[] pkcs8) throws TlsFilesException {
-    GeneralSecurityException last = new GeneralSecurityException("no algorithm");
+  private static @Nullable PrivateKey parse(byte[] pkcs8) {
     for (String algorithm : ALGORITHMS) {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-      } catch (GeneralSecurityException other) {
-        last = other;
+      } catch (GeneralSecurityException otherAlgorithm) {
+        // Try the next one.
       }
     }
-    throw new TlsFilesException(
-        path + " holds no private key that can be read: copy or create it again", last);
+    return null;
   }
 
   /** Whether {@code publicKey} verifies a signature that {@code key} has made. */
@@ -107,45 +116,8 @@ final class PrivateKeyFile {
    * Converts a key from an older format to PKCS #8. The older formats do not contain the algorithm,
    * so this copies it from the public key.
    */
-  private static byte[] pkcs8(Bytes key, PublicKey publicKey) {
-    byte[] info = publicKey.getEncoded();
-    int inner = headerLength(info, 0);
-    int algorithmLength = headerLength(info, inner) + contentLength(info, inner);
-    ByteArrayOutputStream content = new ByteArrayOutputStream();
-    content.writeBytes(VERSION_0);
-    content.writeBytes(Arrays.copyOfRange(info, inner, inner + algorithmLength));
-    content.writeBytes(value(DER_OCTETS, key.toArray()));
-    return value(DER_SEQUENCE, content.toByteArray());
-  }
-
-  private static byte[] value(int tag, byte[] content) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.write(tag);
-    if (content.length > 0xFF) {
-      out.write(0x82);
-      out.write(content.length >> 8);
-    } else if (content.length > 0x7F) {
-      out.write(0x81);
-    }
-    out.write(content.length);
-    out.writeBytes(content);
-    return out.toByteArray();
-  }
-
-  private static int headerLength(byte[] der, int at) {
-    int first = der[at + 1] & 0xFF;
-    return first < 0x80 ? 2 : 2 + (first & 0x7F);
-  }
-
-  private static int contentLength(byte[] der, int at) {
-    int first = der[at + 1] & 0xFF;
-    if (first < 0x80) {
-      return first;
-    }
-    int length = 0;
-    for (int i = 0; i < (first & 0x7F); i++) {
-      length = length << 8 | der[at + 2 + i] & 0xFF;
-    }
-    return length;
+  private static byte[] pkcs8(byte[] key, PublicKey publicKey) {
+    byte[] algorithm = Der.firstElement(publicKey.getEncoded());
+    return Der.value(Der.SEQUENCE, VERSION_0, algorithm, Der.value(Der.OCTETS, key));
   }
 }

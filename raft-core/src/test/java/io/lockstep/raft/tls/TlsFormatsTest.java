@@ -91,10 +91,14 @@ class TlsFormatsTest {
     write("tls.crt", key);
     refused("tls.crt holds no certificate but a PRIVATE KEY");
     write("tls.crt", "");
+    refused("tls.crt holds no certificate. It is empty");
+    write("tls.crt", "certificate");
     refused("tls.crt holds no certificate: it must be in PEM format");
     write("tls.crt", certificate.substring(0, 200));
-    refused("tls.crt holds no certificate");
+    refused("tls.crt is cut short");
     write("tls.crt", certificate.replaceFirst("\n[^-]{64}\n", "\n"));
+    refused("tls.crt is damaged");
+    write("tls.crt", key.replace("PRIVATE KEY", "CERTIFICATE"));
     refused("tls.crt holds no readable certificate");
     write("tls.crt", certificate);
     write("tls.key", certificate);
@@ -123,7 +127,7 @@ class TlsFormatsTest {
   void aCertificateForServersAloneIsRefused() throws Exception {
     Path ca = directory.resolve("ca");
     X509Certificate authority = PemFile.read(ca.resolve("ca.crt")).certificates().getFirst();
-    PrivateKey signing = PrivateKeyFile.read(ca.resolve("ca.key"), authority.getPublicKey());
+    PrivateKey signing = PrivateKeyFile.read(ca.resolve("ca.key")).keyOf(authority);
     KeyPair pair = KeyPairGenerator.getInstance("EC").generateKeyPair();
     JcaX509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
