@@ -4,7 +4,8 @@ package io.lockstep.raft;
  * Controls when a node takes snapshots and how far it compacts its log.
  *
  * @param entriesMax take a snapshot after this many entries
- * @param entryBytesMax take a snapshot after this many bytes of entries
+ * @param entryBytesMax take a snapshot after this many bytes of entries. Also limits the bytes of
+ *     the {@code tailEntries}
  * @param segmentsMax take a snapshot when the log has this many segments
  * @param tailEntries the number of entries that stay in the log although the snapshot includes
  *     them, so that a follower that is slightly behind needs no snapshot

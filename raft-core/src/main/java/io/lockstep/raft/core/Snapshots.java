@@ -5,34 +5,23 @@ import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.SnapshotOptions;
-import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compacts the log after a snapshot was taken, and installs snapshots from the leader (thesis 5).
  */
 class Snapshots {
-  /**
-   * The approximate number of marks per {@link SnapshotOptions#catchUpBytesMax} bytes of entries.
-   */
-  private static final int MARKS = 16;
+  /** The log's size is sampled about this many times within each limit in bytes. */
+  private static final int SAMPLES = 16;
 
   private final RaftLog log;
   private final MembershipHistory memberships;
   private final Outbox outbox;
   private final ApplyPipeline applying;
   private final SnapshotOptions options;
-
-  /**
-   * Sampled log positions, oldest first. {@link #addMark} uses them to convert a byte limit to an
-   * index.
-   */
-  private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+  private final LogSizes sizes;
 
   private Effect.@Nullable RestoreSnapshot restoring;
-
-  /** A sample of the last log index and of the total bytes appended up to that point. */
-  private record Mark(long lastIndex, long weightAppended) {}
 
   Snapshots(RaftContext member) {
     this.log = member.log;
@@ -40,15 +29,13 @@ class Snapshots {
     this.outbox = member.outbox;
     this.applying = member.applying;
     this.options = member.options.snapshots();
-    marks.add(new Mark(log.lastIndex(), log.weightAppended()));
+    long smallerLimit = Math.min(options.entryBytesMax(), options.catchUpBytesMax());
+    this.sizes = new LogSizes(log, smallerLimit / SAMPLES);
   }
 
   /** Entries were appended. */
   void appended() {
-    long bytesSinceMark = log.weightAppended() - marks.getLast().weightAppended();
-    if (bytesSinceMark > options.catchUpBytesMax() / MARKS) {
-      addMark();
-    }
+    sizes.appended();
   }
 
   /**
@@ -75,32 +62,27 @@ class Snapshots {
     }
     log.snapshotStored(meta);
     memberships.compactTo(meta.last().index());
-    long firstWithinLimit = addMark() + 1;
+    long firstWithinLimit = sizes.firstWithin(log.lastIndex(), options.catchUpBytesMax());
     long keptAnyway = Math.min(firstKept(meta.last().index(), tight), log.flushed() + 1);
     long firstKept = Math.min(keptAnyway, Math.max(wanted, firstWithinLimit));
     if (firstKept > log.start().index() + 1) {
       log.compactTo(firstKept);
+      sizes.compacted();
       outbox.add(new Effect.CompactLog(firstKept));
     }
   }
 
-  /** The first index to keep if no follower needs an earlier one. */
-  long firstKept(long snapshotIndex, boolean tight) {
-    long next = snapshotIndex + 1;
-    return tight ? next : Math.min(next, Math.max(next - options.tailEntries(), log.tailFirst()));
-  }
-
   /**
-   * Adds a mark, and returns the lowest marked index after which at most {@link
-   * SnapshotOptions#catchUpBytesMax} bytes of entries were appended.
+   * The first index to keep if no follower needs an earlier one. The kept entries need not be in
+   * memory: a leader reads them from its disk.
    */
-  private long addMark() {
-    long weight = log.weightAppended();
-    marks.add(new Mark(log.lastIndex(), weight));
-    while (weight - marks.getFirst().weightAppended() > options.catchUpBytesMax()) {
-      marks.removeFirst();
+  private long firstKept(long snapshotIndex, boolean tight) {
+    long next = snapshotIndex + 1;
+    if (tight) {
+      return next;
     }
-    return marks.getFirst().lastIndex();
+    return Math.max(
+        next - options.tailEntries(), sizes.firstWithin(snapshotIndex, options.entryBytesMax()));
   }
 
   /**
@@ -128,6 +110,7 @@ class Snapshots {
     Invariant.check(restore.meta().equals(meta), "the restored snapshot must be the requested one");
     restoring = null;
     log.restored(meta, restore.keepsLog());
+    sizes.compacted();
     if (restore.keepsLog()) {
       memberships.compactTo(meta.last().index());
     } else {

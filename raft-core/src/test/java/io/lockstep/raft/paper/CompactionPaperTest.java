@@ -19,9 +19,7 @@ import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.Message;
-import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.SnapshotMeta;
-import io.lockstep.raft.core.RaftCore;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -40,16 +38,6 @@ class CompactionPaperTest {
   void noTailIsKeptWhileDiskSpaceIsShort() {
     Subject follower = following(10);
     assertEquals(List.of(new Effect.CompactLog(11)), follower.takeSnapshot(true));
-  }
-
-  @Test
-  void onlyEntriesInMemoryAreKeptAsTail() {
-    RaftOptions tiny = new RaftOptions(100, 500, 1_000, 1_000, 4, 4_000, 60, 9_000, 8, 1_000);
-    Subject follower = new Subject(3, tiny, RaftCore::new);
-    follower.start();
-    follower.receive(B, append(2, EntryId.NONE, 0, ofTermTwo(1, 10)));
-    follower.receive(B, append(2, id(2, 10), 10));
-    assertEquals(List.of(new Effect.CompactLog(10)), follower.takeSnapshot(false));
   }
 
   @Test
