@@ -53,7 +53,10 @@ final class FakeCheckout {
     checkout = Files.createDirectory(directory.resolve("checkout"));
     Files.createDirectory(checkout.resolve("bin"));
     for (String script : List.of("bin/lockstep", "bin/lockstep-up")) {
-      makeExecutable(Files.copy(HOME.resolve(script), checkout.resolve(script)));
+      // The tests must not depend on the memory of this machine.
+      String text =
+          Files.readString(HOME.resolve(script)).replace("< /proc/", "< " + directory + "/proc/");
+      makeExecutable(Files.writeString(checkout.resolve(script), text));
     }
     jdk = Files.createDirectories(directory.resolve("jdk/bin")).getParent();
     writeRelease("25.0.1");
@@ -62,6 +65,13 @@ final class FakeCheckout {
 
   Path resolve(String file) {
     return checkout.resolve(file);
+  }
+
+  /** Writes a file of the fake machine, such as {@code proc/meminfo}. */
+  void writeSystemFile(String name, String text) throws IOException {
+    Path file = checkout.resolveSibling(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, text + "\n");
   }
 
   /** Creates the jar that a build would create. */

@@ -62,6 +62,14 @@ class LauncherUpTest {
         up.output());
   }
 
+  @Test
+  void nodesOfUpShareTheMemory() throws Exception {
+    checkout.writeSystemFile("proc/meminfo", "MemTotal: " + (3 << 20) + " kB");
+    Run up = up("! grep -q -e -Xmx " + directory.resolve("data/n3.log"), "starts");
+    assertEquals(0, up.status(), up.output());
+    assertTrue(Files.readAllLines(directory.resolve("data/n3.log")).contains("-Xmx614m"));
+  }
+
   /**
    * Runs {@code up} with a fast clock until it ends or prints its greeting.
    *
