@@ -32,6 +32,7 @@ final class MemberChangeRequests {
       Exchange exchange,
       MembershipChange change,
       Consumer<ChangeOutcome.Done> onDone) {
+    exchange.record().membershipChange(change);
     exchange
         .access()
         .whenAllowedNow(
