@@ -42,7 +42,9 @@ final class RangeLines {
 
   void start() {
     out.begin(200, view.revision(), HeaderNames.NDJSON);
-    out.readsFrom(view.revision(), this::writeIncompleteEnd);
+    out.readsFrom(
+        view.revision(), () -> out.write(incompleteEnd(exchange.json(), ProblemCode.COMPACTED)));
+    out.onDenied((json, reason) -> incompleteEnd(json, reason.code()));
     sendChunk();
   }
 
@@ -58,13 +60,15 @@ final class RangeLines {
       json.plain("\n");
       after = record.key();
     }
-    sent += found.items().size();
+    long total = sent + found.items().size();
     remaining -= found.items().size();
     boolean last = !found.more() || remaining == 0;
     if (last) {
-      writeEnd(json, found);
+      writeEnd(json, found, total);
     }
-    out.write(json);
+    if (out.write(json)) {
+      sent = total;
+    }
     if (last) {
       out.end();
     } else {
@@ -73,19 +77,18 @@ final class RangeLines {
   }
 
   /**
-   * Writes the last line of a stream that ends early, because its revision is compacted. The client
-   * can continue at a newer revision.
+   * Writes the last line of a stream that ends early, because its revision is compacted, or because
+   * the client has lost its token or a permission.
    */
-  private void writeIncompleteEnd() {
-    JsonWriter json = exchange.json().begin().field("end", false).field("sent", sent);
-    json.field("revision", revision).field("code", ProblemCode.COMPACTED.text());
-    out.write(json.end().plain("\n"));
+  private JsonWriter incompleteEnd(JsonWriter json, ProblemCode reason) {
+    json.begin().field("end", false).field("sent", sent);
+    return json.field("revision", revision).field("code", reason.text()).end().plain("\n");
   }
 
-  private void writeEnd(JsonWriter json, RangePage found) {
+  private void writeEnd(JsonWriter json, RangePage found, long total) {
     json.begin()
         .field("end", true)
-        .field("sent", sent)
+        .field("sent", total)
         .field("count", found.count())
         .field("more", found.more())
         .field("revision", revision);
