@@ -8,12 +8,15 @@ import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestUsers;
+import io.lockstep.http.fixture.Trio;
+import io.lockstep.http.fixture.Waiting;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,6 +108,32 @@ class UnknownClientsTest {
       assertEquals(401, http.get("/v1/watch/a?from=1", token).status());
       assertEquals(401, http.get("/v1/auth", token).status());
       assertEquals(401, http.post("/v3/kv/range", "{\"key\":\"YQ==\"}", token).status());
+    }
+  }
+
+  @Test
+  void followerThatHasNotAppliedTheRevocationAnswers401() throws IOException {
+    try (Trio trio = new Trio();
+        RawHttpClient.Connection own = trio.follower.client().connect();
+        RawHttpClient.Connection etcd = trio.follower.client().connect()) {
+      TestUsers cluster = new TestUsers(trio.leader);
+      String token = cluster.user("app", WRITE_KEYS);
+      cluster.mode(AuthMode.ENFORCE);
+      assertEquals(404, trio.follower.client().get("/v1/kv/a", token).status());
+      Runnable resume = trio.follower.pauseApplying();
+      try {
+        cluster.apply(new AccessChange.RemoveUser("app"));
+        own.send("PUT", "/v1/kv/a", new byte[0], token);
+        etcd.send(
+            "POST", "/v3/kv/put", "{\"key\":\"YQ==\"}".getBytes(StandardCharsets.UTF_8), token);
+        Waiting.until(
+            "the follower catches up before it answers",
+            () -> trio.follower.coordinator.openRequests().reads() == 2);
+      } finally {
+        resume.run();
+      }
+      assertEquals(401, own.answer(false).status());
+      assertEquals(401, etcd.answer(false).status());
     }
   }
 

@@ -169,6 +169,26 @@ public final class AccessControl {
   }
 
   /**
+   * Responds with 401 if the client's token is not valid, and otherwise runs {@code then}. The
+   * state machine reports a revoked token as a missing permission, and this node may not have
+   * applied the revocation yet. So it first confirms that its state is current.
+   */
+  void unlessTokenIsRefused(Exchange exchange, Runnable then) {
+    coordinator.read(
+        exchange.deadlineNanos(0),
+        new ReadTask(exchange) {
+          @Override
+          protected void answered(@Nullable RequestRefusal ignored) {
+            KvView view = coordinator.view();
+            if (tokenRefusal(exchange, view) != null) {
+              throw new ProblemException(unauthenticated(exchange, view));
+            }
+            then.run();
+          }
+        });
+  }
+
+  /**
    * Throws if the permissions of {@code check} are enforced and the client lacks one of them in
    * {@code view}.
    */

@@ -2,6 +2,7 @@ package io.lockstep.http.server;
 
 import io.lockstep.http.service.SubmissionCallback;
 import io.lockstep.http.service.SubmissionResult;
+import io.lockstep.kv.command.Failure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,13 @@ public abstract class AnswerTask extends LoopTask implements SubmissionCallback 
 
   /** Called on the loop, even if the exchange has ended. */
   protected void arrived(SubmissionResult given) {
-    if (!exchange.isOver()) {
+    if (exchange.isOver()) {
+      return;
+    }
+    if (given instanceof SubmissionResult.Done done
+        && done.applied().result() instanceof Failure.Forbidden) {
+      exchange.run(() -> exchange.access().unlessTokenIsRefused(() -> answered(given)));
+    } else {
       exchange.run(() -> answered(given));
     }
   }

@@ -113,6 +113,11 @@ public final class RequestAccess {
     control().whenAllowedNow(exchange, new AccessCheck.ForNeed(need), then);
   }
 
+  /** See {@link AccessControl#unlessTokenIsRefused}. */
+  void unlessTokenIsRefused(Runnable then) {
+    control().unlessTokenIsRefused(exchange, then);
+  }
+
   /** Throws if {@code view} does not give the client the permission for {@code need}. */
   public void require(KvView view, Need need) {
     control().require(exchange, view, new AccessCheck.ForNeed(need));
