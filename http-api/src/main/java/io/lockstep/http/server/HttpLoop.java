@@ -42,7 +42,6 @@ public final class HttpLoop {
   private final List<LongConsumer> sweeps = new ArrayList<>();
   private final List<Runnable> closings = new ArrayList<>();
   private final UnsentLimit unsent;
-  private long reservedBodyBytes;
   private boolean closing;
 
   /** Whether the rest of {@link #tasks} is scheduled for the next turn. */
@@ -202,19 +201,6 @@ public final class HttpLoop {
   /** Logs an unexpected exception from the step that {@code work} names. */
   public void failed(String work, RuntimeException cause) {
     log.bug(work, cause, sweptNanos);
-  }
-
-  /** Reserves memory for a request body. Returns false if the loop has no memory left for it. */
-  boolean reserveBodyBytes(int bytes) {
-    if (reservedBodyBytes + bytes > options.bodiesBytesPerLoop()) {
-      return false;
-    }
-    reservedBodyBytes += bytes;
-    return true;
-  }
-
-  void releaseBodyBytes(int bytes) {
-    reservedBodyBytes -= bytes;
   }
 
   RequestLog log() {
