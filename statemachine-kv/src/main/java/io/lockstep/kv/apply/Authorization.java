@@ -8,6 +8,7 @@ import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Principal;
+import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.raft.bytes.Bytes;
@@ -62,7 +63,19 @@ public final class Authorization {
     }
     FirstMissing first = new FirstMissing();
     Needs.of(command, first);
-    return first.need;
+    return first.need == null && command instanceof Command.Renew renew
+        ? missingToExtend(renew)
+        : first.need;
+  }
+
+  private @Nullable Need missingToExtend(Command.Renew renew) {
+    for (Renewal renewal : renew.renewals()) {
+      Need missing = leases.missingToExtend(renewal);
+      if (missing != null) {
+        return missing;
+      }
+    }
+    return null;
   }
 
   private final class FirstMissing implements Consumer<Need> {
@@ -71,7 +84,7 @@ public final class Authorization {
     @Override
     public void accept(Need next) {
       if (need == null && !allows(next)) {
-        need = next;
+        need = next instanceof Need.OnLease onLease ? leases.missing(onLease) : next;
       }
     }
   }

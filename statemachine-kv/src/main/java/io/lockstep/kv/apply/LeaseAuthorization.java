@@ -1,16 +1,25 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.access.Rights;
+import io.lockstep.kv.command.GrantReference.ByLease;
+import io.lockstep.kv.command.GrantReference.ByToken;
 import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Principal;
+import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
+import io.lockstep.kv.lock.Grant;
+import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.kv.primitive.LatchOnceTable;
+import io.lockstep.kv.primitive.WorkerTable;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which leases one client may use. Owned by one thread.
+ *
+ * <p>From {@link Level#THIRD} on, a client may renew or end a lease only while it may write
+ * everything that the lease holds. So a removed permission ends the keys and locks that it covered.
  *
  * <p>A check does not read every key and lock of a lease. It takes O(log n) for each permission of
  * the client that covers some of them, and only once for each lease.
@@ -51,29 +63,97 @@ final class LeaseAuthorization {
       return null;
     }
     if (isOwner(lease)) {
-      return null;
+      return reads ? null : missingOfOwner(lease);
     }
     // Users who share a key or a lock may read the lease that was made for it.
     boolean isShared = owner(lease) == null || reads && lease.kind() != LeaseKind.PLAIN;
     return isShared && allowsWithoutOwner(lease) ? null : need;
   }
 
+  /**
+   * The permission that the client lacks to renew a lease through one of its keys or locks, or
+   * null. The client need not be the owner, but the renewal extends everything on the lease.
+   */
+  @Nullable Need missingToExtend(Renewal renewal) {
+    LeaseId id = state.level() < Level.THIRD ? null : leaseBehind(renewal);
+    if (id == null || allowsLeases(Verb.ADMIN)) {
+      return null;
+    }
+    Lease lease = state.leases().require(id);
+    Need missing = missingOnContents(lease);
+    // Only the owner may learn the names on the lease.
+    return missing == null || isOwner(lease) ? missing : new Need.OnLease(id, Verb.WRITE);
+  }
+
+  /** The lease of the key or the grant that {@code renewal} names; null if there is none. */
+  private @Nullable LeaseId leaseBehind(Renewal renewal) {
+    return switch (renewal) {
+      case Renewal.OfKey(Bytes key) -> {
+        KeyRecord record = state.keys().get(key);
+        yield record == null ? null : record.meta().lease();
+      }
+      case Renewal.OfGrant(LockName name, ByLease(LeaseId id)) -> {
+        Lease lease = state.leases().get(id);
+        yield lease != null && lease.locks().contains(name) ? id : null;
+      }
+      case Renewal.OfGrant(LockName name, ByToken(long token)) -> {
+        Lock lock = state.locks().get(name);
+        Grant grant =
+            lock == null || lock.ambiguous(token) ? null : lock.grants().firstByToken(token);
+        yield grant == null ? null : grant.lease();
+      }
+      case Renewal.OfLease _, Renewal.OfTicket _ -> null;
+    };
+  }
+
   /** Whether the client may see all keys and locks of a lease. */
   boolean seesAllOf(Lease lease) {
-    return rights.isKnown() && isOwner(lease);
+    return rights.isKnown() && isOwner(lease) && missingOfOwner(lease) == null;
+  }
+
+  /** The owner needs the permissions that it needed to create the lease and its contents. */
+  private @Nullable Need missingOfOwner(Lease lease) {
+    if (state.level() < Level.THIRD) {
+      return null;
+    }
+    boolean isGeneral = lease.kind() == LeaseKind.PLAIN && needOfPurpose(lease) == null;
+    return isGeneral && !allowsLeases(Verb.WRITE)
+        ? Need.on(ObjectKind.LEASE, Verb.WRITE)
+        : missingOnContents(lease);
   }
 
   private boolean allowsWithoutOwner(Lease lease) {
-    if (lease.holdsSomething()) {
+    if (lease.holdsSomething() || needOfPurpose(lease) != null) {
       return missingOnContents(lease) == null;
     }
-    return user().equals(Principal.ANONYMOUS.user()) || allowsLeases(Verb.WRITE);
+    return allowsLeases(Verb.WRITE)
+        || state.level() < Level.THIRD && user().equals(Principal.ANONYMOUS.user());
+  }
+
+  /**
+   * The permission for the worker id or the claim of a period that the lease was made for. Null for
+   * other leases, and below {@link Level#THIRD}.
+   */
+  private Need.@Nullable OnName needOfPurpose(Lease lease) {
+    if (state.level() < Level.THIRD) {
+      return null;
+    }
+    WorkerTable.Held worker = state.workers().heldBy(lease.id());
+    if (worker != null) {
+      return new Need.OnName(ObjectKind.WORKER, Verb.WRITE, worker.pool());
+    }
+    LatchOnceTable.Work work = state.latchesAndPeriods().workOf(lease.id());
+    return work == null ? null : new Need.OnName(ObjectKind.ONCE, Verb.WRITE, work.name());
   }
 
   /** The first write permission that the client lacks for something on the lease, or null. */
   private @Nullable Need missingOnContents(Lease lease) {
     if (writable.contains(lease.id())) {
       return null;
+    }
+    Need.OnName purpose = needOfPurpose(lease);
+    if (purpose != null && !rights.allows(purpose.on(), purpose.verb(), purpose.name())) {
+      return purpose;
     }
     Need missing = missingOnKeys(lease.keys());
     missing = missing == null ? missingOnLocks(lease.locks()) : missing;

@@ -11,8 +11,8 @@ public sealed interface Need {
   record OnRange(ObjectKind on, Verb verb, KeyRange names) implements Need {}
 
   /**
-   * The right to use a lease. The user who created it has this right. If the lease has no owner, a
-   * user needs write permission for every key and lock that is attached to it.
+   * The right to use a lease. It depends on the owner of the lease, and on the client's write
+   * permission for everything that the lease holds.
    *
    * @param verb {@link Verb#WRITE} to renew or end the lease, or to attach something to it
    */

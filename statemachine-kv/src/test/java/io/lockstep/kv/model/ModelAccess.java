@@ -11,6 +11,7 @@ import io.lockstep.kv.command.AccessChange.SetMode;
 import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.AccessHasChanged;
@@ -22,11 +23,11 @@ import io.lockstep.kv.command.Failure.TooManyAccessNames;
 import io.lockstep.kv.command.FirstOutcome;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseId;
-import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Principal;
+import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.AccessChanged;
@@ -37,12 +38,16 @@ import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Contract (Permissions): users, roles, tokens, and the permission check for each command. */
 public final class ModelAccess {
+  /** No run creates this lease, so exactly the known clients may use it. */
+  private static final LeaseId NO_LEASE = new LeaseId(Long.MAX_VALUE, 0);
+
   public final TreeMap<String, User> users = new TreeMap<>();
   public final TreeMap<String, Role> roles = new TreeMap<>();
   private final TreeMap<LeaseId, String> owners = new TreeMap<>();
@@ -205,18 +210,11 @@ public final class ModelAccess {
     if (!judged) {
       return null;
     }
-    List<Need> missing = new ArrayList<>();
-    Needs.of(
-        request.command(),
-        need -> {
-          if (!allows(request.principal(), need)) {
-            missing.add(need);
-          }
-        });
-    if (missing.isEmpty()) {
+    Need missing = missing(request.principal(), request.command());
+    if (missing == null) {
       return null;
     }
-    Result forbidden = new Forbidden(missing.getFirst());
+    Result forbidden = new Forbidden(missing);
     ModelAnswers.Answer stored =
         request.key() == null
             ? null
@@ -232,6 +230,25 @@ public final class ModelAccess {
           default -> FirstOutcome.APPLIED;
         };
     return new AppliedResult(model.index, model.revision(), true, first, forbidden);
+  }
+
+  /** The permission that the refusal of a command names; null if the command is permitted. */
+  @Nullable Need missing(String principal, Command command) {
+    ModelLeaseAccess leases = new ModelLeaseAccess(model, principal);
+    List<Need> needs = new ArrayList<>();
+    Needs.of(command, needs::add);
+    for (Need need : needs) {
+      if (!allows(principal, need)) {
+        boolean isKnown = allows(principal, new Need.OnLease(NO_LEASE, Verb.READ));
+        return isKnown && need instanceof Need.OnLease onLease ? leases.missing(onLease) : need;
+      }
+    }
+    List<Renewal> renewals = command instanceof Command.Renew renew ? renew.renewals() : List.of();
+    return renewals.stream().map(leases::missing).filter(Objects::nonNull).findFirst().orElse(null);
+  }
+
+  @Nullable String owner(LeaseId lease) {
+    return owners.get(lease);
   }
 
   boolean allows(String principal, Need need) {
@@ -261,44 +278,9 @@ public final class ModelAccess {
           allows(permissions, on, verb, KeyRange.of(name));
       case Need.OnRange(ObjectKind on, Verb verb, KeyRange names) ->
           allows(permissions, on, verb, names);
-      case Need.OnLease(LeaseId lease, Verb verb) ->
-          allows(permissions, client.user(), lease, verb);
+      case Need.OnLease onLease -> new ModelLeaseAccess(model, principal).missing(onLease) == null;
       case Need.OnlyNodes() -> false;
     };
-  }
-
-  private boolean allows(List<Permission> permissions, String user, LeaseId lease, Verb verb) {
-    KeyRange all = new KeyRange(Bytes.EMPTY, null);
-    Verb ofOthers = verb == Verb.READ ? Verb.READ : Verb.ADMIN;
-    if (model.leases.get(lease) == null || allows(permissions, ObjectKind.LEASE, ofOthers, all)) {
-      return true;
-    }
-    if (user.equals(owners.get(lease))) {
-      return true;
-    }
-    if (owners.containsKey(lease) && !(verb == Verb.READ && isForKeyOrLock(lease))) {
-      return false;
-    }
-    List<LockName> locks = new ArrayList<>(model.locks.locksHeldBy(lease));
-    locks.addAll(model.waiters.locksAwaitedBy(lease));
-    List<Bytes> keys = model.keys.keysOn(lease);
-    if (locks.isEmpty() && keys.isEmpty()) {
-      return user.equals("anonymous") || allows(permissions, ObjectKind.LEASE, Verb.WRITE, all);
-    }
-    return keys.stream()
-            .allMatch(key -> allows(permissions, ObjectKind.KEY, Verb.WRITE, KeyRange.of(key)))
-        && locks.stream()
-            .allMatch(
-                name ->
-                    allows(
-                        permissions,
-                        ObjectKind.valueOf(name.kind().name()),
-                        Verb.WRITE,
-                        KeyRange.of(name.text())));
-  }
-
-  private boolean isForKeyOrLock(LeaseId lease) {
-    return model.leases.get(lease).madeForKey || model.leases.get(lease).madeForLock;
   }
 
   /** Whether the permissions together allow {@code verb} on every name in the range. */

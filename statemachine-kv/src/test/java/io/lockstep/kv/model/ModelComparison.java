@@ -7,12 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.lockstep.kv.KnownRequest;
 import io.lockstep.kv.KvMetrics;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.Command.Renew;
+import io.lockstep.kv.command.GrantReference.ByLease;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
+import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.MemberPublicKey;
 import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.key.RangePage;
@@ -100,6 +104,19 @@ public final class ModelComparison {
           model.access.allows(principal, need),
           view.authorization(principal).allows(need),
           () -> principal + " needs " + need);
+    }
+    List<Renewal> routes = new ArrayList<>(List.of(new Renewal.OfLease(lease)));
+    model.keys.keysOn(lease).forEach(key -> routes.add(new Renewal.OfKey(key)));
+    for (LockName lock : model.locks.locksHeldBy(lease)) {
+      routes.add(new Renewal.OfGrant(lock, new ByLease(lease)));
+      routes.add(new Renewal.OfGrant(lock, view.grant(lock, lease).token()));
+    }
+    for (Renewal route : routes) {
+      Renew renew = new Renew(List.of(route));
+      assertEquals(
+          model.access.missing(principal, renew),
+          view.authorization(principal).missing(renew),
+          () -> principal + " sends " + renew);
     }
   }
 

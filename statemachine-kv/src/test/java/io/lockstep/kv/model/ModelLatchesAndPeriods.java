@@ -26,6 +26,7 @@ import io.lockstep.kv.watch.Event.OnceChange;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -142,7 +143,14 @@ public final class ModelLatchesAndPeriods {
 
   /** Whether a lease holds a claim. If so, the end of the lease causes an event. */
   boolean isClaim(LeaseId lease) {
-    return periods.stream().anyMatch(claimed -> !claimed.done && claimed.lease.equals(lease));
+    return nameClaimedBy(lease).isPresent();
+  }
+
+  Optional<Bytes> nameClaimedBy(LeaseId lease) {
+    return periods.stream()
+        .filter(claimed -> !claimed.done && claimed.lease.equals(lease))
+        .map(claimed -> claimed.name)
+        .findFirst();
   }
 
   void leaseEnded(LeaseId lease, LeaseEnd cause) {
