@@ -63,7 +63,8 @@ public final class ModelAccess {
     if (model.level < 2) {
       return new LevelTooLow(2);
     }
-    if (command.ifVersion() != 0 && command.ifVersion() != version) {
+    long expected = model.level >= 3 && version == 0 ? 1 : version;
+    if (command.ifVersion() != 0 && command.ifVersion() != expected) {
       return new AccessHasChanged();
     }
     Result result =
@@ -80,8 +81,14 @@ public final class ModelAccess {
             yield new AccessChanged(false);
           }
         };
-    version = result instanceof AccessChanged ? model.index : version;
+    boolean isLogin = command.change() instanceof AddToken add && isLogin(add);
+    version = result instanceof AccessChanged && !isLogin ? model.index : version;
     return result;
+  }
+
+  /** From level 3 on, a login ignores the quota and keeps the version. */
+  private boolean isLogin(AddToken add) {
+    return model.level >= 3 && add.label().equals("password");
   }
 
   private Result put(PutUser put) {
@@ -148,6 +155,10 @@ public final class ModelAccess {
     }
     long until = add.ttlMillis() == 0 ? Long.MAX_VALUE : model.now + add.ttlMillis();
     tokens.add(new AccessToken(add.id(), add.label(), add.hash(), add.roles(), until));
+    if (isLogin(add)) {
+      users.put(user.name(), new User(user.name(), user.roles(), user.password(), tokens));
+      return new AccessChanged(true);
+    }
     Result result = store(new User(user.name(), user.roles(), user.password(), tokens));
     return result instanceof AccessChanged ? new AccessChanged(true) : result;
   }
