@@ -1,8 +1,6 @@
 package io.lockstep.http.users;
 
-import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.JsonBody;
-import io.lockstep.http.request.JsonWriter;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.ObjectKind;
@@ -16,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the permissions of roles as JSON. */
+/** Reads the permissions of roles from JSON. */
 final class PermissionFields {
   private static final String BASE64 = "_b64";
 
@@ -122,18 +120,5 @@ final class PermissionFields {
     return Arrays.stream(values)
         .map(value -> value.name().toLowerCase(java.util.Locale.ROOT))
         .collect(Collectors.joining(", "));
-  }
-
-  /** Writes a permission as {@link #read} reads it. */
-  static void write(JsonWriter json, Permission permission) {
-    json.begin().field("on", permission.on().text());
-    AccessProblems.writeNames(json, permission.names());
-    json.name("may").beginArray();
-    for (Verb verb : Verb.values()) {
-      if (permission.allows(verb)) {
-        json.value(verb.text());
-      }
-    }
-    json.endArray().end();
   }
 }

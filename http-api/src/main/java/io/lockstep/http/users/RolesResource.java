@@ -1,5 +1,6 @@
 package io.lockstep.http.users;
 
+import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
@@ -105,7 +106,7 @@ public final class RolesResource implements Resource {
 
   private static void write(JsonWriter json, Role role) {
     json.begin().field("role", role.name()).name("permissions").beginArray();
-    role.permissions().forEach(permission -> PermissionFields.write(json, permission));
+    role.permissions().forEach(permission -> AccessProblems.write(json, permission));
     json.endArray().end();
   }
 
