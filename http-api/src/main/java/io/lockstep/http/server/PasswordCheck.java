@@ -56,6 +56,11 @@ public final class PasswordCheck {
     return matches;
   }
 
+  /** Whether {@link #matches} would accept the password without hashing it. Fast. */
+  boolean isCached(Bytes hash, String password) {
+    return verified.contains(digest(hash, password));
+  }
+
   private Bytes digest(Bytes hash, String password) {
     try {
       Mac mac = Mac.getInstance(DIGEST);

@@ -16,14 +16,27 @@ import org.jspecify.annotations.Nullable;
 final class TokenUsers {
   private static final int REMEMBERED_MAX = 10_000;
 
-  private record Remembered(AccessToken token, Caller caller) {}
+  private record Remembered(AccessToken token, Caller caller, boolean isSoonReplaced) {}
 
   /** The valid tokens by their headers, according to {@code table}. */
   private record Headers(AccessTable table, Map<String, Remembered> valid) {}
 
   private volatile Headers headers = new Headers(AccessTable.EMPTY, new ConcurrentHashMap<>());
 
-  /** Identifies the client that sent this header; null if it contains no token of the cluster. */
+  private final @Nullable LoginTokens loginTokens;
+
+  TokenUsers() {
+    this.loginTokens = null;
+  }
+
+  TokenUsers(LoginTokens loginTokens) {
+    this.loginTokens = loginTokens;
+  }
+
+  /**
+   * Identifies the client that sent this header; null if it contains no token of the cluster. This
+   * counts as a use of a login token.
+   */
   @Nullable Caller identify(KvView view, String header) {
     Headers known = headers;
     if (known.table() != view.access()) {
@@ -32,7 +45,7 @@ final class TokenUsers {
     }
     Remembered remembered = known.valid().get(header);
     if (remembered != null && remembered.token().isValidAt(view.clusterTimeMillis())) {
-      return remembered.caller();
+      return use(remembered);
     }
     BearerToken token = BearerToken.parse(header);
     if (token == null) {
@@ -47,9 +60,19 @@ final class TokenUsers {
       return Caller.UNKNOWN;
     }
     Caller caller = Caller.of(new Principal(user.name(), token.id()), "token " + token.id());
+    Remembered valid =
+        new Remembered(
+            stored, caller, stored.isLogin() && LoginTokens.isSoonReplaced(user, stored));
     if (known.valid().size() < REMEMBERED_MAX) {
-      known.valid().put(header, new Remembered(stored, caller));
+      known.valid().put(header, valid);
     }
-    return caller;
+    return use(valid);
+  }
+
+  private Caller use(Remembered valid) {
+    if (loginTokens != null && valid.token().isLogin()) {
+      loginTokens.used(valid.caller().principal().user(), valid.token(), valid.isSoonReplaced());
+    }
+    return valid.caller();
   }
 }
