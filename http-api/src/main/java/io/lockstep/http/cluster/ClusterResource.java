@@ -12,6 +12,7 @@ import io.lockstep.http.server.PathVerb;
 import io.lockstep.http.server.Resource;
 import io.lockstep.http.server.UnsupportedHeaders;
 import io.lockstep.http.service.Coordinator;
+import io.lockstep.http.service.MemberReport;
 import io.lockstep.http.service.MemberReports;
 import io.lockstep.kv.KvMetrics;
 import io.lockstep.kv.KvView;
@@ -23,8 +24,11 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.StateAgreement;
 import io.lockstep.raft.StateDigest;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,6 +143,7 @@ public final class ClusterResource implements Resource {
         .field("lease_reads", status.membership().leaseReads())
         .field("lease_ms", status.membership().leaseMillis());
     writeLevel(json, view.level());
+    writeWarnings(json, status);
     MemberFields.write(
         json,
         directory,
@@ -152,15 +157,27 @@ public final class ClusterResource implements Resource {
   private void writeLevel(JsonWriter json, int level) {
     MemberReports reports = coordinator.reports();
     json.field("level", level).field("level_possible", Math.max(level, reports.levelOfAll()));
-    json.name("warnings").beginArray();
-    warnings.forEach(json::value);
-    json.endArray();
     json.name("level_blocked_by").beginArray();
     if (level < Level.NEWEST) {
       for (MemberReports.Blocking blocking : reports.blocking(level + 1)) {
         json.begin().field("id", blocking.member().text()).field("reason", blocking.reason()).end();
       }
     }
+    json.endArray();
+  }
+
+  private void writeWarnings(JsonWriter json, RaftStatus status) {
+    SortedMap<NodeId, MemberReport> reports = new TreeMap<>();
+    for (NodeId member : status.membership().members()) {
+      MemberReports.Known known = coordinator.reports().of(member);
+      if (known != null) {
+        reports.put(member, known.report());
+      }
+    }
+    Instant now = Instant.ofEpochMilli(coordinator.wallMillis());
+    json.name("warnings").beginArray();
+    warnings.forEach(json::value);
+    CertificateWarnings.of(reports, now).forEach(json::value);
     json.endArray();
   }
 

@@ -26,8 +26,8 @@ final class ReportFields {
         .field("last_index", report.lastIndex())
         .field("applied_index", report.appliedIndex())
         .field("lag", known.lag());
-    if (report.stalenessMillis() >= 0) {
-      json.field("staleness_ms", report.stalenessMillis());
+    if (known.stalenessMillis() >= 0) {
+      json.field("staleness_ms", known.stalenessMillis());
     }
     if (report.diskFreeBytes() >= 0) {
       json.field("disk_free_bytes", report.diskFreeBytes());
@@ -36,6 +36,10 @@ final class ReportFields {
     if (report.certificateExpiresSeconds() >= 0) {
       Instant expires = Instant.ofEpochSecond(report.certificateExpiresSeconds());
       json.field("certificate_expires", expires.toString());
+    }
+    MemberReport.Certificate certificate = report.certificate();
+    if (certificate != null) {
+      json.field("certificate_issuer", certificate.issuer());
     }
     if (verbose && !report.authorities().isEmpty()) {
       json.name("trusted_cas").beginArray();

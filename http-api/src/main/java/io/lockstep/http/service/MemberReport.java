@@ -7,7 +7,12 @@ import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.tls.TlsIdentity;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificateExpiresSeconds when its certificate expires, in seconds since 1970; negative
  *     without TLS
  * @param authorities the names of the CAs that it trusts
+ * @param certificate null without TLS, and if its version of Lockstep does not report this
  */
 public record MemberReport(
     int levelMax,
@@ -35,9 +41,71 @@ public record MemberReport(
     boolean diskShort,
     long stalenessMillis,
     long certificateExpiresSeconds,
-    List<String> authorities) {
+    List<String> authorities,
+    @Nullable Certificate certificate) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
+
+  /**
+   * The part of a report that shows whether members accept each other's certificates. It identifies
+   * a CA by a hash of its name and public key, because two CAs may have one name, and a CA may have
+   * several certificates. The hashes serve only for warnings, not for authentication.
+   *
+   * @param issuer the name of the CA that issued the member's certificate
+   * @param issuerHashes the CAs that the certificate depends on: its issuer first, a trusted CA
+   *     last
+   * @param trustedHashes the CAs that the member trusts; empty if they are too many to report
+   */
+  public record Certificate(String issuer, List<Long> issuerHashes, List<Long> trustedHashes) {
+    private static final int TRUSTED_MAX = 256;
+
+    /** Describes the certificate of a member. */
+    public static Certificate of(TlsIdentity tls) {
+      return new Certificate(
+          tls.certificate().getIssuerX500Principal().getName(),
+          hashes(tls.issuers()),
+          tls.authorities().size() > TRUSTED_MAX ? List.of() : hashes(tls.authorities()));
+    }
+
+    /** Whether this member is known to trust none of the CAs that {@code other} depends on. */
+    public boolean rejects(Certificate other) {
+      return !trustedHashes.isEmpty() && Collections.disjoint(trustedHashes, other.issuerHashes);
+    }
+
+    private static List<Long> hashes(List<X509Certificate> authorities) {
+      return authorities.stream().map(Certificate::hash).toList();
+    }
+
+    private static long hash(X509Certificate authority) {
+      try {
+        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        digest.update(authority.getSubjectX500Principal().getEncoded());
+        return ByteBuffer.wrap(digest.digest(authority.getPublicKey().getEncoded())).getLong();
+      } catch (NoSuchAlgorithmException e) {
+        throw new IllegalStateException("every JDK has SHA-256", e);
+      }
+    }
+
+    void write(ByteWriter out) {
+      out.text(issuer).varint(issuerHashes.size());
+      issuerHashes.forEach(out::i64);
+      out.varint(trustedHashes.size());
+      trustedHashes.forEach(out::i64);
+    }
+
+    static Certificate read(ByteReader in) {
+      return new Certificate(in.text(), readHashes(in), readHashes(in));
+    }
+
+    private static List<Long> readHashes(ByteReader in) {
+      int count = in.count();
+      List<Long> hashes = new ArrayList<>();
+      for (int i = 0; i < count; i++) {
+        hashes.add(in.i64());
+      }
+      return List.copyOf(hashes);
+    }
+  }
 
   /** Creates this node's own report. */
   static MemberReport of(CoordinatorParts parts, RaftStatus status, long nowNanos) {
@@ -55,7 +123,8 @@ public record MemberReport(
             ? -1
             : TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNanos - status.confirmedAtNanos())),
         tls == null ? -1 : tls.expires().getEpochSecond(),
-        tls == null ? List.of() : namesOf(tls));
+        tls == null ? List.of() : namesOf(tls),
+        tls == null ? null : Certificate.of(tls));
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -83,6 +152,10 @@ public record MemberReport(
             .i64(certificateExpiresSeconds)
             .varint(authorities.size());
     authorities.forEach(out::text);
+    out.bool(certificate != null);
+    if (certificate != null) {
+      certificate.write(out);
+    }
     return out.toBytes();
   }
 
@@ -98,7 +171,8 @@ public record MemberReport(
         in.bool(),
         in.i64(),
         in.i64(),
-        texts(in));
+        texts(in),
+        in.remaining() > 0 && in.bool() ? Certificate.read(in) : null);
   }
 
   private static List<String> texts(ByteReader in) {

@@ -46,7 +46,15 @@ public final class MemberReports {
    * @param ageMillis the time since it arrived
    * @param lag the number of committed entries that the member had not applied
    */
-  public record Known(MemberReport report, long ageMillis, long lag) {}
+  public record Known(MemberReport report, long ageMillis, long lag) {
+    /**
+     * The maximum age of the member's state now; negative if no leader has confirmed the state. The
+     * member may have learned nothing since its report.
+     */
+    public long stalenessMillis() {
+      return report.stalenessMillis() < 0 ? -1 : report.stalenessMillis() + ageMillis;
+    }
+  }
 
   /** A member that is not known to support a level, and the reason. */
   public record Blocking(NodeId member, String reason) {}
@@ -71,8 +79,22 @@ public final class MemberReports {
       }
       if (parts.transport().sendService(member, report)) {
         sentAtNanos.put(member, nowNanos);
+        forgetEarlierConnection(member);
       }
     }
+  }
+
+  /**
+   * Drops a report from before the current connection. The member may have restarted since, with a
+   * version of Lockstep that sends no reports.
+   */
+  private void forgetEarlierConnection(NodeId member) {
+    received.computeIfPresent(
+        member, (id, last) -> isFromEarlierConnection(id, last) ? null : last);
+  }
+
+  private boolean isFromEarlierConnection(NodeId member, Received last) {
+    return !last.connected() && parts.transport().connected(member);
   }
 
   /** Stores a report that has arrived. */
@@ -91,7 +113,10 @@ public final class MemberReports {
         peer, (id, last) -> new Received(last.report(), last.atNanos(), false, last.commitIndex()));
   }
 
-  /** The latest report of a member; null if none has arrived since this node started. */
+  /**
+   * The latest report of a member. Null if none has arrived since this node started, or since it
+   * last connected to the member.
+   */
   public @Nullable Known of(NodeId member) {
     long now = parts.clock().nanoTime();
     RaftStatus status = parts.raft().status();
@@ -100,7 +125,7 @@ public final class MemberReports {
           MemberReport.of(parts, status, now), 0, status.commitIndex() - status.appliedIndex());
     }
     Received last = received.get(member);
-    if (last == null) {
+    if (last == null || isFromEarlierConnection(member, last)) {
       return null;
     }
     // A disconnected member applies nothing, so it also lacks the entries committed since then.
