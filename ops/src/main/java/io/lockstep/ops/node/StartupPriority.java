@@ -1,48 +1,63 @@
 package io.lockstep.ops.node;
 
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Gives this process the lowest priority while its node joins a cluster, because no client depends
- * on that node yet. The low priority ends when the node is ready, after a minute, or when the node
- * gets almost no processor time. This class does nothing if the process is not permitted to restore
- * its priority; see {@link SchedulingPolicy}.
+ * on that node yet. The low priority ends when the node is ready, after a minute, or when the
+ * process gets too little processor time. This class does nothing if the process is not permitted
+ * to restore its priority; see {@link SchedulingPolicy}.
  */
 final class StartupPriority {
   private static final Logger LOG = LoggerFactory.getLogger(StartupPriority.class);
-  private static final long CHECK_MILLIS = 100;
+
+  /** The low priority ends if the process uses less than this share of one core in an interval. */
+  private static final double CORE_SHARE_MIN = 0.15;
 
   private final CountDownLatch ready = new CountDownLatch(1);
-  private final long nanosMax;
-  private final long lateNanosMax;
+  private final Duration longest;
+  private final Duration interval;
+  private final LongSupplier processorNanos;
 
   StartupPriority() {
-    this(TimeUnit.MINUTES.toNanos(1), TimeUnit.MILLISECONDS.toNanos(1_500));
+    this(Duration.ofMinutes(1), Duration.ofSeconds(2), StartupPriority::processorNanos);
   }
 
   /**
    * Sets the limits.
    *
-   * @param nanosMax how long the low priority lasts at most
-   * @param lateNanosMax the total wake-up delay of the monitoring thread that ends the low priority
-   *     early
+   * @param longest how long the low priority lasts at most
+   * @param interval the time between two measurements of the processor time
+   * @param processorNanos the processor time that all threads have used so far
    */
-  StartupPriority(long nanosMax, long lateNanosMax) {
-    this.nanosMax = nanosMax;
-    this.lateNanosMax = lateNanosMax;
+  StartupPriority(Duration longest, Duration interval, LongSupplier processorNanos) {
+    this.longest = longest;
+    this.interval = interval;
+    this.processorNanos = processorNanos;
   }
 
-  /** Lowers the priority of all threads of this process, and of those that they start. */
+  private static long processorNanos() {
+    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
+  }
+
+  /**
+   * Lowers the priority of all threads of this process, and of those that they start. Only the
+   * thread that restores the priority keeps its own, so that other processes cannot delay it.
+   */
   void begin() {
     SchedulingPolicy policy = SchedulingPolicy.find();
     if (policy != null && policy.of(0) == SchedulingPolicy.USUAL && canRestore(policy)) {
-      setAll(policy, SchedulingPolicy.USUAL, SchedulingPolicy.IDLE);
-      Thread.ofPlatform().daemon().name("startup-priority").start(() -> restorePriority(policy));
+      Thread.ofPlatform().daemon().name("startup-priority").start(() -> lowerUntilEnd(policy));
     }
   }
 
@@ -51,35 +66,45 @@ final class StartupPriority {
     ready.countDown();
   }
 
-  private void restorePriority(SchedulingPolicy policy) {
+  private void lowerUntilEnd(SchedulingPolicy policy) {
     long begin = System.nanoTime();
-    awaitEnd(begin);
-    policy.set(0, SchedulingPolicy.USUAL);
-    setAll(policy, SchedulingPolicy.IDLE, SchedulingPolicy.USUAL);
+    String reason;
+    try {
+      setOthers(policy, SchedulingPolicy.USUAL, SchedulingPolicy.IDLE);
+      reason = awaitEnd(begin);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return;
+    } finally {
+      setOthers(policy, SchedulingPolicy.IDLE, SchedulingPolicy.USUAL);
+    }
     LOG.info(
-        "started with low priority for {} ms",
-        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin));
+        "started with low priority for {} ms, until {}",
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin),
+        reason);
   }
 
   /**
-   * Waits until the node is ready or a limit is reached. A thread that gets no processor time wakes
-   * up late: {@code late} adds up these delays, and decreases when the thread wakes up in time.
+   * Waits until the node is ready or a limit is reached, and returns the reason. It measures
+   * processor time, because on a busy host a sleeping thread wakes up in time while working threads
+   * starve.
    */
-  private void awaitEnd(long begin) {
-    long onTime = TimeUnit.MILLISECONDS.toNanos(2 * CHECK_MILLIS);
-    long late = 0;
-    long last = begin;
-    try {
-      while (last - begin < nanosMax
-          && late < lateNanosMax
-          && !ready.await(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
-        long now = System.nanoTime();
-        late = Math.max(0, late + now - last - onTime);
-        last = now;
+  private String awaitEnd(long begin) throws InterruptedException {
+    long last = System.nanoTime();
+    long usedBefore = processorNanos.getAsLong();
+    while (!ready.await(interval.toNanos(), TimeUnit.NANOSECONDS)) {
+      long now = System.nanoTime();
+      long used = processorNanos.getAsLong();
+      if (used - usedBefore < CORE_SHARE_MIN * (now - last)) {
+        return "the node used almost no processor time";
       }
-    } catch (InterruptedException nobodyInterruptsIt) {
-      Thread.currentThread().interrupt();
+      if (now - begin >= longest.toNanos()) {
+        return "the time limit";
+      }
+      last = now;
+      usedBefore = used;
     }
+    return "the node was ready";
   }
 
   /** Whether this process may restore the priority. A temporary thread tries this on itself. */
@@ -94,18 +119,28 @@ final class StartupPriority {
   }
 
   /**
-   * Changes the policy of all threads that have the policy {@code from}. Repeats this until none is
-   * left, because a new thread inherits the policy of the thread that starts it.
+   * Changes the policy of all other threads that have the policy {@code from}. Repeats this until
+   * none is left, because a new thread inherits the policy of the thread that starts it.
    */
-  private static void setAll(SchedulingPolicy policy, int from, int to) {
+  private static void setOthers(SchedulingPolicy policy, int from, int to) {
+    String own = ownThread();
     boolean found;
     do {
       found = false;
       String[] threads = new File("/proc/self/task").list();
       for (String thread : threads == null ? new String[0] : threads) {
         int number = Integer.parseInt(thread);
-        found |= policy.of(number) == from && policy.set(number, to);
+        found |= !thread.equals(own) && policy.of(number) == from && policy.set(number, to);
       }
     } while (found);
+  }
+
+  /** The kernel's id of the calling thread; empty if it is unknown. */
+  private static String ownThread() {
+    try {
+      return Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName().toString();
+    } catch (IOException unknown) {
+      return "";
+    }
   }
 }

@@ -1,6 +1,5 @@
 package io.lockstep.ops.node;
 
-import static java.util.concurrent.TimeUnit.DAYS;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -8,21 +7,32 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
-import java.util.HashSet;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.parallel.Isolated;
 
-/** All threads have a low priority during the start, and the usual one afterwards. */
+/** The threads have a low priority during the start, and the usual one afterwards. */
 @EnabledOnOs(OS.LINUX)
+@Isolated("it lowers the priority of all threads")
 class StartupPriorityTest {
   private static final Set<Integer> USUAL = Set.of(SchedulingPolicy.USUAL);
-  private static final Set<Integer> IDLE = Set.of(SchedulingPolicy.IDLE);
-  private static final long EVER = DAYS.toNanos(1);
+  private static final Duration EVER = Duration.ofDays(1);
+  private static final Duration INTERVAL = Duration.ofMillis(20);
+  private static final String MONITOR = "startup-priority";
 
   private final SchedulingPolicy policy =
       Objects.requireNonNull(SchedulingPolicy.find(), "Linux has such calls");
@@ -41,37 +51,71 @@ class StartupPriorityTest {
   }
 
   @Test
-  void allThreadsHaveALowPriorityUntilTheNodeIsReady() {
-    StartupPriority others = new StartupPriority(EVER, EVER);
-    assertEquals(USUAL, ofAllThreads());
-    others.begin();
-    assertEquals(IDLE, ofAllThreads());
-    others.end();
-    await().untilAsserted(() -> assertEquals(USUAL, ofAllThreads()));
+  void aNodeThatGetsProcessorTimeHasALowPriorityUntilItIsReady() {
+    List<Integer> seen = new CopyOnWriteArrayList<>();
+    AtomicReference<StartupPriority> priority = new AtomicReference<>();
+    LongSupplier wholeCore =
+        () -> {
+          seen.add(Collections.frequency(policies(), SchedulingPolicy.USUAL));
+          if (seen.size() == 3) {
+            priority.get().end();
+          }
+          return seen.size() * EVER.toNanos();
+        };
+    priority.set(new StartupPriority(EVER, INTERVAL, wholeCore));
+    run(priority.get());
+    assertEquals(List.of(1, 1, 1), seen, "the threads with the usual priority at each measurement");
   }
 
   @Test
   void thePriorityIsRestoredAfterTheTimeLimit() {
-    new StartupPriority(1, EVER).begin();
-    await().untilAsserted(() -> assertEquals(USUAL, ofAllThreads()));
+    AtomicLong used = new AtomicLong();
+    run(new StartupPriority(Duration.ZERO, INTERVAL, () -> used.addAndGet(EVER.toNanos())));
   }
 
   @Test
-  void thePriorityIsRestoredIfTheNodeStarves() {
-    new StartupPriority(EVER, 0).begin();
-    await().untilAsserted(() -> assertEquals(USUAL, ofAllThreads()));
+  void thePriorityIsRestoredIfTheNodeGetsATenthOfACore() {
+    long begin = System.nanoTime();
+    run(new StartupPriority(EVER, INTERVAL, () -> (System.nanoTime() - begin) / 10));
   }
 
   @Test
   void thePriorityIsRestoredIfTheNodeIsReadyAtOnce() {
-    StartupPriority others = new StartupPriority(EVER, EVER);
-    others.end();
-    others.begin();
-    await().untilAsserted(() -> assertEquals(USUAL, ofAllThreads()));
+    StartupPriority priority = new StartupPriority(EVER, EVER, () -> 0);
+    priority.end();
+    run(priority);
   }
 
-  private Set<Integer> ofAllThreads() {
-    Set<Integer> found = new HashSet<>();
+  @Test
+  void theThreadThatRestoresThePriorityKeepsItsOwn() {
+    Set<Integer> own = ConcurrentHashMap.newKeySet();
+    run(
+        new StartupPriority(
+            EVER,
+            INTERVAL,
+            () -> {
+              own.add(policy.of(0));
+              return 0;
+            }));
+    assertEquals(USUAL, own);
+  }
+
+  /** Lowers the priority, and waits until all threads have the usual one again. */
+  private void run(StartupPriority priority) {
+    assertEquals(USUAL, Set.copyOf(policies()));
+    priority.begin();
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(
+            () ->
+                Thread.getAllStackTraces().keySet().stream()
+                    .noneMatch(thread -> thread.getName().equals(MONITOR)));
+    assertEquals(USUAL, Set.copyOf(policies()));
+  }
+
+  /** The policies of the threads of this process. */
+  private List<Integer> policies() {
+    List<Integer> found = new ArrayList<>();
     String[] threads = new File("/proc/self/task").list();
     assertNotNull(threads);
     for (String thread : threads) {
