@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Marks a slow test that runs only with {@code -Dtests.long}. Use it for a case only if plain
- * {@code mvn verify} still has another case of the same kind.
+ * Marks a slow test that runs only with {@code -Dtests.long}, as in CI. Use it for a case only if
+ * plain {@code mvn verify} still has another case of the same kind.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
@@ -16,4 +16,4 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
     named = "tests.long",
     matches = "true",
     disabledReason = "add -Dtests.long to run it")
-@interface LongRun {}
+public @interface LongRun {}

@@ -14,8 +14,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A node process, started with the launcher. */
@@ -82,11 +80,6 @@ final class TestNodeProcess {
   TestNodeProcess release(@Nullable Release next) {
     release = next;
     return this;
-  }
-
-  /** Sets whether the next start runs the first release instead of this version. */
-  TestNodeProcess firstRelease(boolean first) {
-    return release(first ? Release.FIRST : null);
   }
 
   /** Call before the start. Uses another address, with the TLS files in this directory. */
@@ -163,9 +156,16 @@ final class TestNodeProcess {
     }
   }
 
-  /** Waits until the process ends by itself. Returns its status. */
+  /**
+   * Waits until the process ends, and returns its status. After a signal to stop, all time counts
+   * against the timeout; otherwise only the time in which the process is idle.
+   */
   int awaitExit(Duration atMost) throws InterruptedException {
-    if (!process.waitFor(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
+    boolean ended =
+        endKnown
+            ? process.waitFor(atMost.toMillis(), TimeUnit.MILLISECONDS)
+            : ProgressWait.until(process, atMost, () -> !alive());
+    if (!ended) {
       throw new AssertionError(id + " is still running after " + atMost + "\n" + logTail());
     }
     endKnown = true;
@@ -177,23 +177,17 @@ final class TestNodeProcess {
     return process != null && !process.isAlive() && !endKnown;
   }
 
-  void awaitReady(Duration atMost) {
-    if (!awaitReadyOrEnd(atMost)) {
+  /** Waits until the node is ready, as long as it {@linkplain ProgressWait makes progress}. */
+  void awaitReady(Duration idleMax) {
+    if (!awaitReadyOrEnd(idleMax)) {
       throw new AssertionError(id + " ended\n" + logTail());
     }
   }
 
   /** Waits until the node is ready or has ended. Returns whether it is ready. */
-  boolean awaitReadyOrEnd(Duration atMost) {
-    try {
-      Awaitility.await(id + " is ready")
-          .atMost(atMost)
-          .pollDelay(Duration.ofMillis(50))
-          // Each poll takes processor time from the node that is starting.
-          .pollInterval(Duration.ofMillis(150))
-          .until(() -> !alive() || isReady());
-    } catch (ConditionTimeoutException late) {
-      throw new AssertionError(late.getMessage() + "\n" + accounts.get(), late);
+  boolean awaitReadyOrEnd(Duration idleMax) {
+    if (process != null && !ProgressWait.until(process, idleMax, () -> !alive() || isReady())) {
+      throw new AssertionError(id + " makes no progress towards being ready\n" + accounts.get());
     }
     endKnown |= !alive();
     return alive();

@@ -13,7 +13,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,9 +37,10 @@ class UnreadLogIT {
             .start();
     URI root = URI.create("http://127.0.0.1:" + ports.get(0));
     try (BufferedReader log = node.inputReader()) {
-      Awaitility.await("ready")
-          .atMost(LONG)
-          .until(() -> Http.get(root.resolve("/readyz"), PATIENCE).status() == 200);
+      assertTrue(
+          ProgressWait.until(
+              node, LONG, () -> Http.get(root.resolve("/readyz"), PATIENCE).status() == 200),
+          "the node becomes ready");
       writeLines(root, 900);
       assertEquals(200, Http.get(root.resolve("/livez"), PATIENCE).status());
       assertTrue(dropped(root) > 0, "lines are dropped, and counted");
