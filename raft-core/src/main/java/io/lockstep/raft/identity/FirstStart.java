@@ -48,8 +48,8 @@ public sealed interface FirstStart {
    * This node must not start as a founder.
    *
    * @param reason tells the operator why, and what to do
-   * @param outsideCluster whether the cluster exists, and was formed with another data directory of
-   *     this node
+   * @param outsideCluster whether a cluster exists that lists this node with another data
+   *     directory, or not at all
    */
   record Refuse(String reason, boolean outsideCluster) implements FirstStart {}
 
@@ -145,7 +145,7 @@ public sealed interface FirstStart {
         reason = FirstStartErrors.twoClusters(member, peer);
       }
       if (reason != null) {
-        return new Refuse(reason, false);
+        return new Refuse(reason, peer.cluster() != null && !peer.nodes().contains(own.node()));
       }
       member = peer.cluster() == null ? member : peer;
     }

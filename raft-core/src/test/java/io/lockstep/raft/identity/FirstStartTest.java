@@ -1,6 +1,7 @@
 package io.lockstep.raft.identity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -101,6 +102,21 @@ class FirstStartTest {
     SortedMap<NodeId, StorageId> foreign = storages(N2, 2, N3, 3);
     String notListed = refused(member(N2, ClusterId.formedBy(foreign.values()), foreign));
     assertContains(notListed, "n2 belongs to a cluster of [n2, n3]");
+  }
+
+  @Test
+  void refusalTellsWhetherAClusterExistsWithoutThisDirectory() {
+    assertTrue(isOutside(member(N2, CLUSTER, storages(N1, 9, N2, 2, N3, 3))), "emptied");
+    assertTrue(isOutside(member(N2, CLUSTER, storages(N2, 2, N3, 3))), "removed");
+    assertFalse(isOutside(member(N2, CLUSTER, storages(N1, 1, N2, 2))), "still a member");
+    assertFalse(
+        isOutside(new Introduction(N2, storage(2), null, nodes(N2, N4), storages(N2, 2))),
+        "no cluster");
+  }
+
+  private static boolean isOutside(Introduction peer) {
+    return assertInstanceOf(Refuse.class, FirstStart.decide(OWN, THREE, introductions(peer)))
+        .outsideCluster();
   }
 
   @Test
