@@ -1,7 +1,6 @@
 package io.lockstep.http.server;
 
 import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.LocalState;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AccessToken;
@@ -10,6 +9,7 @@ import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.User;
+import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import java.util.Set;
@@ -85,12 +85,16 @@ public final class LoginTokens {
 
   /** Extends a login token that a client has just used, if that is due. Does not wait for it. */
   void used(String user, AccessToken token, boolean isSoonReplaced) {
-    LocalState state = coordinator.local();
-    long remaining = token.untilMillis() - state.view().clusterTimeMillis();
-    if (state.isConfirmed()
-        && remaining >= 0
-        && (remaining < REMAINING_MILLIS_MIN || isSoonReplaced && beginPause())) {
-      extend(state.view(), user, token);
+    RaftStatus status = coordinator.status();
+    if (status.confirmedAtNanos() == RaftStatus.NEVER) {
+      return;
+    }
+    // The time of the state is not enough, because it stands still while the log gets no entries.
+    long ageNanos = coordinator.clock().nanoTime() - status.confirmedAtNanos();
+    long now = status.confirmedClusterTimeMillis() + TimeUnit.NANOSECONDS.toMillis(ageNanos);
+    long remaining = token.untilMillis() - now;
+    if (remaining >= 0 && (remaining < REMAINING_MILLIS_MIN || isSoonReplaced && beginPause())) {
+      extend(coordinator.view(), user, token);
     }
   }
 

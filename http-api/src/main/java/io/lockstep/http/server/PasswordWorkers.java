@@ -7,7 +7,6 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.NodeClock;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -77,7 +76,12 @@ public final class PasswordWorkers {
     }
 
     private static void run(WorkerExecutor pool, Runnable task) {
-      pool.executeBlocking(Executors.callable(task), false)
+      pool.executeBlocking(
+              () -> {
+                task.run();
+                return null;
+              },
+              false)
           .onFailure(failure -> LOG.error("a password could not be checked or hashed", failure));
     }
 
