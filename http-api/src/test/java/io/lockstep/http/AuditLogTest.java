@@ -120,6 +120,15 @@ class AuditLogTest {
   }
 
   @Test
+  void changesOfTheClusterNameTheirTarget() throws IOException {
+    assertChange(
+        "{'action':'remove_member','member':'n9'}", http.delete("/v1/cluster/members/n9", boss));
+    http.put("/v1/kv/a", "1");
+    assertChange(
+        "{'action':'compact','revision':1}", http.post("/v3/kv/compaction", "{\"revision\":2}"));
+  }
+
+  @Test
   void allWrittenKeysAreListedBeforeTheConditions() throws IOException {
     String conditions = items(30, "{\"key\":\"c%d\",\"exists\":false}");
     String puts = items(256, "{\"put\":\"w%d\",\"value\":\"1\"}");

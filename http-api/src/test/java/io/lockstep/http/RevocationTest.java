@@ -314,4 +314,23 @@ class RevocationTest {
       return false;
     }
   }
+
+  /** The range is larger than the buffers of the sockets, so the node cannot have sent it all. */
+  @Test
+  void streamedRangeEndsWithTheReason() throws IOException {
+    for (int i = 0; i < 30; i++) {
+      put(name + "/" + i, "x".repeat(500_000));
+    }
+    try (Stream range = get("/v1/kv/" + name + "/?prefix", LINES)) {
+      cause(Loss.ROLE_DELETED);
+      int keys = 0;
+      JsonNode line = range.nextJson();
+      for (; !line.has("end"); line = range.nextJson()) {
+        keys++;
+      }
+      assertFalse(line.get("end").asBoolean());
+      assertEquals("forbidden", line.path("code").asText());
+      assertEquals(keys, line.get("sent").asInt());
+    }
+  }
 }
