@@ -9,7 +9,10 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -24,6 +27,9 @@ final class WatchCall {
 
   /** The watch id of a message that belongs to no watch. */
   private static final long NO_WATCH = -1;
+
+  private static final String FORBIDDEN =
+      "rpc error: code = PermissionDenied desc = " + EtcdError.FORBIDDEN.message();
 
   private final EtcdCall call;
 
@@ -42,13 +48,7 @@ final class WatchCall {
   static void serve(EtcdCall call, List<ProtoJson> messages) {
     List<WatchRequest> requests = messages.stream().map(WatchCall::parse).toList();
     call.exchange().serverContext().requestMemory().moveToWatches(call.exchange());
-    call.read(
-        requests.stream()
-            .filter(WatchRequest.Create.class::isInstance)
-            .map(WatchRequest.Create.class::cast)
-            .<Need>map(create -> new Need.OnRange(ObjectKind.KEY, Verb.READ, create.range()))
-            .toList(),
-        view -> new WatchCall(call).start(requests, view));
+    call.read(List.of(), view -> new WatchCall(call).start(requests, view));
   }
 
   private sealed interface WatchRequest {
@@ -84,11 +84,13 @@ final class WatchCall {
   }
 
   private void start(List<WatchRequest> requests, KvView view) {
+    Set<WatchRequest> forbidden = forbidden(requests, view);
     call.exchange().onDisconnect(this::cancelAll);
     call.exchange().waitForClients();
     out.begin(view.revision());
     for (WatchRequest request : requests) {
       switch (request) {
+        case WatchRequest.Create create when forbidden.contains(create) -> refuse(view, FORBIDDEN);
         case WatchRequest.Create create -> create(create, view);
         case WatchRequest.Cancel(long id) -> {
           EtcdWatch watch = watches.remove(id);
@@ -105,6 +107,23 @@ final class WatchCall {
         case WatchRequest.Nothing nothing -> {}
       }
     }
+    if (!forbidden.isEmpty() && watches.isEmpty()) {
+      out.end(); // Some clients ignore the field "canceled", and would wait for ever.
+    }
+  }
+
+  /** The watches that the client may not create. Throws if it has no valid credentials. */
+  private Set<WatchRequest> forbidden(List<WatchRequest> requests, KvView view) {
+    Set<WatchRequest> forbidden = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (WatchRequest request : requests) {
+      if (request instanceof WatchRequest.Create create) {
+        Need need = new Need.OnRange(ObjectKind.KEY, Verb.READ, create.range());
+        if (!call.exchange().access().admitsPart(view, need)) {
+          forbidden.add(create);
+        }
+      }
+    }
+    return forbidden;
   }
 
   /**

@@ -38,7 +38,8 @@ public final class AccessControl {
 
   private final Coordinator coordinator;
   private final @Nullable TokenVerifier otherTokens;
-  private final TokenUsers tokenUsers = new TokenUsers();
+  private final @Nullable PasswordWorkers passwordWorkers;
+  private final TokenUsers tokenUsers;
   private final RefusedRequests refused = new RefusedRequests();
   private final LoginLimit logins = new LoginLimit();
   private final PasswordCheck passwords = new PasswordCheck();
@@ -48,9 +49,22 @@ public final class AccessControl {
    *
    * @param otherTokens verifies tokens from an external issuer; null if there is none
    */
-  public AccessControl(Coordinator coordinator, @Nullable TokenVerifier otherTokens) {
+  public AccessControl(
+      Coordinator coordinator,
+      @Nullable TokenVerifier otherTokens,
+      @Nullable PasswordWorkers passwordWorkers) {
     this.coordinator = coordinator;
     this.otherTokens = otherTokens;
+    this.passwordWorkers = passwordWorkers;
+    this.tokenUsers = new TokenUsers(new LoginTokens(coordinator));
+  }
+
+  public AccessControl(Coordinator coordinator, @Nullable TokenVerifier otherTokens) {
+    this(coordinator, otherTokens, null);
+  }
+
+  PasswordWorkers passwordWorkers() {
+    return java.util.Objects.requireNonNull(passwordWorkers);
   }
 
   /** The requests that were refused, or would be refused if permissions were enforced. */
@@ -101,6 +115,14 @@ public final class AccessControl {
               ? new Caller(new Principal(user, ""), "jwt", null, untilMillis)
               : Caller.UNKNOWN;
     };
+  }
+
+  /** Counts an open wait or stream as a use of its token, so that a login token is extended. */
+  void tokenIsInUse(Exchange exchange) {
+    String header = exchange.header(HttpHeaders.AUTHORIZATION);
+    if (header != null) {
+      tokenUsers.identify(coordinator.view(), header);
+    }
   }
 
   /** Runs {@code then} when this node has the key to verify the client's token, or gives up. */
@@ -202,6 +224,23 @@ public final class AccessControl {
       throw new ProblemException(outcomeOfRetry(exchange, view, refusal));
     }
     admit(exchange, check, missing);
+  }
+
+  /**
+   * As {@link #require}, for one part of a request. Returns false if a client with valid
+   * credentials lacks the permission, so that the other parts can continue.
+   */
+  boolean admitsPart(Exchange exchange, KvView view, AccessCheck check) {
+    Need missing = missing(exchange, view, check);
+    if (missing != null
+        && isEnforced(view, check)
+        && exchange.access().caller().isAuthenticated()
+        && tokenRefusal(exchange, view) == null) {
+      count(exchange, missing);
+      return false;
+    }
+    require(exchange, view, check);
+    return true;
   }
 
   /** Returns {@code problem}. For a retry, adds the outcome of the first attempt to it. */

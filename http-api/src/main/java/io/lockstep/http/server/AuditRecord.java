@@ -38,12 +38,13 @@ final class AuditRecord {
     RequestAccess access = exchange.access();
     AuditObjects objects = new AuditObjects();
     access.checks().forEach(check -> check.forEachNeed(objects::add));
-    boolean refused = status == UNAUTHORIZED || status == FORBIDDEN;
+    boolean refused = status == UNAUTHORIZED || status == FORBIDDEN || access.isPartRefused();
     if (refused || access.loginUser() != null || objects.hasChange()) {
       JsonWriter json = begin(exchange);
       writeChange(json, exchange, refused);
       writeObjects(json, exchange, objects, refused);
-      end(json, exchange.record(), status, reported == null ? outcomeOf(status) : reported);
+      RequestOutcome outcome = refused ? RequestOutcome.NOT_APPLIED : outcomeOf(status);
+      end(json, exchange.record(), status, reported == null ? outcome : reported);
       log.write(new String(json.array(), 0, json.size(), StandardCharsets.UTF_8));
     }
   }

@@ -168,6 +168,7 @@ public final class Connection {
   void recheckPermissions() {
     Exchange open = exchange;
     if (open != null) {
+      open.access().tokenIsInUse();
       open.access().recheck();
     }
   }

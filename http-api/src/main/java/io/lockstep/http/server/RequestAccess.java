@@ -31,6 +31,7 @@ public final class RequestAccess {
   private boolean allowed;
   private boolean keyIgnored;
   private boolean revoked;
+  private boolean partRefused;
 
   /** The response, once it has begun as a stream. */
   private @Nullable ResponseStream stream;
@@ -123,6 +124,21 @@ public final class RequestAccess {
     control().require(exchange, view, new AccessCheck.ForNeed(need));
   }
 
+  /** See {@link AccessControl#admitsPart}. */
+  public boolean admitsPart(KvView view, Need need) {
+    boolean admitted = control().admitsPart(exchange, view, new AccessCheck.ForNeed(need));
+    if (!admitted) {
+      lacking = need;
+      partRefused = true;
+    }
+    return admitted;
+  }
+
+  /** Whether {@link #admitsPart} has returned false. */
+  boolean isPartRefused() {
+    return partRefused;
+  }
+
   /** Whether {@link #require} would throw. */
   boolean isRefused(KvView view, Need need) {
     return control().isRefused(exchange, view, new AccessCheck.ForNeed(need));
@@ -135,6 +151,11 @@ public final class RequestAccess {
   public LoginLimit login(String asUser) {
     login = asUser;
     return control().logins();
+  }
+
+  /** The threads that check and hash passwords, which all loops share. */
+  public PasswordWorkers passwordWorkers() {
+    return control().passwordWorkers();
   }
 
   /** Returns the password checker, which all loops share. */
@@ -229,6 +250,13 @@ public final class RequestAccess {
     boolean success = status / 100 == 2;
     Invariant.check(
         !success || allowed || !isEnforced(), "permissions are checked before a response");
+  }
+
+  /** See {@link AccessControl#tokenIsInUse}. */
+  void tokenIsInUse() {
+    if (control != null && (stream != null || exchange.isWaiting())) {
+      control.tokenIsInUse(exchange);
+    }
   }
 
   /** Records that the response has begun as a stream. */
