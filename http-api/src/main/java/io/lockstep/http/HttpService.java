@@ -37,6 +37,7 @@ import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.Mutations;
 import io.lockstep.http.server.NodeInfo;
+import io.lockstep.http.server.PasswordWorkers;
 import io.lockstep.http.server.ProblemsResource;
 import io.lockstep.http.server.Reads;
 import io.lockstep.http.server.RequestListener;
@@ -113,7 +114,9 @@ public final class HttpService {
     this.directory = directory;
     this.keys = keys;
     this.metrics = metrics;
-    this.accessControl = new AccessControl(coordinator, access.tokens());
+    this.accessControl =
+        new AccessControl(
+            coordinator, access.tokens(), new PasswordWorkers(vertx, coordinator.clock()));
     String idPrefix =
         coordinator.self().text() + "-" + Long.toString(coordinator.server().startNumber(), RADIX);
     this.parts =

@@ -1,7 +1,6 @@
 package io.lockstep.http.etcd;
 
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.server.PasswordHash;
 import io.lockstep.http.server.RequestAccess;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.AccessTable;
@@ -276,7 +275,10 @@ final class AuthCalls {
           if (password == null) {
             then.accept(Bytes.EMPTY);
           } else {
-            call.offLoop(() -> PasswordHash.of(password), then);
+            call.exchange()
+                .access()
+                .passwordWorkers()
+                .hash(call.exchange(), password, hash -> call.run(() -> then.accept(hash)));
           }
         });
   }

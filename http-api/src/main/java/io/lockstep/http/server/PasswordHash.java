@@ -14,7 +14,7 @@ import javax.crypto.spec.PBEKeySpec;
  * number of iterations, the salt and the derived key. Hashing is slow by design, so call the
  * methods on a worker thread.
  */
-public final class PasswordHash {
+final class PasswordHash {
   private static final int PBKDF2_SHA256 = 1;
   private static final int ITERATIONS = 210_000;
   private static final int ITERATIONS_MAX = 10_000_000;
@@ -27,7 +27,7 @@ public final class PasswordHash {
    * Hashes a password with a new salt. An empty password gives an empty hash, which matches no
    * password.
    */
-  public static Bytes of(String password) {
+  static Bytes of(String password) {
     if (password.isEmpty()) {
       return Bytes.EMPTY;
     }
@@ -42,15 +42,8 @@ public final class PasswordHash {
         .toBytes();
   }
 
-  /**
-   * Whether {@code hash} was made from this password. Returns false for an empty hash, but takes
-   * just as long, so that clients cannot find out which users exist.
-   */
+  /** Whether {@code hash}, which must not be empty, was made from this password. */
   static boolean matches(Bytes hash, String password) {
-    if (hash.isEmpty()) {
-      derive(password, new byte[SALT_BYTES], ITERATIONS);
-      return false;
-    }
     ByteReader in = new ByteReader(hash);
     int algorithm = in.u8();
     long iterations = in.varint();

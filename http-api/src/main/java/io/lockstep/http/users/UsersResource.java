@@ -12,7 +12,6 @@ import io.lockstep.http.server.AllowedMethods;
 import io.lockstep.http.server.BearerToken;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.Mutations;
-import io.lockstep.http.server.PasswordHash;
 import io.lockstep.http.server.PathVerb;
 import io.lockstep.http.server.Reads;
 import io.lockstep.http.server.Resource;
@@ -207,14 +206,9 @@ public final class UsersResource implements Resource {
 
   private void hash(Exchange exchange, String name, List<String> roles, String password) {
     exchange
-        .loop()
-        .context()
-        .executeBlocking(() -> PasswordHash.of(password), false)
-        .onSuccess(hash -> exchange.run(() -> put(exchange, name, roles, hash)))
-        .onFailure(
-            failure ->
-                exchange.problem(
-                    Problem.of(ProblemCode.INTERNAL, "the password could not be hashed: retry")));
+        .access()
+        .passwordWorkers()
+        .hash(exchange, password, hash -> put(exchange, name, roles, hash));
   }
 
   private void put(Exchange exchange, String name, List<String> roles, @Nullable Bytes password) {

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.RawHttpClient;
+import io.lockstep.http.fixture.RawHttpClient.Connection;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestUsers;
+import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
@@ -17,6 +20,7 @@ import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.User;
 import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -139,6 +143,35 @@ class EtcdAuthTest {
     assertRefused(
         412, "at most 100 permissions", "role/grant", "{'name':'full','perm':{'key':'Yg=='}}");
     assertRefused(400, "is reserved", "user/add", "{'name':'lockstep'}");
+  }
+
+  @Test
+  void forbiddenWatchIsCanceledAndAuditedWhileOthersOfTheStreamRun() throws Exception {
+    RawHttpClient http = node.client();
+    users.mode(AuthMode.ENFORCE);
+    String app = users.user("app", reads("a"));
+    String body = "{\"create_request\":{\"key\":\"Yg==\"}}{\"create_request\":{\"key\":\"YQ==\"}}";
+    try (Connection watch = http.connect()) {
+      watch.send("POST", "/v3/watch", body.getBytes(StandardCharsets.UTF_8), app);
+      assertEquals(200, watch.head().status());
+      String canceled =
+          "\"watch_id\":\"-1\",\"created\":true,\"canceled\":true,\"cancel_reason\":\"rpc error:"
+              + " code = PermissionDenied desc = etcdserver: permission denied\"";
+      assertTrue(next(watch).contains(canceled));
+      assertTrue(next(watch).contains("\"created\":true}"));
+      http.put("/v1/kv/b", "hidden", administrator);
+      http.put("/v1/kv/a", "shown", administrator);
+      assertTrue(next(watch).contains("\"events\":[{\"kv\":{\"key\":\"YQ==\""));
+    }
+    Waiting.until(
+        "the audit log has the refusal",
+        () ->
+            node.audit.stream()
+                .anyMatch(line -> line.contains("\"name\":\"b\"") && line.contains("not_applied")));
+  }
+
+  private static String next(Connection stream) throws IOException {
+    return new String(stream.chunk(), StandardCharsets.UTF_8);
   }
 
   private static Permission reads(String key) {

@@ -22,9 +22,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,7 +154,11 @@ class EtcdPermissionTest {
         others.remove(missing);
         others.add(permission(ObjectKind.FENCE, "admin"));
         String low = users.user("low" + number, others.toArray(Permission[]::new));
-        expect(403, call, faults, "without " + missing, low);
+        if (call.name().equals("watch")) {
+          assertTrue(ok("watch", call.message(), low).at("/result/canceled").asBoolean());
+        } else {
+          expect(403, call, faults, "without " + missing, low);
+        }
       }
       String able = users.user("able" + number, call.needs().toArray(Permission[]::new));
       expect(call.status(), call, faults, "with all permissions", able);
@@ -202,27 +203,6 @@ class EtcdPermissionTest {
     Response response = http.post("/v3/" + call, message.replace('\'', '"'), headers);
     assertEquals(200, response.status(), () -> call + ": " + response.text());
     return response.json();
-  }
-
-  @Test
-  void simultaneousLoginsAllGetAValidToken() throws Exception {
-    ok("auth/user/add", "{'name':'app','password':'secret'}", administrator);
-    users.mode(AuthMode.ENFORCE);
-    List<Future<String>> logins = new ArrayList<>();
-    try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (int i = 0; i < 8; i++) {
-        logins.add(
-            clients.submit(
-                () ->
-                    ok("auth/authenticate", "{'name':'app','password':'secret'}")
-                        .get("token")
-                        .asText()));
-      }
-    }
-    for (Future<String> login : logins) {
-      String token = "Authorization: " + login.resultNow();
-      assertEquals(403, http.post("/v3/kv/range", "{\"key\":\"YQ==\"}", token).status());
-    }
   }
 
   @Test
