@@ -38,11 +38,9 @@ public final class AccessControl {
 
   private final Coordinator coordinator;
   private final @Nullable TokenVerifier otherTokens;
-  private final @Nullable PasswordWorkers passwordWorkers;
+  private final PasswordWorkers passwordWorkers;
   private final TokenUsers tokenUsers;
   private final RefusedRequests refused = new RefusedRequests();
-  private final LoginLimit logins = new LoginLimit();
-  private final PasswordCheck passwords = new PasswordCheck();
 
   /**
    * Creates the access control of a node.
@@ -52,33 +50,20 @@ public final class AccessControl {
   public AccessControl(
       Coordinator coordinator,
       @Nullable TokenVerifier otherTokens,
-      @Nullable PasswordWorkers passwordWorkers) {
+      PasswordWorkers passwordWorkers) {
     this.coordinator = coordinator;
     this.otherTokens = otherTokens;
     this.passwordWorkers = passwordWorkers;
     this.tokenUsers = new TokenUsers(new LoginTokens(coordinator));
   }
 
-  public AccessControl(Coordinator coordinator, @Nullable TokenVerifier otherTokens) {
-    this(coordinator, otherTokens, null);
-  }
-
   PasswordWorkers passwordWorkers() {
-    return java.util.Objects.requireNonNull(passwordWorkers);
+    return passwordWorkers;
   }
 
   /** The requests that were refused, or would be refused if permissions were enforced. */
   public RefusedRequests refused() {
     return refused;
-  }
-
-  /** Limits attempts with wrong passwords. */
-  LoginLimit logins() {
-    return logins;
-  }
-
-  PasswordCheck passwords() {
-    return passwords;
   }
 
   /** Identifies the client of a request, using the current state of this node. */

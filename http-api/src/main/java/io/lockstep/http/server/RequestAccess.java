@@ -144,23 +144,14 @@ public final class RequestAccess {
     return control().isRefused(exchange, view, new AccessCheck.ForNeed(need));
   }
 
-  /**
-   * Records for the audit log that the client tries to log in with a password. Returns the limit
-   * for such attempts, which all loops share.
-   */
-  public LoginLimit login(String asUser) {
+  /** Records for the audit log that the client tries to log in with a password. */
+  public void login(String asUser) {
     login = asUser;
-    return control().logins();
   }
 
   /** The threads that check and hash passwords, which all loops share. */
   public PasswordWorkers passwordWorkers() {
     return control().passwordWorkers();
-  }
-
-  /** Returns the password checker, which all loops share. */
-  public PasswordCheck passwords() {
-    return control().passwords();
   }
 
   /** The user name of a login attempt; null for all other requests. */
