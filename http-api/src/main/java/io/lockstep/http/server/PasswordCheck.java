@@ -16,7 +16,7 @@ import javax.crypto.spec.SecretKeySpec;
  * login may time out. The cache lets its next attempt succeed at once. The cache holds only HMACs,
  * and their key never leaves this object. Thread-safe.
  */
-public final class PasswordCheck {
+final class PasswordCheck {
   private static final int REMEMBERED_MAX = 1_000;
   private static final String DIGEST = "HmacSHA256";
 
@@ -41,7 +41,7 @@ public final class PasswordCheck {
    * Whether {@code hash} was made from this password. Hashing is slow by design, so call it on a
    * worker thread.
    */
-  public boolean matches(Bytes hash, String password) {
+  boolean matches(Bytes hash, String password) {
     Bytes digest = digest(hash, password);
     if (verified.contains(digest)) {
       return true;

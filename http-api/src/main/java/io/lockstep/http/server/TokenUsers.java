@@ -23,11 +23,7 @@ final class TokenUsers {
 
   private volatile Headers headers = new Headers(AccessTable.EMPTY, new ConcurrentHashMap<>());
 
-  private final @Nullable LoginTokens loginTokens;
-
-  TokenUsers() {
-    this.loginTokens = null;
-  }
+  private final LoginTokens loginTokens;
 
   TokenUsers(LoginTokens loginTokens) {
     this.loginTokens = loginTokens;
@@ -70,7 +66,7 @@ final class TokenUsers {
   }
 
   private Caller use(Remembered valid) {
-    if (loginTokens != null && valid.token().isLogin()) {
+    if (valid.token().isLogin()) {
       loginTokens.used(valid.caller().principal().user(), valid.token(), valid.isSoonReplaced());
     }
     return valid.caller();
