@@ -1,0 +1,26 @@
+package io.lockstep.http.keys;
+
+import io.lockstep.http.fuzz.CheckedApplier;
+import io.lockstep.http.fuzz.Parsing;
+import io.lockstep.http.request.JsonBody;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Transaction;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.List;
+
+/** The fuzz target for the body of {@code POST /v1/txn}. */
+public final class TxnBodyFuzzing {
+  private TxnBodyFuzzing() {}
+
+  public static void check(byte[] input) {
+    Transaction transaction =
+        Parsing.attempt(
+            input,
+            ProblemException.class,
+            () -> TxnBody.parse(JsonBody.parse(Bytes.wrap(input)), () -> 7));
+    if (transaction != null) {
+      CheckedApplier.submit(new Command.Txn(transaction, List.of()));
+    }
+  }
+}
