@@ -106,10 +106,11 @@ public final class HttpUrl {
    * underscore, so this method replaces such a name with its IP address. Blocks.
    */
   public static URI forRequest(URI url) throws UnknownHostException {
-    if (url.getHost() != null) {
-      return url;
-    }
-    InetAddress address = InetAddress.getByName(host(url));
+    return url.getHost() != null ? url : withHost(url, InetAddress.getByName(host(url)));
+  }
+
+  /** Returns {@code url} with this address as its host. */
+  static URI withHost(URI url, InetAddress address) {
     String host =
         address instanceof Inet6Address
             ? "[" + address.getHostAddress() + "]"

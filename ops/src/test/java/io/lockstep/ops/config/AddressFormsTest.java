@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.raft.peer.PeerAddress;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.http.HttpRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -78,6 +80,16 @@ class AddressFormsTest {
     assertEquals(host, HttpUrl.host(url));
     assertEquals(port, HttpUrl.port(url));
     assertEquals(host + ":1", PeerAddress.parse(host + ":1").toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://shop_n1:8400/v1/cluster?a, 127.0.0.7, http://127.0.0.7:8400/v1/cluster?a",
+    "https://shop_n1/v1, ::1, https://[0:0:0:0:0:0:0:1]/v1"
+  })
+  void requestToAHostWithUnderscoreGoesToItsAddress(URI url, String address, URI expected) {
+    URI target = HttpUrl.withHost(url, InetAddress.ofLiteral(address));
+    assertEquals(expected, HttpRequest.newBuilder(target).build().uri());
   }
 
   @Test
