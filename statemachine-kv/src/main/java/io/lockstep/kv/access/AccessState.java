@@ -7,8 +7,8 @@ import io.lockstep.kv.map.OrderedMap;
 /**
  * The access control state: users, roles and the owners of leases. Immutable.
  *
- * @param leaseOwners the users who created the live leases. A lease without an entry has no owner:
- *     an anonymous client created it, or it was made for a key or a lock
+ * @param leaseOwners the owners of the live leases, and of the leases that waiters will get with
+ *     their locks. A lease without an entry has no owner
  */
 public record AccessState(AccessTable table, OrderedMap<LeaseId, String> leaseOwners) {
   /** No users, no roles and no leases. */

@@ -17,15 +17,10 @@ import io.lockstep.kv.command.Failure.AccessNameNotFound;
 import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Failure.ReservedName;
 import io.lockstep.kv.command.Failure.TooManyAccessNames;
-import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
-import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.AccessChanged;
-import io.lockstep.kv.command.Result.LeaseGranted;
-import io.lockstep.kv.command.Result.PeriodClaimed;
-import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.User;
 import io.lockstep.raft.bytes.Bytes;
@@ -33,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Applies changes to users, roles, tokens and the {@link AuthMode}, and records lease owners. */
+/** Applies changes to users, roles, tokens and the {@link AuthMode}. */
 final class AccessCommands {
   /** The lowest cluster level that supports these commands. */
   private static final int LEVEL = 2;
@@ -171,26 +166,5 @@ final class AccessCommands {
         user.tokens().stream().filter(token -> !token.id().equals(id)).toList();
     User changed = new User(name, user.roles(), user.password(), others);
     return changed(draft, draft.access.table().with(changed, draft.index), false);
-  }
-
-  private static @Nullable LeaseId createdLease(Result result) {
-    if (result instanceof LeaseGranted granted) {
-      return granted.lease();
-    }
-    if (result instanceof WorkerLeased worker) {
-      return worker.lease();
-    }
-    return result instanceof PeriodClaimed claimed ? claimed.lease() : null;
-  }
-
-  /** Records the user whose request created a lease. Nodes and anonymous clients own no leases. */
-  static void recordOwner(Draft draft, Request request, Result result) {
-    @Nullable LeaseId created = createdLease(result);
-    if (created != null && draft.level >= LEVEL) {
-      Principal client = Principal.parse(request.principal());
-      if (!client.isTrusted() && !client.user().equals(Principal.ANONYMOUS.user())) {
-        draft.access = draft.access.withOwner(created, client.user());
-      }
-    }
   }
 }
