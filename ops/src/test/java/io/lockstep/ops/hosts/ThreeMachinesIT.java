@@ -16,14 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs every command of the pages "How to run a cluster on three machines" and "How to replace a
- * machine" verbatim. The first line of each block names the machine that runs it. {@code
+ * Runs the commands of the pages "Run a cluster on three machines", "Replace a machine" and "Back
+ * up and restore" verbatim. The first line of each block names the machine that runs it. {@code
  * -Dpages.all=true} also runs the section "Same name" of the second page, which the build skips.
  */
 class ThreeMachinesIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final String RUN = "run-on-three-machines.md";
   private static final String REPLACE = "replace-a-machine.md";
+  private static final String RESTORE = "back-up-and-restore.md";
   private static final String OWN = "own";
   private static final String EXPECTED = "#=> ";
 
@@ -49,7 +50,7 @@ class ThreeMachinesIT {
           switch (lines.getFirst()) {
             case "each host" -> HOSTS;
             case "your own machine" -> List.of(OWN);
-            default -> List.of(lines.getFirst());
+            default -> List.of(lines.getFirst().split(" and "));
           };
       List<String> answers =
           lines.stream()
@@ -84,7 +85,23 @@ class ThreeMachinesIT {
       String log = machines.get("n4").run("cat " + NODE + ".log");
       assertTrue(log.contains("is ready"), log);
       assertFalse(log.contains("Public DNS"), "only the system's resolver may be used:\n" + log);
+      restore(directory, programs);
     }
+  }
+
+  /** Restores a backup on a new machine n1, and on n2 and n3, which still have their old data. */
+  private void restore(Path directory, Path programs) throws IOException {
+    Machine own = machines.get(OWN);
+    paste(RESTORE, "## Take a backup");
+    own.run("curl -sfK alice.curl -X PUT https://n2.example:8400/v1/kv/color -d lost");
+    machines.get("n4").run("poweroff");
+    start(machines.get("n1").host, directory, programs);
+    install("n1");
+    own.run("scp -r n1 root@n1.example:/etc/lockstep/tls");
+    String configure = blocks(RUN, "## 3. Start the nodes").getFirst().script();
+    machines.get("n1").run(configure.substring(0, configure.indexOf("sudo systemctl")));
+    paste(RESTORE, "## Restore");
+    assertEquals("green", own.run("curl -sK alice.curl https://n3.example:8400/v1/kv/color?raw"));
   }
 
   /** Installs the package on a new machine. */
@@ -122,13 +139,20 @@ class ThreeMachinesIT {
         target=${!#}
         host=${target%%.example:*}
         pid=$(cat "DIRECTORY/${host#root@}.pid")
-        exec cp -r "${@:2:$#-2}" "/proc/$pid/root/${target#*:}"
+        exec cp -r "${@:1:$#-1}" "/proc/$pid/root/${target#*:}"
         """
             .replace("DIRECTORY", directory.toString()));
     Machine.program(
         programs,
         "systemctl",
         """
+        if [ "$1" = stop ]; then
+          [ -f NODE.pid ] || exit 0
+          pid=$(cat NODE.pid)
+          kill "$pid"
+          while grep -qs '^State:.[^Z]' "/proc/$pid/status"; do sleep 0.1; done
+          exit 0
+        fi
         node=${!#}
         node=${node#lockstep@}
         unit=/etc/systemd/system/lockstep@.service
