@@ -97,7 +97,8 @@ public final class UsersResource implements Resource {
           MapCursor<String, User> users = view.access().users(first);
           User user = users.nextValue();
           @Nullable String last = null;
-          for (int i = 0; i < limit && user != null; i++) {
+          int bytesMax = x.loop().options().sizes().pageBytesMax();
+          for (int i = 0; i < limit && user != null && json.size() < bytesMax; i++) {
             write(json, view, user);
             json.end();
             last = user.name();
