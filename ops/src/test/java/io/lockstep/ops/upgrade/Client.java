@@ -26,7 +26,7 @@ import org.awaitility.Awaitility;
 final class Client implements AutoCloseable {
   static final ObjectMapper JSON = new ObjectMapper();
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -12,6 +12,10 @@ import java.util.List;
  */
 public record Team(String prefix, Tokens tokens, Holdings holdings) {
   private static final String PASSWORD = "correct horse ü";
+
+  /** On a busy machine, a new JVM needs more than the default timeout to hash a password. */
+  private static final String[] TIME_TO_HASH = {"Request-Timeout", "30s"};
+
   private static final String DAY = "\"ttl\":\"24h\"";
 
   /**
@@ -97,7 +101,7 @@ public record Team(String prefix, Tokens tokens, Holdings holdings) {
     String alice =
         "{\"roles\":[\"%1$swriter\",\"%1$sreader\"],\"password\":\"%2$s\"}"
             .formatted(prefix, PASSWORD);
-    administrator.expect(201, "PUT", users + "alice", alice);
+    administrator.expect(201, "PUT", users + "alice", alice, TIME_TO_HASH);
     administrator.expect(201, "PUT", users + "bob", "{\"roles\":[\"%swriter\"]}".formatted(prefix));
     administrator.expect(
         201, "PUT", users + "gone", "{\"roles\":[\"%swriter\"]}".formatted(prefix));
@@ -124,7 +128,11 @@ public record Team(String prefix, Tokens tokens, Holdings holdings) {
 
   private static String logIn(Client client, String prefix) {
     String body = "{\"name\":\"%salice\",\"password\":\"%s\"}".formatted(prefix, PASSWORD);
-    return client.post("/v3/auth/authenticate", body).get("token").asText();
+    return client
+        .expect(200, "POST", "/v3/auth/authenticate", body, TIME_TO_HASH)
+        .json()
+        .get("token")
+        .asText();
   }
 
   private static Holdings hold(Client alice, String team) {
