@@ -2,6 +2,7 @@ package io.lockstep.http.etcd;
 
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 record ContenderKeys(Bytes prefix) {
 
   static ContenderKeys of(Bytes name) {
+    if (name.length() > Limits.KEY_BYTES_MAX) {
+      throw new EtcdException(EtcdError.TOO_LARGE);
+    }
     return new ContenderKeys(join(name, "/"));
   }
 

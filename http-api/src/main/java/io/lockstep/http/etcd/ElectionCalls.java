@@ -5,6 +5,7 @@ import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.bytes.Bytes;
@@ -54,6 +55,9 @@ final class ElectionCalls {
       Bytes key = leader.bytes("key");
       if (key.isEmpty()) {
         throw new EtcdException(EtcdError.KEY_NOT_PROVIDED);
+      }
+      if (key.length() > Limits.KEY_BYTES_MAX) {
+        throw new EtcdException(EtcdError.TOO_LARGE);
       }
       return new Leader(key, leader.number("rev"), leader.number("lease"));
     }

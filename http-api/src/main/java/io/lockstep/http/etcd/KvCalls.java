@@ -5,7 +5,6 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.KeyQuery;
-import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Operation;
@@ -93,7 +92,7 @@ final class KvCalls {
     if (key.isEmpty()) {
       throw new EtcdException(EtcdError.KEY_NOT_PROVIDED);
     }
-    Operation deletion = new Operation.Delete(KeyRange.of(key), 0);
+    Operation deletion = new Operation.Delete(EtcdRange.range(key, Bytes.EMPTY), 0);
     call.submit(
         new Transaction(List.of(), List.of(deletion), List.of()),
         (revision, done) -> call.answerHeader(revision));

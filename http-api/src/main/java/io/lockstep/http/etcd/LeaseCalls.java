@@ -1,6 +1,7 @@
 package io.lockstep.http.etcd;
 
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.server.ListResponse;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.LeaseId;
@@ -10,9 +11,9 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.LeaseGranted;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.lease.LeaseView;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The calls of etcd's lease service, except for {@link LeaseKeepAlive}. */
 final class LeaseCalls {
@@ -79,25 +80,25 @@ final class LeaseCalls {
         view -> {
           LeaseView lease =
               view.lease(id, keys ? Integer.MAX_VALUE : 0, call.exchange().access().reader(view));
-          JsonWriter json = call.begin(view.revision());
-          ProtoJsonWriter.number(json, "ID", id.nonce());
-          if (lease == null) {
-            json.field("TTL", "-1");
-          } else {
-            write(json, lease);
+          long revision = view.revision();
+          ListResponse response = new ListResponse(call.exchange(), revision);
+          response.then(json -> call.node().header(json.begin(), revision));
+          response.then(json -> write(json, id, lease));
+          if (lease != null && !lease.keys().isEmpty()) {
+            response.list("keys", lease.keys(), JsonWriter::base64);
           }
-          call.end(json, view.revision());
+          response.then(JsonWriter::end).send();
         });
   }
 
-  private static void write(JsonWriter json, LeaseView lease) {
+  private static void write(JsonWriter json, LeaseId id, @Nullable LeaseView lease) {
+    ProtoJsonWriter.number(json, "ID", id.nonce());
+    if (lease == null) {
+      json.field("TTL", "-1");
+      return;
+    }
     ProtoJsonWriter.number(json, "TTL", lease.expiresInMillis() / SECOND_MILLIS);
     ProtoJsonWriter.number(json, "grantedTTL", lease.ttlMillis() / SECOND_MILLIS);
-    if (!lease.keys().isEmpty()) {
-      json.name("keys").beginArray();
-      lease.keys().forEach(key -> json.value(Base64.getEncoder().encodeToString(key.toArray())));
-      json.endArray();
-    }
   }
 
   static void leases(EtcdCall call) {

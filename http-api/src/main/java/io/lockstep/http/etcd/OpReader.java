@@ -3,6 +3,7 @@ package io.lockstep.http.etcd;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Operand;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Operator;
@@ -28,6 +29,9 @@ final class OpReader {
     Bytes key = message.bytes("key");
     if (key.isEmpty()) {
       throw new EtcdException(EtcdError.KEY_NOT_PROVIDED);
+    }
+    if (key.length() > Limits.KEY_BYTES_MAX) {
+      throw new EtcdException(EtcdError.TOO_LARGE);
     }
     EtcdOp.Put put =
         new EtcdOp.Put(

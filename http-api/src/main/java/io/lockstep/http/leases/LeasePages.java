@@ -13,6 +13,7 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.lease.LeaseListing;
 import io.lockstep.kv.lease.LeaseView;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -65,11 +66,17 @@ final class LeasePages {
     LeaseListing page =
         view.leases(after, labels, limit, EXAMINED_MAX, exchange.access().reader(view));
     JsonWriter json = exchange.json().begin().name("leases").beginArray();
-    for (LeaseView lease : page.items()) {
+    LeaseId next = page.next();
+    int bytesMax = exchange.loop().options().sizes().pageBytesMax();
+    for (Iterator<LeaseView> leases = page.items().iterator(); leases.hasNext(); ) {
+      LeaseView lease = leases.next();
       LeaseLabels.write(json.begin(), lease).end();
+      if (json.size() >= bytesMax && leases.hasNext()) {
+        next = lease.id();
+        break;
+      }
     }
     json.endArray();
-    LeaseId next = page.next();
     if (next != null) {
       json.field("next", next.toString());
     }

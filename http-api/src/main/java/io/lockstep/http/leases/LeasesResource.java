@@ -12,6 +12,7 @@ import io.lockstep.http.server.AllowedMethods;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.Keys;
 import io.lockstep.http.server.LeaseFields;
+import io.lockstep.http.server.ListResponse;
 import io.lockstep.http.server.Mutations;
 import io.lockstep.http.server.PathVerb;
 import io.lockstep.http.server.Reads;
@@ -247,29 +248,27 @@ public final class LeasesResource implements Resource {
       exchange.problem(Problems.of(view.missingLeaseFailure(id), null));
       return;
     }
-    JsonWriter json = LeaseLabels.write(exchange.json().begin(), lease);
+    long revision = view.revision();
+    ListResponse response =
+        new ListResponse(exchange, revision).then(json -> LeaseLabels.write(json.begin(), lease));
     if (attached) {
-      writeAll(json, "keys", lease.keys());
-      writeAll(json, "locks", namesOf(LockKind.LOCK, lease.locks()));
-      writeAll(json, "waiting_for", namesOf(LockKind.LOCK, lease.waitingFor()));
-      writeAll(json, "elections", namesOf(LockKind.ELECTION, lease.locks()));
-      writeAll(json, "candidacies", namesOf(LockKind.ELECTION, lease.waitingFor()));
-      writeAll(json, "semaphores", namesOf(LockKind.SEMAPHORE, lease.locks()));
-      writeAll(json, "waiting_for_permits", namesOf(LockKind.SEMAPHORE, lease.waitingFor()));
+      response
+          .list("keys", lease.keys(), Keys::writeElement)
+          .list("locks", namesOf(LockKind.LOCK, lease.locks()), Keys::writeElement)
+          .list("waiting_for", namesOf(LockKind.LOCK, lease.waitingFor()), Keys::writeElement)
+          .list("elections", namesOf(LockKind.ELECTION, lease.locks()), Keys::writeElement)
+          .list("candidacies", namesOf(LockKind.ELECTION, lease.waitingFor()), Keys::writeElement)
+          .list("semaphores", namesOf(LockKind.SEMAPHORE, lease.locks()), Keys::writeElement)
+          .list(
+              "waiting_for_permits",
+              namesOf(LockKind.SEMAPHORE, lease.waitingFor()),
+              Keys::writeElement);
     }
-    exchange.answer(200, view.revision(), json.field("revision", view.revision()).end());
+    response.then(json -> json.field("revision", revision).end()).send();
   }
 
   private static List<Bytes> namesOf(LockKind kind, List<LockName> names) {
     return names.stream().filter(name -> name.kind() == kind).map(LockName::text).toList();
-  }
-
-  private static void writeAll(JsonWriter json, String name, List<Bytes> names) {
-    json.name(name).beginArray();
-    for (Bytes element : names) {
-      Keys.writeElement(json, element);
-    }
-    json.endArray();
   }
 
   private static LeaseId idOf(String text) {

@@ -190,6 +190,11 @@ public final class JsonWriter {
     return Arrays.copyOf(array, size);
   }
 
+  /** Removes the text, and continues as if it were still there. */
+  public void removeWritten() {
+    size = 0;
+  }
+
   /** Removes the text. Releases the memory if it has become too large. */
   public JsonWriter clear() {
     if (array.length > KEPT_BYTES_MAX) {

@@ -164,11 +164,6 @@ public record HttpOptions(
     return new HttpOptions(host, port, count, sizes, times, originsAllowed, tls);
   }
 
-  /** The limit on all request bodies that one loop is reading. */
-  public long bodiesBytesPerLoop() {
-    return Math.max(sizes.bodyBytesMax(), sizes.bodiesBytesMax() / loops);
-  }
-
   /** The same options with other allowed origins. */
   public HttpOptions withOrigins(List<String> origins) {
     return new HttpOptions(host, port, loops, sizes, times, origins, tls);

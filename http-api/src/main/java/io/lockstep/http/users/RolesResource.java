@@ -10,6 +10,7 @@ import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.server.AcceptHeader;
 import io.lockstep.http.server.AllowedMethods;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.ListResponse;
 import io.lockstep.http.server.Mutations;
 import io.lockstep.http.server.Reads;
 import io.lockstep.http.server.Resource;
@@ -22,6 +23,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.map.MapCursor;
+import java.util.ArrayList;
 import java.util.List;
 
 /** {@code /v1/roles}: roles and their permissions. */
@@ -74,12 +76,16 @@ public final class RolesResource implements Resource {
         consistency,
         TO_READ,
         (x, view) -> {
-          JsonWriter json = x.json().begin().name("roles").beginArray();
+          List<Role> all = new ArrayList<>();
           MapCursor<String, Role> roles = view.access().roles();
           for (Role role = roles.nextValue(); role != null; role = roles.nextValue()) {
-            write(json, role);
+            all.add(role);
           }
-          x.answer(200, json.endArray().end());
+          new ListResponse(x, view.revision())
+              .then(JsonWriter::begin)
+              .list("roles", all, RolesResource::write)
+              .then(JsonWriter::end)
+              .send();
         });
   }
 

@@ -110,7 +110,7 @@ public final class CallbackWatch implements Watcher {
         if (phase == Phase.IDLE) {
           callback.caughtUp();
         }
-        yield bytes;
+        yield cursor.costBytes() + bytes;
       }
     };
   }

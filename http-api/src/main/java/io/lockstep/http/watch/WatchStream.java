@@ -144,7 +144,7 @@ public final class WatchStream implements Watcher, ProgressStream {
         finish(text);
         yield text.size();
       }
-      case WatchStep.Changes changes -> serveChanges(changes);
+      case WatchStep.Changes changes -> cursor.costBytes() + serveChanges(changes);
     };
   }
 

@@ -16,6 +16,7 @@ public final class WatchCursor {
 
   private final Selection selection;
   private long position;
+  private int examined;
 
   /**
    * A cursor for the events after revision {@code after}, which may be in the future. A watch with
@@ -29,6 +30,14 @@ public final class WatchCursor {
   /** The revision up to which all selected events were returned. */
   public long position() {
     return position;
+  }
+
+  /**
+   * The work of the last {@link #next}, as a number of bytes that take as long to send. A step may
+   * examine thousands of events and select none.
+   */
+  public int costBytes() {
+    return (int) Math.min(8L * examined, 1 << 30);
   }
 
   public Selection selection() {
@@ -51,6 +60,7 @@ public final class WatchCursor {
    *     revision
    */
   public WatchStep next(EventLog log, long bytesMax) {
+    examined = 0;
     long head = log.latest().number();
     if (position >= head) {
       return new Changes(List.of(), position, false);
@@ -67,6 +77,7 @@ public final class WatchCursor {
         break;
       }
       position = revision.number();
+      examined += revision.events().size();
       List<Event> selected = selected(revision);
       if (!selected.isEmpty()) {
         frames.add(new Frame(position, selected));
