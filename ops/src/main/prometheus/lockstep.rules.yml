@@ -3,8 +3,14 @@
 groups:
   - name: lockstep
     rules:
+      # The jobs that scrape a cluster. A dead cluster has no metrics, so this rule remembers a job as long as it has
+      # targets.
+      - record: job:lockstep:known
+        expr: group by (job) (lockstep_raft_has_leader or (max_over_time(job:lockstep:known[3h]) and on (job) up))
+
+      # Service discovery may drop the targets of a dead cluster, so the alert lasts 3 h longer than the targets.
       - alert: LockstepNoLeader
-        expr: max by (job) (lockstep_raft_has_leader) == 0 or absent(lockstep_raft_has_leader)
+        expr: (max_over_time(job:lockstep:known[3h]) unless on (job) lockstep_raft_has_leader == 1) or absent_over_time(job:lockstep:known[3h])
         for: 30s
         labels:
           severity: critical
@@ -75,6 +81,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports a member whose state differs from that of the majority"
           runbook: docs/how-to/respond-to-alerts.md#lockstepstatediverged
+
+      - alert: LockstepStateUndecided
+        expr: lockstep_state_agreement == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} serves no data: the states of the voters differ, and no majority agrees"
+          runbook: docs/how-to/respond-to-alerts.md#lockstepstateundecided
 
       - alert: LockstepStorageDamaged
         expr: lockstep_storage_damages_total > 0

@@ -48,6 +48,7 @@ tests:
       - { series: 'lockstep_log_force_seconds_sum{job="a", instance="n1"}', values: '0+10x60' }
       - { series: 'lockstep_log_force_seconds_count{job="a", instance="n1"}', values: '0+100x60' }
       - { series: 'lockstep_state_agreement{job="a", instance="n3"}', values: '2x60' }
+      - { series: 'lockstep_state_agreement{job="a", instance="n2"}', values: '0 1x60' }
       - { series: 'lockstep_state_members_diverged{job="a", instance="n1"}', values: '1x60' }
       - { series: 'lockstep_storage_damages_total{job="a", instance="n1"}', values: '2x60' }
       - { series: 'lockstep_http_requests_seconds_count{job="a", instance="n1", route="other", status="429"}', values: '0+30x60' }
@@ -67,6 +68,7 @@ tests:
           - { labels: '{alertname="LockstepSlowDisk", job="a", instance="n1", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepStateDiverged", job="a", instance="n1", severity="critical"}', value: 1 }
           - { labels: '{alertname="LockstepStateDiverged", job="a", instance="n3", severity="critical"}', value: 1 }
+          - { labels: '{alertname="LockstepStateUndecided", job="a", instance="n2", severity="critical"}', value: 1 }
           - { labels: '{alertname="LockstepStorageDamaged", job="a", instance="n1", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepConnectionsRefused", job="a", instance="n1", severity="warning"}', value: 1 }
 
@@ -82,3 +84,39 @@ tests:
             exp_annotations:
               summary: "No Lockstep node knows a leader: writes and linearizable reads fail"
               runbook: docs/how-to/respond-to-alerts.md#lockstepnoleader
+
+  - name: a cluster dies while other jobs are alive
+    interval: 1m
+    input_series:
+      - { series: 'up{job="alive", instance="n1"}', values: '1x200' }
+      - { series: 'lockstep_raft_has_leader{job="alive", instance="n1"}', values: '1x200' }
+      - { series: 'up{job="alive", instance="n2"}', values: '1 1 0x200' }
+      - { series: 'lockstep_raft_has_leader{job="alive", instance="n2"}', values: '1 1 stale' }
+      - { series: 'up{job="dead", instance="n1"}', values: '1 1 0x200' }
+      - { series: 'lockstep_raft_has_leader{job="dead", instance="n1"}', values: '1 1 stale' }
+      - { series: 'up{job="without-targets", instance="n1"}', values: '1 1 stale' }
+      - { series: 'lockstep_raft_has_leader{job="without-targets", instance="n1"}', values: '1 1 stale' }
+      - { series: 'up{job="another-program", instance="db"}', values: '1 1 0x200' }
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertname="LockstepNoLeader", job="dead"}', value: 1 }
+          - { labels: '{alertname="LockstepNoLeader", job="without-targets"}', value: 1 }
+      # A job that was removed from Prometheus is forgotten. A job whose targets are down is not.
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 190m
+        exp_samples:
+          - { labels: '{alertname="LockstepNoLeader", job="dead"}', value: 1 }
+
+  - name: the only cluster dies and returns
+    interval: 1m
+    input_series:
+      - { series: 'up{job="a", instance="n1"}', values: '1 1 0 0 0 1x5' }
+      - { series: 'lockstep_raft_has_leader{job="a", instance="n1"}', values: '1 1 stale _ _ 1x5' }
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS)'
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{alertname="LockstepNoLeader", job="a"}', value: 1 }
+      - { expr: 'count(ALERTS) or vector(0)', eval_time: 6m, exp_samples: [ { value: 0 } ] }
