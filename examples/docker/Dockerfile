@@ -1,9 +1,10 @@
 # The image of Lockstep. Build it in the folder of the unpacked lockstep-VERSION.tar.gz:
-#   tar -c bin lib native LICENSE examples/docker/Dockerfile | docker build -t lockstep -f examples/docker/Dockerfile -
+#   tar -c bin lib native licenses LICENSE THIRD-PARTY.txt examples/docker/Dockerfile | docker build -t lockstep -f examples/docker/Dockerfile -
 FROM eclipse-temurin:25-jre
 
+# The health check needs curl, and the Kubernetes example needs tini.
 RUN apt-get update \
-  && apt-get install -y --no-install-recommends curl \
+  && apt-get install -y --no-install-recommends curl tini \
   && rm -rf /var/lib/apt/lists/* \
   && useradd --uid 10001 --user-group --home-dir /var/lib/lockstep --shell /usr/sbin/nologin lockstep \
   && install -d -o 10001 -g 10001 -m 0750 /var/lib/lockstep
@@ -11,7 +12,8 @@ RUN apt-get update \
 COPY bin /opt/lockstep/bin
 COPY lib /opt/lockstep/lib
 COPY native /opt/lockstep/native
-COPY LICENSE /opt/lockstep/
+COPY licenses /opt/lockstep/licenses
+COPY LICENSE THIRD-PARTY.txt /opt/lockstep/
 
 # The class cache makes nodes start faster. It is created here, because containers can have a read-only root file system.
 RUN /opt/lockstep/bin/lockstep prepare

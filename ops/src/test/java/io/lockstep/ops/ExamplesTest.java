@@ -18,6 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /**
@@ -80,7 +82,7 @@ class ExamplesTest {
   @Test
   void dockerImageHasThePortsAndTheUserOfTheKubernetesExample() throws Exception {
     String dockerfile = Files.readString(EXAMPLES.resolve("docker/Dockerfile"));
-    JsonNode pod = statefulSet().at("/spec/template/spec");
+    JsonNode pod = statefulSets().getFirst().at("/spec/template/spec");
     Matcher user = Pattern.compile("(?m)^USER (\\d+):(\\d+)$").matcher(dockerfile);
     assertTrue(user.find(), dockerfile);
     assertEquals(pod.at("/securityContext/runAsUser").asText(), user.group(1));
@@ -121,40 +123,131 @@ class ExamplesTest {
   }
 
   @Test
+  void dockerImageHasTheLicensesOfItsLibraries() throws Exception {
+    String dockerfile = Files.readString(EXAMPLES.resolve("docker/Dockerfile"));
+    List<String> copied = new ArrayList<>();
+    Pattern.compile("(?m)^COPY (.+) \\S+$")
+        .matcher(dockerfile)
+        .results()
+        .forEach(copy -> copied.addAll(List.of(copy.group(1).split(" "))));
+    assertTrue(copied.containsAll(List.of("licenses", "THIRD-PARTY.txt")), dockerfile);
+    String command = "tar -c " + String.join(" ", copied) + " examples/docker/Dockerfile";
+    assertTrue(dockerfile.contains(command), command);
+    assertTrue(
+        Files.readString(Path.of("..", "docs/how-to/install.md")).contains(command), command);
+  }
+
+  @Test
   void podsFindEachOtherAndTheirFiles() throws Exception {
-    JsonNode set = statefulSet();
-    JsonNode container = set.at("/spec/template/spec/containers/0");
-    String name = set.at("/metadata/name").asText();
-    String domain = set.at("/spec/serviceName").asText();
-    assertTrue(service(domain).at("/spec/publishNotReadyAddresses").asBoolean());
-    for (int i = 0; i < set.at("/spec/replicas").asInt(); i++) {
-      String pod = name + "-" + i;
-      List<String> options = new ArrayList<>();
-      container.get("args").forEach(each -> options.add(each.asText().replace("$(POD)", pod)));
-      assertEquals("node", options.removeFirst());
-      assertFalse(options.toString().contains("$("), options.toString());
-      CommandLine.ParseResult node = node(Map.of(), options.toArray(String[]::new));
-      assertEquals(pod, value(node, "--id"));
-      String address = pod + "." + domain + ":" + port(value(node, "--peer"));
+    List<JsonNode> sets = statefulSets();
+    for (JsonNode set : sets) {
+      JsonNode container = set.at("/spec/template/spec/containers/0");
+      String domain = set.at("/spec/serviceName").asText();
+      assertTrue(service(domain).at("/spec/publishNotReadyAddresses").asBoolean());
+      assertEquals(set.at("/spec/template/metadata/labels"), set.at("/spec/selector/matchLabels"));
+      CommandLine.ParseResult node = nodeOf(set);
+      String address = podName(set) + "." + domain + ":" + port(value(node, "--peer"));
       assertEquals(address, value(node, "--peer-address"));
-      assertTrue(
-          List.of(value(node, "--cluster").split(",")).contains(pod + "=" + address), address);
+      List<String> founders = List.of(value(node, "--cluster").split(","));
+      assertEquals(sets.size(), founders.size());
+      assertTrue(founders.contains(value(node, "--id") + "=" + address), address);
       assertEquals(port(value(node, "--client")), container.at("/ports/0/containerPort").asText());
       assertEquals(port(value(node, "--peer")), container.at("/ports/1/containerPort").asText());
-      String client = service(name).at("/spec/ports/0/port").asText();
-      assertEquals("https://" + name + ":" + client, value(node, "--join"));
+      String client = service("lockstep").at("/spec/ports/0/port").asText();
+      assertEquals("https://lockstep:" + client, value(node, "--join"));
       String mounts = container.get("volumeMounts").toString();
       assertTrue(mounts.contains("\"" + Path.of(value(node, "--data")).getParent() + "\""), mounts);
-      assertTrue(mounts.contains("\"" + Path.of(value(node, "--tls")).getParent() + "\""), mounts);
-      String secrets = set.at("/spec/template/spec/volumes/0/projected/sources").toString();
-      for (String file : List.of("tls.crt", "tls.key", "ca.crt")) {
-        assertTrue(secrets.contains("\"" + pod + "/" + file + "\""), secrets);
-      }
+      assertTrue(mounts.contains("\"" + value(node, "--tls") + "\""), mounts);
     }
   }
 
-  private static JsonNode statefulSet() throws Exception {
-    return object("StatefulSet", "lockstep");
+  @Test
+  void eachPodMountsOnlyItsOwnPrivateKey() throws Exception {
+    for (JsonNode set : statefulSets()) {
+      assertEquals(1, set.at("/spec/replicas").asInt(), "all replicas have the same volumes");
+      JsonNode pod = set.at("/spec/template/spec");
+      assertEquals(1, pod.get("volumes").size());
+      assertEquals(
+          "lockstep-" + value(nodeOf(set), "--id") + "-tls",
+          pod.at("/volumes/0/secret/secretName").asText());
+      assertFalse(pod.toString().contains("subPath"), "a subPath gets no renewed certificate");
+    }
+  }
+
+  @Test
+  void noUpdateOrEvictionStopsASecondMember() throws Exception {
+    List<JsonNode> sets = statefulSets();
+    JsonNode budget = object("PodDisruptionBudget", "lockstep").get("spec");
+    assertEquals(sets.size() - 1, budget.path("minAvailable").asInt());
+    assertEquals("{\"app\":\"lockstep\"}", budget.at("/selector/matchLabels").toString());
+    for (JsonNode set : sets) {
+      assertEquals("OnDelete", set.at("/spec/updateStrategy/type").asText());
+      assertEquals("lockstep", set.at("/spec/template/metadata/labels/app").asText());
+    }
+  }
+
+  /** Runs the container's command with a shell in place of the launcher. */
+  @ParameterizedTest
+  @CsvSource({"'kill -TERM $PPID; exec sleep 60',0", "exit 71,71"})
+  void containerReportsACleanStopAsSuccessAndKeepsOtherStatuses(String node, int status)
+      throws Exception {
+    List<String> command = new ArrayList<>();
+    statefulSets()
+        .getFirst()
+        .at("/spec/template/spec/containers/0/command")
+        .forEach(word -> command.add(word.asText()));
+    String dockerfile = Files.readString(EXAMPLES.resolve("docker/Dockerfile"));
+    assertTrue(dockerfile.contains("ENTRYPOINT [\"" + command.removeLast() + "\"]"), dockerfile);
+    assertTrue(
+        dockerfile.matches("(?s).*apt-get install[^\n]* " + command.getFirst() + " .*"),
+        dockerfile);
+    Assumptions.assumeTrue(Files.exists(Path.of("/usr/bin/tini")), "needs tini");
+    command.addAll(List.of("sh", "-c", node));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(status, process.waitFor(), output);
+  }
+
+  private static String podName(JsonNode set) {
+    return set.at("/metadata/name").asText() + "-0";
+  }
+
+  /** Parses the arguments of the pod, with its variables replaced as Kubernetes does. */
+  private static CommandLine.ParseResult nodeOf(JsonNode set) {
+    JsonNode container = set.at("/spec/template/spec/containers/0");
+    Map<String, String> fields =
+        Map.of(
+            "metadata.name", podName(set),
+            "metadata.labels['member']", set.at("/spec/template/metadata/labels/member").asText());
+    List<String> options = new ArrayList<>();
+    container.get("args").forEach(each -> options.add(each.asText()));
+    for (JsonNode variable : container.get("env")) {
+      String field = variable.at("/valueFrom/fieldRef/fieldPath").asText();
+      String value = field.isEmpty() ? variable.get("value").asText() : fields.get(field);
+      options.replaceAll(each -> each.replace("$(" + variable.get("name").asText() + ")", value));
+    }
+    assertEquals("node", options.removeFirst());
+    assertFalse(options.toString().contains("$("), options.toString());
+    return node(Map.of(), options.toArray(String[]::new));
+  }
+
+  private static List<JsonNode> statefulSets() throws Exception {
+    List<JsonNode> sets =
+        objects().stream().filter(each -> each.get("kind").asText().equals("StatefulSet")).toList();
+    assertFalse(sets.isEmpty());
+    return sets;
+  }
+
+  private static List<JsonNode> objects() throws Exception {
+    List<JsonNode> objects = new ArrayList<>();
+    for (JsonNode document : yaml("kubernetes/lockstep.yaml")) {
+      if (document.has("items")) {
+        document.get("items").forEach(objects::add);
+      } else {
+        objects.add(document);
+      }
+    }
+    return objects;
   }
 
   private static JsonNode service(String name) throws Exception {
@@ -162,7 +255,7 @@ class ExamplesTest {
   }
 
   private static JsonNode object(String kind, String name) throws Exception {
-    for (JsonNode each : yaml("kubernetes/lockstep.yaml")) {
+    for (JsonNode each : objects()) {
       if (each.get("kind").asText().equals(kind)
           && each.at("/metadata/name").asText().equals(name)) {
         return each;
