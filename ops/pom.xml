@@ -156,6 +156,34 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Lists the libraries with the licenses that their POMs declare. The texts are in packaging/licenses. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+        <version>2.7.0</version>
+        <executions>
+          <execution>
+            <id>third-party-notice</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>add-third-party</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/notice</outputDirectory>
+              <fileTemplate>${project.basedir}/../packaging/third-party.ftl</fileTemplate>
+              <includedScopes>compile,runtime,provided</includedScopes>
+              <excludedGroups>^io\.lockstep$</excludedGroups>
+              <failOnMissing>true</failOnMissing>
+              <force>true</force>
+              <licenseMerges>
+                <licenseMerge>Apache-2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
+                <licenseMerge>EPL-2.0|Eclipse Public License - v 2.0</licenseMerge>
+                <licenseMerge>MIT|MIT License</licenseMerge>
+              </licenseMerges>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>

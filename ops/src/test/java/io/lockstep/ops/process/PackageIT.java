@@ -15,7 +15,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
  * home directory.
  */
 class PackageIT {
+  /** Its groups are the artifact, its version, and the file with its license. */
+  private static final Pattern NOTICE_ENTRY =
+      Pattern.compile("(?m)^[^:\\s]+:(\\S+):(\\S+)\\n  License: .+\\n  Text: (\\S+)$");
+
+  private static final String OWN_MODULE = "(raft-core|statemachine-kv|http-api|ops)-\\d.*";
+  private static final String JAR_SUFFIX = "(-native|-linux-\\w+)?\\.jar$";
+
   /** The shell creates the folder, because this JVM may run in the C locale. */
   private static final String UNPACK =
       """
@@ -55,7 +68,12 @@ class PackageIT {
   void packageRunsForAUserWhoCannotWriteToIt(@TempDir Path directory) throws Exception {
     String unpacked = end(0, bash(UNPACK, directory.toString(), archive().toString()));
     for (String file :
-        List.of("README.md", "LICENSE", "systemd/lockstep@.service", "docs/how-to/install.md")) {
+        List.of(
+            "README.md",
+            "LICENSE",
+            "CHANGELOG.md",
+            "systemd/lockstep@.service",
+            "docs/how-to/install.md")) {
       assertTrue(unpacked.contains("./" + file + "\n"), unpacked);
     }
     assertTrue(end(0, lockstep(directory, "version")).startsWith("Lockstep "));
@@ -90,6 +108,37 @@ class PackageIT {
       assertTrue(said.contains("LOCKSTEP_CACHE"), said);
     } finally {
       node.destroyForcibly();
+    }
+  }
+
+  @Test
+  void eachLibraryHasALicenseWhoseTextIsInThePackage(@TempDir Path directory) throws Exception {
+    end(
+        0,
+        bash(
+            "tar -xzf \"$2\" -C \"$1\" --strip-components 1",
+            directory.toString(),
+            archive().toString()));
+    Map<String, Path> texts = new TreeMap<>();
+    Matcher entry = NOTICE_ENTRY.matcher(Files.readString(directory.resolve("THIRD-PARTY.txt")));
+    while (entry.find()) {
+      texts.put(entry.group(1) + "-" + entry.group(2), directory.resolve(entry.group(3)));
+    }
+    Set<String> shipped = new TreeSet<>();
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(directory.resolve("lib"))) {
+      jars.forEach(jar -> shipped.add(jar.getFileName().toString().replaceAll(JAR_SUFFIX, "")));
+    }
+    shipped.removeIf(name -> name.matches(OWN_MODULE));
+    texts.keySet().removeIf(name -> name.matches(OWN_MODULE));
+    assertFalse(shipped.isEmpty());
+    assertEquals(shipped, texts.keySet());
+    for (Map.Entry<String, Path> text : texts.entrySet()) {
+      assertTrue(
+          Files.exists(text.getValue()) && Files.readString(text.getValue()).contains("copyright"),
+          "add the license of "
+              + text.getKey()
+              + " as packaging/licenses/"
+              + text.getValue().getFileName());
     }
   }
 
