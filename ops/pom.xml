@@ -296,14 +296,13 @@
           <!-- The tests wait for other processes, which need the time of the optimizing compiler more. -->
           <argLine>@{jvm.agent} ${jvm.access} -Xmx1500m -ea -XX:TieredStopAtLevel=1</argLine>
           <properties>
-            <!-- Three classes at a time, as most wait for time to pass. Those that take much of the disk or the processor follow on each other; those that time things have all to themselves. -->
+            <!-- One class at a time on each core. Those that take much of the disk or the processor follow on each other; those that time things have all to themselves. -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = same_thread
               junit.jupiter.execution.parallel.mode.classes.default = concurrent
-              junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 3
-              junit.jupiter.execution.parallel.config.fixed.max-pool-size = 3
+              junit.jupiter.execution.parallel.config.strategy = custom
+              junit.jupiter.execution.parallel.config.custom.class = io.lockstep.ops.process.OneClassPerCore
               junit.jupiter.testclass.order.default = io.lockstep.ops.process.SharedCluster$Order
             </configurationParameters>
           </properties>
