@@ -63,9 +63,14 @@ final class FullState {
     leases();
     locks();
     otherObjects();
-    long revision = one(post("/v1/txn", "{\"then\":[{\"get\":\"none\"}]}")).number("revision");
+    values.put("oldestRevision", Long.toString(updateRevision() - MOST / 2));
+  }
+
+  /** Sets the variable {@code revision} to the present revision, and returns it. */
+  long updateRevision() throws IOException {
+    long revision = one(Variant.of("GET", "/v1/kv/absent?prefix", "")).number("revision");
     values.put("revision", Long.toString(revision));
-    values.put("oldestRevision", Long.toString(revision - MOST / 2));
+    return revision;
   }
 
   private void users() throws Exception {

@@ -67,11 +67,10 @@ class LargestRequestsIT {
       List<BaseRequest> bases =
           BaseRequest.all().stream()
               .filter(base -> (base.operation() + " " + base).matches(".*(" + only + ").*"))
-              .map(base -> base.with(state.values))
               .toList();
       List<Accepted> largest = new ArrayList<>();
       for (BaseRequest base : bases.stream().filter(base -> !base.once()).toList()) {
-        sendAlone(base).ifPresent(largest::add);
+        sendAlone(base.with(state.values)).ifPresent(largest::add);
       }
       state.fillQuota();
       for (Accepted accepted : largest) {
@@ -79,7 +78,8 @@ class LargestRequestsIT {
       }
       state.removeFiller();
       for (BaseRequest base : bases.stream().filter(BaseRequest::once).toList()) {
-        var _ = sendAlone(base);
+        state.updateRevision();
+        var _ = sendAlone(base.with(state.values));
       }
       assertEquals(term, term(), "there was no election");
       checkLogs();
