@@ -236,4 +236,16 @@ class StrictnessTest {
     assertEquals(200, putFrom("N1:8400", "http://n1:8400"), "the host of the node's client URL");
     assertEquals(403, putFrom("127.0.0.1:8400", "http://127.0.0.1:9999"));
   }
+
+  /** In a regular expression, {@code $} also matches before the byte 0x85, which ends a line. */
+  @ParameterizedTest
+  @ValueSource(strings = {"If-Match", "If-None-Match"})
+  void entityTagThatIsFollowedByAnyOtherByteIsRefused(String header) throws Exception {
+    for (char last = 0x80; last <= 0xff; last++) {
+      for (String tags : List.of("\"1\"", "\"1\",")) {
+        Response response = http().put("/v1/kv/tagged", "x", header + ": " + tags + last);
+        assertEquals(400, response.status(), tags + " and byte " + (int) last);
+      }
+    }
+  }
 }

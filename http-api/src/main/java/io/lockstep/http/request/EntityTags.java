@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param tags the tags in their order
  */
 record EntityTags(boolean any, List<Tag> tags) {
+  /** Each match takes at least one character or ends the value, and none needs backtracking. */
   private static final Pattern TAG =
-      Pattern.compile("[ \\t]*(?:(W/)?\"([!\\x23-\\x7e\\x80-\\xff]*)\")?[ \\t]*(?:,|$)");
+      Pattern.compile("[ \\t]*+(?:(W/)?\"([!\\x23-\\x7e\\x80-\\xff]*+)\")?[ \\t]*+(?:,|\\z)");
 
   /**
    * One entity tag.
