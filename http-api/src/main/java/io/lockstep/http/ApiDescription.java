@@ -40,7 +40,17 @@ public final class ApiDescription {
     for (String part : PARTS) {
       merge("", whole, part(part));
     }
+    whole.findParents("Lockstep-Node").forEach(ApiDescription::addClusterHeaders);
     return whole;
+  }
+
+  /** Each response that names the node also names the cluster, so the files do not repeat that. */
+  private static void addClusterHeaders(JsonNode headers) {
+    for (String name : List.of("Cluster", "Epoch")) {
+      ((ObjectNode) headers)
+          .putObject("Lockstep-" + name)
+          .put("$ref", "#/components/headers/" + name);
+    }
   }
 
   /** The whole document as JSON. */

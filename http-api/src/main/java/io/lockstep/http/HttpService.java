@@ -36,7 +36,6 @@ import io.lockstep.http.server.ConnectionLimit;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.Mutations;
-import io.lockstep.http.server.NodeInfo;
 import io.lockstep.http.server.PasswordWorkers;
 import io.lockstep.http.server.ProblemsResource;
 import io.lockstep.http.server.Reads;
@@ -58,7 +57,6 @@ import io.lockstep.http.watch.WatchHub;
 import io.lockstep.http.watch.WatchResource;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.raft.MemberInfo;
-import io.lockstep.raft.NodeId;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -121,7 +119,7 @@ public final class HttpService {
         coordinator.self().text() + "-" + Long.toString(coordinator.server().startNumber(), RADIX);
     this.parts =
         new ServerContext(
-            nodeInfo(coordinator),
+            new RunningNode(coordinator, directory),
             listener,
             idPrefix + "-",
             new AtomicLong(),
@@ -334,40 +332,5 @@ public final class HttpService {
         .exact(HealthResource.LIVE, health)
         .exact(HealthResource.READY, health)
         .exact(MetricsResource.PATH, new MetricsResource(metrics));
-  }
-
-  private static NodeInfo nodeInfo(Coordinator coordinator) {
-    return new NodeInfo() {
-      @Override
-      public String node() {
-        return coordinator.self().text();
-      }
-
-      @Override
-      public String leader() {
-        NodeId leader = coordinator.status().leader();
-        return leader == null ? "none" : leader.text();
-      }
-
-      @Override
-      public long revision() {
-        return coordinator.view().revision();
-      }
-
-      @Override
-      public long compactedRevision() {
-        return coordinator.view().compactedRevision();
-      }
-
-      @Override
-      public long nanoTime() {
-        return coordinator.clock().nanoTime();
-      }
-
-      @Override
-      public long wallMillis() {
-        return coordinator.wallMillis();
-      }
-    };
   }
 }

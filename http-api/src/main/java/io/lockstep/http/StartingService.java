@@ -23,6 +23,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP server of a node that has not found its cluster yet. {@code /livez} returns 200. Every
@@ -104,6 +105,16 @@ public final class StartingService {
     @Override
     public String leader() {
       return "none";
+    }
+
+    @Override
+    public @Nullable String cluster() {
+      return null;
+    }
+
+    @Override
+    public long epoch() {
+      return UNKNOWN_EPOCH;
     }
 
     @Override

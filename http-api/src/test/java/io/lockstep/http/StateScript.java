@@ -429,6 +429,11 @@ final class StateScript {
     watchSeveral(200, "{\"watches\":[" + watch + "]}");
     watchSeveral(422, "{\"watches\":[{\"id\":\"a\",\"key\":\"" + "k".repeat(1025) + "\"}]}");
     request(422, "GET", "/v1/watch", "");
+    request(410, "GET", "/v1/watch/app?epoch=2", "");
+    request(410, "GET", "/v1/watch?key_b64=YQ&epoch=2", "");
+    request(410, "POST", "/v1/watch?epoch=2", "{\"watches\":[" + watch + "]}");
+    request(410, "GET", "/v1/kv/app?since=1&epoch=2", "");
+    request(410, "GET", "/v1/kv?key_b64=YQ&since=1&epoch=2", "");
     request(422, "GET", "/v1/watch/" + "k".repeat(1025), "");
   }
 

@@ -44,6 +44,7 @@ import io.lockstep.kv.member.MemberTable;
 import io.lockstep.kv.primitive.Latch;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.primitive.StoredAnswer;
+import io.lockstep.kv.snapshot.EpochOffset;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.InitialStateCursor;
 import io.lockstep.kv.watch.Topic;
@@ -121,6 +122,11 @@ public final class KvView {
   /** Like {@link #compactionTarget}, but lets the history use the free space of the quota. */
   public long compactionTargetByQuota() {
     return state.compactionTarget(true);
+  }
+
+  /** 0 in a cluster that was never restored. Each restore begins a greater epoch. */
+  public long epoch() {
+    return EpochOffset.epochOf(state);
   }
 
   public Limits limits() {

@@ -107,6 +107,16 @@ class ContractRestoreTest {
     assertEquals(3 * EPOCH_SIZE, NewEpoch.begin(stateAt(EPOCH_SIZE, 1), 0).revision());
   }
 
+  @Test
+  void eachRestoreBeginsAGreaterEpoch() {
+    assertEquals(0, oldCluster.view().epoch());
+    TestMachine first = oldCluster.restored(0);
+    first.apply(new AdvanceFence(b("s3"), 9 * EPOCH_SIZE));
+    assertEquals(2, first.view().epoch());
+    assertEquals(4, first.restored(0).view().epoch());
+    assertEquals(4, oldCluster.restored(first.revision()).view().epoch());
+  }
+
   /** One backup is restored twice, the second time with {@code --above}. */
   @Test
   void secondRestoreStartsAboveTheFirst() {

@@ -5,6 +5,7 @@ import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Query;
+import io.lockstep.http.server.ClusterCheck;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.Keys;
 import io.lockstep.http.server.Reads;
@@ -49,6 +50,7 @@ final class KvPoll {
       throw Query.bad("at_revision", "cannot be combined with since");
     }
     Consistency consistency = Consistency.of(query);
+    ClusterCheck.require(exchange);
     query.finish();
     if (exchange.list(HttpHeaders.IF_MATCH) != null
         || exchange.list(HttpHeaders.IF_NONE_MATCH) != null) {

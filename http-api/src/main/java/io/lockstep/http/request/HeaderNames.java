@@ -7,6 +7,8 @@ public final class HeaderNames {
   public static final CharSequence REVISION = HttpHeaders.createOptimized("Lockstep-Revision");
   public static final CharSequence LEADER = HttpHeaders.createOptimized("Lockstep-Leader");
   public static final CharSequence NODE = HttpHeaders.createOptimized("Lockstep-Node");
+  public static final CharSequence CLUSTER = HttpHeaders.createOptimized("Lockstep-Cluster");
+  public static final CharSequence EPOCH = HttpHeaders.createOptimized("Lockstep-Epoch");
   public static final CharSequence STALENESS = HttpHeaders.createOptimized("Lockstep-Staleness-Ms");
   public static final CharSequence CONSISTENCY =
       HttpHeaders.createOptimized("Lockstep-Consistency");
@@ -45,7 +47,7 @@ public final class HeaderNames {
       HttpHeaders.createOptimized(
           "ETag, Location, Allow, Retry-After, Server-Timing, Content-Disposition, Request-Id,"
               + " Idempotency-Replayed, Lockstep-Revision, Lockstep-Leader, Lockstep-Node,"
-              + " Lockstep-Consistency, Lockstep-Staleness-Ms");
+              + " Lockstep-Cluster, Lockstep-Epoch, Lockstep-Consistency, Lockstep-Staleness-Ms");
 
   public static final CharSequence TRUE = HttpHeaders.createOptimized("true");
 

@@ -169,6 +169,8 @@ public enum ProblemCode {
       410, "Lease expired", "The lease has expired or was revoked; its id is never used again."),
   TICKET_ENDED(410, "Ticket ended", "The request left the queue, or its grant has ended."),
   COMPACTED(410, "Compacted", "The requested revision is no longer stored."),
+  CLUSTER_MISMATCH(
+      410, "Cluster mismatch", "The request demands another cluster or epoch than this one."),
   REVISION_MISMATCH(412, "Revision mismatch", "The key is not at the revision in the condition."),
   KEY_EXISTS(412, "Key exists", "The condition requires that the key does not exist."),
   KEY_MISSING(412, "Key missing", "The condition requires that the key exists."),

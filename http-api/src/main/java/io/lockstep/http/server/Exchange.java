@@ -545,6 +545,7 @@ public final class Exchange {
         .putHeader(HeaderNames.LEADER, nodeInfo.leader())
         .putHeader(HeaderNames.NODE, nodeInfo.node())
         .putHeader(HeaderNames.REQUEST_ID, id());
+    ClusterCheck.addHeaders(response, nodeInfo);
   }
 
   private void complete(int status) {

@@ -1,15 +1,29 @@
 package io.lockstep.http.server;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Provides this node's clocks and the node data that every response contains. Callable from any
  * thread.
  */
 public interface NodeInfo {
+  /** See {@link #epoch}. */
+  long UNKNOWN_EPOCH = -1;
+
   /** The id of this node. */
   String node();
 
   /** The id of the leader; {@code none} if this node knows none. */
   String leader();
+
+  /** The id of the cluster; null while the node has not found its cluster. */
+  @Nullable String cluster();
+
+  /**
+   * The epoch of the cluster: 0, or a greater number after each restore. It is {@link
+   * #UNKNOWN_EPOCH} until the node has applied an entry or a snapshot.
+   */
+  long epoch();
 
   /** The revision of this node's published state. */
   long revision();

@@ -5,6 +5,7 @@ import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.server.AllowedMethods;
+import io.lockstep.http.server.ClusterCheck;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.Reads;
 import io.lockstep.http.server.Resource;
@@ -72,6 +73,7 @@ public final class MultiWatchResource implements Resource {
 
   private void watchSeveral(Exchange exchange) {
     exchange.route("POST /v1/watch");
+    ClusterCheck.require(exchange);
     exchange.query().finish();
     WatchFormat format = WatchResource.formatOf(exchange);
     if (!coordinator.mayServe()) {

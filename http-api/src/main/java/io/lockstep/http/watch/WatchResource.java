@@ -9,6 +9,7 @@ import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.server.AcceptHeader;
 import io.lockstep.http.server.AllowedMethods;
+import io.lockstep.http.server.ClusterCheck;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.Keys;
@@ -63,6 +64,7 @@ public final class WatchResource implements Resource {
     Selection selection = SelectionParser.of(query.text("kind"), name, prefix, "kind");
     boolean initial = query.flag("initial");
     long from = query.revision("from");
+    ClusterCheck.require(exchange);
     query.finish();
     if (initial && from != 0) {
       throw Query.bad("initial", "and from exclude each other: send only one");

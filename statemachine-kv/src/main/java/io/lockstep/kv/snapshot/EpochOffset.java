@@ -1,5 +1,6 @@
 package io.lockstep.kv.snapshot;
 
+import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.Sequence;
 
 /**
@@ -15,7 +16,7 @@ import io.lockstep.kv.command.Sequence;
  * @param blocks the distance, in blocks, from the block of the last old revision to the block that
  *     begins at {@code revision}
  */
-record EpochOffset(long revision, long blocks) {
+public record EpochOffset(long revision, long blocks) {
   /** All revisions and indices are less than this, so that JSON numbers represent them exactly. */
   static final long END = 1L << 53;
 
@@ -34,6 +35,12 @@ record EpochOffset(long revision, long blocks) {
   static EpochOffset from(long revision, long above) {
     long first = ((Math.max(revision, above) >>> REVISION_BITS) + BLOCKS) << REVISION_BITS;
     return new EpochOffset(first, (first >>> REVISION_BITS) - (revision >>> REVISION_BITS));
+  }
+
+  /** The number of the epoch of {@code state}: the block in which its revisions began. */
+  public static long epochOf(State state) {
+    // A restore sets the first value of fences to the first revision of the epoch.
+    return state.sequencesAndFences().firstValues().fence() >>> REVISION_BITS;
   }
 
   /**

@@ -1,0 +1,54 @@
+package io.lockstep.http;
+
+import io.lockstep.http.server.ClusterDirectory;
+import io.lockstep.http.server.NodeInfo;
+import io.lockstep.http.service.Coordinator;
+import io.lockstep.kv.KvView;
+import io.lockstep.raft.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link NodeInfo} of a node that has found its cluster. */
+record RunningNode(Coordinator coordinator, ClusterDirectory directory) implements NodeInfo {
+  @Override
+  public String node() {
+    return coordinator.self().text();
+  }
+
+  @Override
+  public String leader() {
+    NodeId leader = coordinator.status().leader();
+    return leader == null ? "none" : leader.text();
+  }
+
+  @Override
+  public @Nullable String cluster() {
+    return directory.clusterId();
+  }
+
+  @Override
+  public long epoch() {
+    // The empty state of a new member does not show whether its cluster was restored.
+    KvView view = coordinator.view();
+    return view.appliedIndex() == 0 ? UNKNOWN_EPOCH : view.epoch();
+  }
+
+  @Override
+  public long revision() {
+    return coordinator.view().revision();
+  }
+
+  @Override
+  public long compactedRevision() {
+    return coordinator.view().compactedRevision();
+  }
+
+  @Override
+  public long nanoTime() {
+    return coordinator.clock().nanoTime();
+  }
+
+  @Override
+  public long wallMillis() {
+    return coordinator.wallMillis();
+  }
+}
