@@ -1,8 +1,13 @@
 package io.lockstep.http;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import io.lockstep.raft.node.RaftHandle;
 import io.lockstep.style.Architecture;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +24,16 @@ class HttpArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage("io.vertx.core.http..", "io.netty..", "com.fasterxml.jackson..")
         .allowEmptyShould(true)
+        .check(MAIN);
+  }
+
+  @Test
+  void onlyTheLevelGateProposesEntries() {
+    noClasses()
+        .that()
+        .doNotHaveSimpleName("LevelGate")
+        .should()
+        .accessTargetWhere(target(name("propose")).and(targetOwner(assignableTo(RaftHandle.class))))
         .check(MAIN);
   }
 

@@ -61,13 +61,6 @@ final class UndrivenCodes {
               "ambiguous-token",
               (document, operation) -> operation.path().startsWith("/v1/elections"),
               "an election has one holder"),
-          new Exemption(
-              "no-leader",
-              (document, operation) ->
-                  isOnUsers(operation)
-                      && !operation.method().equals("GET")
-                      && !operation.id().equals("putUser"),
-              "without a leader, a node does not know that the cluster has users"),
           new Exemption("ids-exhausted", (document, operation) -> true, "2^60 ids"),
           new Exemption("too-many-members", (document, operation) -> true, "23 members"),
           new Exemption(

@@ -3,6 +3,8 @@ package io.lockstep.http.server;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.apply.Needs;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.CommandTraits;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -22,6 +24,11 @@ sealed interface AccessCheck {
   /** Whether these permissions are enforced regardless of the {@code AuthMode}. */
   default boolean isAlwaysEnforced() {
     return false;
+  }
+
+  /** The lowest level of the cluster at which the request is possible. */
+  default int level() {
+    return Level.FIRST;
   }
 
   /** The permission that the response names if the client lacks {@code missing}. */
@@ -73,6 +80,11 @@ sealed interface AccessCheck {
     @Override
     public boolean isAlwaysEnforced() {
       return command instanceof Command.ChangeAccess;
+    }
+
+    @Override
+    public int level() {
+      return CommandTraits.of(command).level();
     }
   }
 

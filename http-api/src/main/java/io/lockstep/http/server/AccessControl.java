@@ -15,6 +15,7 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Principal;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The state machine checks each command again when it applies it, and each read is checked
  * against the state that it reads. So the check of a command here only keeps refused commands out
  * of the log. Before this node refuses a command, it confirms that its state is current, because a
- * new permission may not have arrived yet.
+ * new permission or level may not have arrived yet.
  */
 public final class AccessControl {
   /** How long {@link #whenAllowedNow} may still accept a permission that was revoked. */
@@ -116,8 +117,8 @@ public final class AccessControl {
   }
 
   /**
-   * Runs {@code then} if the client has the permissions of {@code check}. Before this node refuses
-   * the request, it confirms that its state is current.
+   * Runs {@code then} if the cluster has the level and the client has the permissions of {@code
+   * check}. Before this node refuses the request, it confirms that its state is current.
    */
   void whenAllowed(Exchange exchange, AccessCheck check, Runnable then) {
     KvView present = coordinator.view();
@@ -126,7 +127,7 @@ public final class AccessControl {
         !isEnforced(present, check) || missing == null && isKnown(exchange, present);
     // The log entry of a command names the client, so this node must identify the client first.
     boolean isNamed = !(check instanceof AccessCheck.ForCommand) || isIdentified(exchange);
-    if (isAllowed && isNamed) {
+    if (isAllowed && isNamed && present.level() >= check.level()) {
       admit(exchange, check, missing);
       then.run();
     } else {
@@ -158,7 +159,7 @@ public final class AccessControl {
     }
   }
 
-  /** Confirms that the state is current, and then checks the permissions. */
+  /** Confirms that the state is current, and then checks the level and the permissions. */
   private void whenCurrent(Exchange exchange, AccessCheck check, Runnable then) {
     coordinator.read(
         exchange.deadlineNanos(0),
@@ -167,6 +168,9 @@ public final class AccessControl {
           protected void answered(@Nullable RequestRefusal refusal) {
             if (refusal != null) {
               throw new ProblemException(Problems.of(refusal));
+            }
+            if (coordinator.view().level() < check.level()) {
+              throw new ProblemException(Problems.of(new LevelTooLow(check.level()), null));
             }
             exchange.access().identifyAgain();
             require(exchange, coordinator.view(), check);

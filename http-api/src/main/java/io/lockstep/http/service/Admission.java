@@ -1,5 +1,6 @@
 package io.lockstep.http.service;
 
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.raft.node.RaftHandle;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

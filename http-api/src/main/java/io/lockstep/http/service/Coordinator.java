@@ -8,6 +8,7 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Request;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;

@@ -2,6 +2,7 @@ package io.lockstep.http.service;
 
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import org.jspecify.annotations.Nullable;

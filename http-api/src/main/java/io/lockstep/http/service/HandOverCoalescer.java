@@ -36,6 +36,7 @@ final class HandOverCoalescer {
   private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final CoordinatorParts parts;
+  private final LevelGate gate;
   private final Consumer<Waiter> confirmLocally;
 
   /** The releases that are held back, by the ticket of the next waiter. */
@@ -51,6 +52,7 @@ final class HandOverCoalescer {
    */
   HandOverCoalescer(CoordinatorParts parts, Consumer<Waiter> confirmLocally) {
     this.parts = parts;
+    this.gate = new LevelGate(parts);
     this.confirmLocally = confirmLocally;
   }
 
@@ -124,7 +126,7 @@ final class HandOverCoalescer {
 
   private void propose(Proposal proposal, ProposalCompletion<AppliedResult> completion) {
     if (proposal.begin()) {
-      parts.raft().propose(proposal.payload, completion);
+      gate.propose(proposal.payload, completion);
     }
   }
 

@@ -61,6 +61,7 @@ final class IdAllocator {
   private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final CoordinatorParts parts;
+  private final LevelGate gate;
   private final LinearizableReads reads;
   private final String principal;
   private final ConcurrentLinkedQueue<IdRequest> arrived = new ConcurrentLinkedQueue<>();
@@ -82,6 +83,7 @@ final class IdAllocator {
 
   IdAllocator(CoordinatorParts parts, LinearizableReads reads, String principal) {
     this.parts = parts;
+    this.gate = new LevelGate(parts);
     this.reads = reads;
     this.principal = principal;
   }
@@ -143,7 +145,7 @@ final class IdAllocator {
           new TakeIds(
               take.name(), take.count(), take.stamped(), since, ids.first(), ids.stampFirst());
       Request keyed = new Request(request.request().principal(), request.request().key(), stored);
-      parts.raft().propose(RequestCodec.encode(keyed), request.proposal());
+      gate.propose(RequestCodec.encode(keyed), request.proposal());
     }
   }
 
@@ -162,21 +164,19 @@ final class IdAllocator {
             owner,
             stampsUntil == 0 ? 0 : stampsUntil + ahead);
     Request request = new Request(principal, null, reserve);
-    parts
-        .raft()
-        .propose(
-            RequestCodec.encode(request),
-            new ProposalCompletion<>() {
-              @Override
-              public void applied(long index, AppliedResult result, Timing timing) {
-                parts.service().execute(() -> reserved(name, block, result, timing));
-              }
+    gate.propose(
+        RequestCodec.encode(request),
+        new ProposalCompletion<>() {
+          @Override
+          public void applied(long index, AppliedResult result, Timing timing) {
+            parts.service().execute(() -> reserved(name, block, result, timing));
+          }
 
-              @Override
-              public void failed(Outcome outcome) {
-                parts.service().execute(() -> notReserved(block, outcome));
-              }
-            });
+          @Override
+          public void failed(Outcome outcome) {
+            parts.service().execute(() -> notReserved(block, outcome));
+          }
+        });
   }
 
   private void reserved(Bytes name, IdBlock block, AppliedResult applied, Timing timing) {

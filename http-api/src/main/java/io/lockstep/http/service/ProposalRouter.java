@@ -9,8 +9,10 @@ import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Command.LockRelease;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.TakeIds;
+import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProposalRouter {
   private final RaftHandle<AppliedResult> raft;
+  private final LevelGate gate;
   private final Admission admission;
   private final Sweeper sweeper;
   private final RenewalBatcher renewals;
@@ -41,6 +44,7 @@ final class ProposalRouter {
       PendingForwards forwards,
       WallClockStamper stamper) {
     raft = parts.raft();
+    this.gate = new LevelGate(parts);
     this.stamper = stamper;
     this.admission = admission;
     this.sweeper = sweeper;
@@ -66,7 +70,7 @@ final class ProposalRouter {
    */
   @Nullable Submission submitAlways(
       Request request, long deadlineNanos, SubmissionCallback callback) {
-    RequestPriority priority = RequestPriority.of(request.command());
+    RequestPriority priority = CommandTraits.of(request.command()).priority();
     Bytes payload = RequestCodec.encode(request);
     if (payload.length() > Entry.PAYLOAD_BYTES_MAX) {
       callback.answer(new SubmissionResult.NotApplied(RequestRefusal.TOO_LARGE));
@@ -141,7 +145,7 @@ final class ProposalRouter {
     } else if (request != null && request.command() instanceof ConfirmWaiter confirmation) {
       handOvers.confirm(proposal, confirmation);
     } else if (proposal.begin()) {
-      raft.propose(request == null ? proposal.payload : stamper.encode(request), proposal);
+      gate.propose(request == null ? proposal.payload : stamper.encode(request), proposal);
     }
   }
 

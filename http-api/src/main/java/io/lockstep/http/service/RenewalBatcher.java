@@ -38,6 +38,7 @@ final class RenewalBatcher {
   private record PendingRenewal(Proposal proposal, Renew renew, long sinceNanos) {}
 
   private final RaftHandle<AppliedResult> raft;
+  private final LevelGate gate;
   private final Supplier<KvView> views;
   private final Loop service;
   private final NodeClock clock;
@@ -66,6 +67,7 @@ final class RenewalBatcher {
       CoordinatorOptions options,
       String principal) {
     this.raft = parts.raft();
+    this.gate = new LevelGate(parts);
     this.views = parts.views();
     this.service = parts.service();
     this.clock = parts.clock();
@@ -87,7 +89,7 @@ final class RenewalBatcher {
           if (isCertainlyAllowed(request)) {
             addToBatch(pending);
           } else if (proposal.begin()) {
-            raft.propose(stamper.encode(request), proposal);
+            gate.propose(stamper.encode(request), proposal);
           }
         });
   }
@@ -155,7 +157,7 @@ final class RenewalBatcher {
     if (!begun.isEmpty()) {
       entriesInFlight++;
       Request request = new Request(principal, null, new Renew(renewals));
-      raft.propose(
+      gate.propose(
           stamper.encode(request),
           new BatchCompletion(
               begun, clock.nanoTime(), () -> service.execute(this::entryCompleted)));

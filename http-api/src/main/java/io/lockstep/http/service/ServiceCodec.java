@@ -1,6 +1,7 @@
 package io.lockstep.http.service;
 
 import io.lockstep.kv.command.FieldCodec;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.kv.command.ResultCodec;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;

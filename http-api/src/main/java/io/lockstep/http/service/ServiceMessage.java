@@ -2,6 +2,7 @@ package io.lockstep.http.service;
 
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.raft.ChangeOutcome;
 import io.lockstep.raft.MembershipChange;

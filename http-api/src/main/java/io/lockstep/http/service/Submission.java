@@ -2,6 +2,7 @@ package io.lockstep.http.service;
 
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Request;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.Timing;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -4,7 +4,6 @@ import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Problems;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.Mutations;
 import io.lockstep.http.server.UnsupportedHeaders;
@@ -12,8 +11,6 @@ import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.Command.ChangeAccess;
-import io.lockstep.kv.command.Failure;
-import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
@@ -31,8 +28,6 @@ public final class AccessChanges {
           "changes of users and roles have no conditions",
           "omit it, because the cluster would store the response, which may contain a secret");
 
-  private static final int LEVEL = 2;
-
   private final Coordinator coordinator;
   private final Mutations mutations;
 
@@ -43,20 +38,12 @@ public final class AccessChanges {
 
   /** Submits a change with no precondition on the current users and roles. */
   void submit(Exchange exchange, AccessChange change, Mutations.Rendering rendering) {
-    requireLevel(coordinator);
     mutations.submit(exchange, new ChangeAccess(0, change), Bytes.EMPTY, rendering);
   }
 
   /** The latest state of this node, which may be behind that of the cluster. */
   KvView view() {
     return coordinator.view();
-  }
-
-  /** Throws if the cluster's level is too low for users and roles. */
-  public static void requireLevel(Coordinator coordinator) {
-    if (coordinator.view().level() == Level.FIRST) {
-      throw new ProblemException(Problems.of(new Failure.LevelTooLow(LEVEL), null));
-    }
   }
 
   /** Reads the name of a user or a role from the path. */

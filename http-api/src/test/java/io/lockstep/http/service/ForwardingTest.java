@@ -15,6 +15,7 @@ import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.raft.Outcome;

@@ -18,6 +18,7 @@ import io.lockstep.kv.command.LeaseSource;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;

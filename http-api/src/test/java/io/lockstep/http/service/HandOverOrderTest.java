@@ -14,6 +14,7 @@ import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Command.LockRelease;
+import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource;
@@ -55,7 +56,7 @@ class HandOverOrderTest {
 
   private static ServiceMessage forward(long id, Request request) {
     return new ServiceMessage.Forward(
-        3, id, RequestPriority.of(request.command()), RequestCodec.encode(request));
+        3, id, CommandTraits.of(request.command()).priority(), RequestCodec.encode(request));
   }
 
   /** Contract of {@code Server-Timing}: "queue" includes the time before the proposal. */

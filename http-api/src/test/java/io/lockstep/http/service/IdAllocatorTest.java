@@ -13,6 +13,7 @@ import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Failure.KeyLengthInvalid;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.kv.command.Result.IdsTaken;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.bytes.Bytes;

@@ -3,8 +3,10 @@ package io.lockstep.http.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Operation;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
@@ -18,8 +20,8 @@ class RequestPriorityTest {
   private static final Operation DELETE = new Operation.Delete(KEY, 0);
 
   private static RequestPriority of(List<Operation> then, List<Operation> otherwise) {
-    return RequestPriority.of(
-        new Command.Txn(new Transaction(List.of(), then, otherwise), List.of()));
+    return CommandTraits.of(new Command.Txn(new Transaction(List.of(), then, otherwise), List.of()))
+        .priority();
   }
 
   private static Operation nested(Operation... then) {

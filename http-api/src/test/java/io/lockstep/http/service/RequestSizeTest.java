@@ -10,6 +10,7 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.bytes.Bytes;

@@ -7,9 +7,11 @@ import io.lockstep.http.service.CoordinatorFixture.Answers;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.LeaseRevoke;
 import io.lockstep.kv.command.Command.LeaseWorkerId;
+import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.kv.command.Result.LeaseGranted;
 import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.raft.bytes.Bytes;
@@ -49,7 +51,7 @@ class WorkerStampTest {
   void leaderStampsForwardedRequests() {
     Request request = new Request("t", null, leaseWorkerId());
     node.wallMillis += 7_000;
-    RequestPriority priority = RequestPriority.of(request.command());
+    RequestPriority priority = CommandTraits.of(request.command()).priority();
     node.arrive(OTHER, new ServiceMessage.Forward(3, 9, priority, RequestCodec.encode(request)));
     assertEquals(1_007_000, stamp());
   }

@@ -14,7 +14,6 @@ import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.AccessHasChanged;
 import io.lockstep.kv.command.Failure.AccessNameNotFound;
-import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Failure.ReservedName;
 import io.lockstep.kv.command.Failure.TooManyAccessNames;
 import io.lockstep.kv.command.Level;
@@ -30,15 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies changes to users, roles, tokens and the {@link AuthMode}. */
 final class AccessCommands {
-  /** The lowest cluster level that supports these commands. */
-  private static final int LEVEL = 2;
-
   private AccessCommands() {}
 
   static Result change(Draft draft, ChangeAccess command) {
-    if (draft.level < LEVEL) {
-      return new LevelTooLow(LEVEL);
-    }
     AccessTable table = draft.access.table();
     if (command.ifVersion() != 0 && command.ifVersion() != table.condition(draft.level)) {
       return new AccessHasChanged();

@@ -30,6 +30,8 @@ import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
+import io.lockstep.kv.command.CommandTraits;
+import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Failure.LimitsContradict;
 import io.lockstep.kv.command.Failure.MalformedCommand;
 import io.lockstep.kv.command.Level;
@@ -93,7 +95,9 @@ public final class EntryApplier {
       return replayed;
     }
     draft.wallMillis = request.wallMillis();
-    Result result = execute(draft, request.command());
+    int level = CommandTraits.of(request.command()).level();
+    Result result =
+        draft.level < level ? new LevelTooLow(level) : execute(draft, request.command());
     LeaseOwners.record(draft, request, result);
     draft.closeRevision();
     if (key != null) {

@@ -2,6 +2,8 @@ package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.CommandTraits;
+import io.lockstep.kv.command.CommandTraits.Growth;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.AnswersFull;
 import io.lockstep.kv.command.Failure.Forbidden;
@@ -125,7 +127,9 @@ final class IdempotentRequests {
     long max = draft.limits.storedAnswersMax();
     long share = draft.limits.storedAnswersBytesMax();
     long bytesMax =
-        share == Long.MAX_VALUE || GrowingCommands.contains(command) ? share : 2 * share;
+        share == Long.MAX_VALUE || CommandTraits.of(command).growth() == Growth.GROWS
+            ? share
+            : 2 * share;
     for (int i = 0; i < Expiry.REMOVALS_MAX; i++) {
       if (draft.requests.size() < max && draft.requests.weightBytes() < bytesMax) {
         return true;

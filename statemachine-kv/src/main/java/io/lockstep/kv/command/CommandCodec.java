@@ -21,7 +21,6 @@ import io.lockstep.kv.command.Command.Proclaim;
 import io.lockstep.kv.command.Command.PublishKey;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.RaiseLevel;
-import io.lockstep.kv.command.Command.RemovePool;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
@@ -124,39 +123,6 @@ final class CommandCodec {
       }
       case NamedLeaseGrant(long ttlMillis, long name) -> out.u8(48).varint(ttlMillis).i64(name);
     }
-  }
-
-  /** Returns the oldest request format that can encode this command. */
-  static int formatOf(Command command) {
-    return switch (command) {
-      case Put put -> put.lease() instanceof OwnTtl ? 2 : 1;
-      case Delete delete -> 1;
-      case DeletePrefix delete -> 1;
-      case LeaseGrant grant -> grant.labels().isEmpty() ? 1 : 2;
-      case Renew renew -> formatOf(renew);
-      case LeaseRevoke revoke -> 1;
-      case LockAcquire acquire -> LockRequestCodec.formatOf(acquire);
-      case LockRelease release -> LockCodec.formatOf(release);
-      case CancelWait cancel -> LockCodec.formatOf(cancel);
-      case ConfirmWaiter confirm -> LockCodec.FORMAT_OF_CONFIRMATIONS;
-      case LockForce force -> 3;
-      case Proclaim proclaim -> 3;
-      case Transfer transfer -> 3;
-      case ServerAlive alive -> 1;
-      case ServerGone gone -> LockCodec.FORMAT_OF_SINGLE_REQUESTS;
-      case AnnounceAddress announce -> 4;
-      case PublishKey publish -> 5;
-      case Compact compact -> 1;
-      case SetLimits set -> set.changesAll() ? 1 : 8;
-      case FirstQuota first -> 8;
-      case RaiseLevel raise -> 12;
-      case ChangeAccess change -> 12;
-      case Add add -> 2;
-      case Txn txn -> TxnCodec.needsFormat3(txn.transaction()) ? 3 : 2;
-      case NamedLeaseGrant grant -> 3;
-      case OfIds ids -> ids instanceof RemovePool ? 8 : 3;
-      case OfLatchesAndPeriods latchesAndPeriods -> LatchOnceCodec.formatOf(latchesAndPeriods);
-    };
   }
 
   static Command read(ByteReader in) {
@@ -315,9 +281,10 @@ final class CommandCodec {
     return guards;
   }
 
-  private static int formatOf(Renew renew) {
-    int format = renew.guards().isEmpty() ? 1 : 9;
-    for (Renewal renewal : renew.renewals()) {
+  /** Returns the oldest request format that can encode these renewals. */
+  static int formatOf(List<Renewal> renewals) {
+    int format = 1;
+    for (Renewal renewal : renewals) {
       format =
           Math.max(
               format,

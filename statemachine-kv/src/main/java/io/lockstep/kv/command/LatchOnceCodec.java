@@ -43,17 +43,6 @@ final class LatchOnceCodec {
     };
   }
 
-  /** Returns the oldest request format that can encode this command. */
-  static int formatOf(OfLatchesAndPeriods command) {
-    return switch (command) {
-      case ArriveLatch arrive -> 3;
-      case RemoveLatch remove -> 3;
-      case ClaimOnce claim -> 9;
-      case FinishOnce finish -> 3;
-      case RemoveOnce remove -> 8;
-    };
-  }
-
   private static ClaimOnce readClaim(ByteReader in) {
     return new ClaimOnce(
         in.bytes(), FieldCodec.bytes(in, Limits.PERIOD_BYTES_MAX), FieldCodec.millis(in), in.i64());

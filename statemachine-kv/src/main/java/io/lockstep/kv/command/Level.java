@@ -18,8 +18,9 @@ package io.lockstep.kv.command;
  * }
  * }</pre>
  *
- * <p>New commands and new parts of the state need no level check if no earlier log or snapshot can
- * contain them. Neither does code that runs before an entry is proposed or after it is applied.
+ * <p>A new command declares its level in {@link CommandTraits}, and a new part of the state in its
+ * snapshot section. They need no other check. Neither does code that runs before an entry is
+ * proposed or after it is applied.
  *
  * <p>To change a rule, use the level {@link #NEWEST} if no release supports it yet. Otherwise add
  * one to {@code NEWEST} first. Make the same change in the tests' {@code Model}; the randomized
@@ -46,6 +47,16 @@ public final class Level {
   public static final int NEWEST = THIRD;
 
   private Level() {}
+
+  /** The latest request format that all programs which support {@code level} can read. */
+  public static int formatMax(int level) {
+    return switch (level) {
+      case FIRST -> 11;
+      case SECOND -> 12;
+      case THIRD -> 13;
+      default -> throw new UnknownLevel(level);
+    };
+  }
 
   /**
    * The cluster is at a level that this program does not support, so the program must not apply any

@@ -26,27 +26,7 @@ final class LockCodec {
   static final int SERVER_GONE = 52;
   static final int CONFIRM_WAITER = 57;
 
-  /** The first format with elections and semaphores. */
-  private static final int FORMAT_OF_OTHER_KINDS = 3;
-
-  /** The first format that can cancel a single request of a ticket. */
-  static final int FORMAT_OF_SINGLE_REQUESTS = 8;
-
-  /** The first format with {@link ConfirmWaiter}, and with acquire requests that use it. */
-  static final int FORMAT_OF_CONFIRMATIONS = 11;
-
   private LockCodec() {}
-
-  static int formatOf(LockRelease release) {
-    return isLock(release.name()) ? 1 : FORMAT_OF_OTHER_KINDS;
-  }
-
-  static int formatOf(CancelWait cancel) {
-    if (cancel.request() != null) {
-      return FORMAT_OF_SINGLE_REQUESTS;
-    }
-    return isLock(cancel.name()) ? 1 : FORMAT_OF_OTHER_KINDS;
-  }
 
   private static boolean isLock(LockName name) {
     return name.kind() == LockKind.LOCK;

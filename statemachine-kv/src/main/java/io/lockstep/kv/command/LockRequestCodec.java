@@ -30,11 +30,8 @@ public final class LockRequestCodec {
 
   private LockRequestCodec() {}
 
-  /** Returns the oldest request format that can encode this command. */
+  /** Returns the oldest request format that can encode the options of this command. */
   static int formatOf(LockAcquire acquire) {
-    if (acquire.confirmable()) {
-      return LockCodec.FORMAT_OF_CONFIRMATIONS;
-    }
     return switch (tagOf(acquire)) {
       case PLAIN -> 1;
       case ONE -> 3;

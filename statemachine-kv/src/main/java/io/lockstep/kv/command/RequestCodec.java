@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestCodec {
   /** The latest format. */
-  private static final int FORMAT_MAX = 12;
+  private static final int FORMAT_MAX = Level.formatMax(Level.NEWEST);
 
   /**
    * The first byte of a request with a wall-clock time. The time comes next. The rest is an
@@ -49,7 +49,7 @@ public final class RequestCodec {
     if (request.wallMillis() > 0) {
       out.u8(TIMED).varint(request.wallMillis());
     }
-    out.u8(CommandCodec.formatOf(request.command())).text(request.principal());
+    out.u8(CommandTraits.of(request.command()).format()).text(request.principal());
     RequestKey key = request.key();
     out.bool(key != null);
     if (key != null) {
@@ -62,6 +62,26 @@ public final class RequestCodec {
   /** Whether this version of Lockstep supports the format of {@code payload}. */
   public static boolean knows(Bytes payload) {
     return !payload.isEmpty() && payload.at(0) >= 1 && payload.at(0) <= FORMAT_MAX;
+  }
+
+  /**
+   * Whether a cluster at {@code level} may have {@code payload} in its log. This is true if all
+   * programs that support the level can read its format, and for the command that raises the level.
+   */
+  public static boolean isAllowedAt(int level, Bytes payload) {
+    try {
+      ByteReader in = new ByteReader(payload);
+      int format = in.u8();
+      if (format == TIMED) {
+        in.varint();
+        format = in.u8();
+      }
+      return format <= Level.formatMax(level)
+          || format == CommandTraits.of(new Command.RaiseLevel(level)).format()
+              && decode(payload).command() instanceof Command.RaiseLevel;
+    } catch (Malformed e) {
+      return false;
+    }
   }
 
   /**
@@ -91,7 +111,7 @@ public final class RequestCodec {
         new Request(
             FieldCodec.text(in), in.bool() ? readKey(in) : null, CommandCodec.read(in), wallMillis);
     in.end();
-    if (CommandCodec.formatOf(request.command()) != format) {
+    if (CommandTraits.of(request.command()).format() != format) {
       throw new Malformed("format " + format + " is not the first one that has the command");
     }
     return request;

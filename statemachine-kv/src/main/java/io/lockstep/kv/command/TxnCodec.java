@@ -187,8 +187,12 @@ final class TxnCodec {
         : null;
   }
 
-  /** Whether {@code transaction} has a condition or an operation that needs request format 3. */
-  static boolean needsFormat3(Transaction transaction) {
+  /** Returns the oldest request format that can encode the conditions and operations. */
+  static int formatOf(Command.Txn txn) {
+    return needsFormat3(txn.transaction()) ? 3 : 2;
+  }
+
+  private static boolean needsFormat3(Transaction transaction) {
     List<Operation> otherwise = transaction.otherwise();
     return transaction.conditions().stream().anyMatch(Compare.FenceAt.class::isInstance)
         || transaction.then().stream().anyMatch(TxnCodec::needsFormat3)

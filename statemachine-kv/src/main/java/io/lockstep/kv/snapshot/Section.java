@@ -26,10 +26,12 @@ import java.util.List;
  *
  * @param title the name of the part in error messages
  * @param format the format number of the part; this release reads and writes no other
+ * @param level the lowest {@link Level} whose snapshots contain the part. Programs that support
+ *     only lower levels refuse a snapshot with it
  * @param writer writes the same bytes for equal states
  * @param reader throws {@code Malformed} if the bytes are not valid
  */
-record Section(int id, String title, int format, Writer writer, Reader reader) {
+record Section(int id, String title, int format, int level, Writer writer, Reader reader) {
   /** Writes a part of a state. */
   @FunctionalInterface
   interface Writer {
@@ -45,19 +47,21 @@ record Section(int id, String title, int format, Writer writer, Reader reader) {
   /** All parts, in the order of their ids. */
   static final List<Section> ALL =
       List.of(
-          new Section(1, "limits", 1, Section::writeLimits, Section::readLimits),
-          new Section(2, "leases", 2, LeasesSection::write, LeasesSection::read),
-          new Section(3, "locks", 64, LocksSection::write, LocksSection::read),
+          new Section(1, "limits", 1, Level.FIRST, Section::writeLimits, Section::readLimits),
+          new Section(2, "leases", 2, Level.FIRST, LeasesSection::write, LeasesSection::read),
+          new Section(3, "locks", 64, Level.FIRST, LocksSection::write, LocksSection::read),
           new Section(
               4,
               "stored answers",
               2,
+              Level.FIRST,
               (state, out) -> RequestTableCodec.write(out, state.requests()),
               (in, state) -> state.requests = RequestTableCodec.read(in)),
           new Section(
               5,
               "keys",
               1,
+              Level.FIRST,
               (state, out) ->
                   KeySpaceCodec.write(out, state.log().keysAt(state.log().compacted() + 1)),
               (in, state) -> state.oldestKeys = KeySpaceCodec.read(in)),
@@ -65,53 +69,55 @@ record Section(int id, String title, int format, Writer writer, Reader reader) {
               6,
               "history",
               7,
+              Level.FIRST,
               (state, out) -> EventLogCodec.write(out, state.log()),
               (in, state) -> state.log = EventLogCodec.read(in, state.oldestKeys)),
           new Section(
               7,
               "sequences and fences",
               2,
+              Level.FIRST,
               (state, out) -> SequenceFenceTableCodec.write(out, state.sequencesAndFences()),
               (in, state) -> state.ids = SequenceFenceTableCodec.read(in)),
           new Section(
               8,
               "worker ids",
               2,
+              Level.FIRST,
               (state, out) -> WorkerTableCodec.write(out, state.workers()),
               (in, state) -> state.workers = WorkerTableCodec.read(in)),
           new Section(
               9,
               "latches and once-per-period work",
               2,
+              Level.FIRST,
               (state, out) -> LatchOnceTableCodec.write(out, state.latchesAndPeriods()),
               (in, state) -> state.latchesAndPeriods = LatchOnceTableCodec.read(in)),
           new Section(
               10,
               "members",
               1,
+              Level.FIRST,
               (state, out) -> MemberTableCodec.write(out, state.members()),
               (in, state) -> state.members = MemberTableCodec.read(in)),
           new Section(
               11,
               "public keys",
               1,
+              Level.FIRST,
               (state, out) -> PublicKeyTableCodec.write(out, state.members().keys()),
               Section::readPublicKeys),
           new Section(
               12,
               "users and roles",
               1,
+              Level.SECOND,
               (state, out) -> AccessStateCodec.write(out, state.access()),
               (in, state) -> state.access = AccessStateCodec.read(in)));
 
-  /**
-   * The number of parts that the first release knows. That release refuses a snapshot with more.
-   */
-  private static final int PARTS_AT_FIRST_LEVEL = 11;
-
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {
-    return level == Level.FIRST ? ALL.subList(0, PARTS_AT_FIRST_LEVEL) : ALL;
+    return ALL.stream().filter(section -> section.level() <= level).toList();
   }
 
   private static void writeLimits(State state, ItemWriter out) throws IOException {
