@@ -35,8 +35,8 @@ public record HttpOptions(
    * @param headerBytesMax the maximum size of a request's headers; larger ones get status 431
    * @param targetBytesMax the maximum size of a request line; a longer one gets status 414
    * @param bodyBytesMax the maximum size of a request body; a larger one gets status 413
-   * @param bodiesBytesMax the heap for large requests that are open, and as much again for watches;
-   *     a request that would exceed it gets status 503
+   * @param bodiesBytesMax the heap for large requests that are open, and as much again for waits; a
+   *     request that would exceed it gets status 503
    * @param pageBytesMax the approximate size of one page of a range
    * @param streamBytesMax a stream pauses when its client has this many unread bytes
    * @param unsentBytesMax the limit on the unread bytes of all clients together; above half of this

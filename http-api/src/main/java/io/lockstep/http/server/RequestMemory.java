@@ -4,6 +4,7 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
+import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * response. A request may wait in many places, and it keeps its parsed form in all of them.
  *
  * <p>Small requests do not count, so they pass under any load; the limit on connections bounds
- * them. Watches have a budget of their own, because they stay open for any time. Thread-safe, if
- * each exchange is used only on its loop.
+ * them. Watches and waits have a budget of their own, because they stay open for long. Thread-safe,
+ * if each exchange is used only on its loop.
  */
 public final class RequestMemory {
   private static final int SMALL_BYTES = 8 << 10;
@@ -30,10 +31,10 @@ public final class RequestMemory {
 
   private final long bytesMax;
   private final AtomicLong requestBytes = new AtomicLong();
-  private final AtomicLong watchBytes = new AtomicLong();
+  private final AtomicLong waitingBytes = new AtomicLong();
   private final Map<Exchange, Reservation> reservations = new ConcurrentHashMap<>();
 
-  /** Creates two budgets of {@code bytesMax}: one for requests and one for watches. */
+  /** Creates two budgets of {@code bytesMax}: one for requests, one for watches and waits. */
   public RequestMemory(long bytesMax) {
     this.bytesMax = bytesMax;
   }
@@ -87,18 +88,23 @@ public final class RequestMemory {
 
   /** Charges a request that opens watches to their budget. Throws if that is used up. */
   public void moveToWatches(Exchange exchange) {
-    Reservation held = reservations.get(exchange);
-    release(exchange);
-    if (held != null && !reserve(exchange, new Reservation(watchBytes, held.bytes()), bytesMax)) {
+    if (!moveToWaiting(exchange)) {
       throw new ProblemException(
           overloaded(
               "this node has no memory for more watches: use another node, or fewer watches"));
     }
   }
 
+  private boolean moveToWaiting(Exchange exchange) {
+    Reservation held = reservations.get(exchange);
+    release(exchange);
+    return held == null || reserve(exchange, new Reservation(waitingBytes, held.bytes()), bytesMax);
+  }
+
   /**
-   * Releases the reservation of a request whose response has begun, unless it holds watches.
-   * Returns whether the request still counts towards the budget of requests.
+   * Releases the reservation of a request whose response has begun, unless it holds watches. Moves
+   * that of a waiting request to the other budget, and ends the wait if that is used up. Returns
+   * whether the request still counts towards the budget of requests.
    */
   boolean sweep(Exchange exchange) {
     Reservation held = reservations.get(exchange);
@@ -109,7 +115,17 @@ public final class RequestMemory {
       release(exchange);
       return false;
     }
-    return true;
+    if (!exchange.isWaiting()) {
+      return true;
+    }
+    if (!moveToWaiting(exchange)) {
+      // The wait may have succeeded at the same moment.
+      Problem problem =
+          overloaded("this node has no memory for more large requests that wait: use another node")
+              .withOutcome(RequestOutcome.UNKNOWN);
+      exchange.cancel(() -> exchange.problem(problem));
+    }
+    return false;
   }
 
   void release(Exchange exchange) {

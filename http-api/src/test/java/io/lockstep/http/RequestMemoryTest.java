@@ -1,0 +1,94 @@
+package io.lockstep.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.RawHttpClient;
+import io.lockstep.http.fixture.RawHttpClient.Connection;
+import io.lockstep.http.fixture.RawHttpClient.Response;
+import io.lockstep.http.server.HttpOptions;
+import io.lockstep.http.server.HttpOptions.Sizes;
+import io.lockstep.http.server.HttpOptions.Times;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests a node whose memory for requests holds one large request, but not two. */
+class RequestMemoryTest {
+  private static final String PADDING = " ".repeat(400 << 10);
+  private static final Duration PATIENCE = Duration.ofSeconds(40);
+
+  private HttpTestNode node;
+  private RawHttpClient http;
+
+  @BeforeEach
+  void start() throws Exception {
+    Sizes usual = Sizes.DEFAULT;
+    Sizes sizes =
+        new Sizes(
+            usual.headerBytesMax(),
+            usual.targetBytesMax(),
+            usual.bodyBytesMax(),
+            usual.bodyBytesMax(),
+            usual.pageBytesMax(),
+            usual.streamBytesMax(),
+            usual.unsentBytesMax(),
+            usual.connectionsMax(),
+            usual.connectionsPerAddressMax());
+    node = HttpTestNode.lone(new HttpOptions("127.0.0.1", 0, 1, sizes, Times.DEFAULT, List.of()));
+    http = node.client();
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    node.close();
+  }
+
+  @Test
+  void largeWaitersLeaveRoomForLargeWritesAndHaveALimitOfTheirOwn() throws Exception {
+    assertEquals(200, http.post("/v1/locks/a:acquire", "{\"ttl\":\"1h\"}").status());
+    byte[] acquire = ("{\"wait\":\"60s\"" + PADDING + "}").getBytes(UTF_8);
+    try (Connection first = http.connect();
+        Connection second = http.connect()) {
+      first.send("POST", "/v1/locks/a:acquire", acquire);
+      await().atMost(PATIENCE).until(() -> waiters() == 1);
+      await().atMost(PATIENCE).until(() -> http.put("/v1/kv/large", PADDING).status() / 100 == 2);
+
+      second.send("POST", "/v1/locks/a:acquire", acquire);
+      Response refused = second.answer(false);
+
+      assertEquals("overloaded", refused.json().path("code").asText());
+      assertEquals("unknown", refused.json().path("outcome").asText());
+      await().atMost(PATIENCE).until(() -> waiters() == 1);
+    }
+  }
+
+  @Test
+  void largeWatchesAreRefusedUntilOthersEnd() throws Exception {
+    byte[] watch = ("{\"create_request\":{\"key\":\"YQ==\"}" + PADDING + "}").getBytes(UTF_8);
+    try (Connection first = http.connect()) {
+      first.send("POST", "/v3/watch", watch);
+      assertEquals(200, first.head().status());
+
+      assertEquals(429, status("/v3/watch", watch));
+      assertEquals(201, http.put("/v1/kv/large", PADDING).status());
+    }
+    await().atMost(PATIENCE).until(() -> status("/v3/watch", watch) == 200);
+  }
+
+  private int status(String target, byte[] body) throws IOException {
+    try (Connection connection = http.connect()) {
+      connection.send("POST", target, body);
+      return connection.head().status();
+    }
+  }
+
+  private int waiters() throws IOException {
+    return http.get("/v1/locks/a").json().path("queue").size();
+  }
+}
