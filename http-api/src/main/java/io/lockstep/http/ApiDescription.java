@@ -26,6 +26,7 @@ public final class ApiDescription {
           "elections",
           "gates",
           "sequences",
+          "lists",
           "watches",
           "cluster",
           "users",

@@ -25,6 +25,7 @@ import io.lockstep.http.locks.IdsResource;
 import io.lockstep.http.locks.JwksResource;
 import io.lockstep.http.locks.KeyRing;
 import io.lockstep.http.locks.LatchesResource;
+import io.lockstep.http.locks.ListResource;
 import io.lockstep.http.locks.LocksResource;
 import io.lockstep.http.locks.MultiLocksResource;
 import io.lockstep.http.locks.OnceResource;
@@ -262,6 +263,7 @@ public final class HttpService {
         new WatchHub(
             new HttpWatchLoop(loop), loop.options().times().progressMillis(), coordinator, watches);
     Router router = newApiRouter(mutations, reads, hub);
+    ListResource.addTo(router, reads);
     router.wrap(LeaderRedirect::appliesTo, new LeaderRedirect(coordinator, directory)::wrap);
     DocsResource docs = new DocsResource();
     router
@@ -288,8 +290,8 @@ public final class HttpService {
         .prefix(
             LocksResource.LOCKS,
             new LocksResource(LockKind.LOCK, coordinator, mutations, reads, grants))
-        .exact(MultiLocksResource.PATH, new MultiLocksResource(coordinator, grants))
-        .exact(MultiLocksResource.PLAIN_PATH, new MultiLocksResource(coordinator, grants))
+        .exact(MultiLocksResource.PATH, new MultiLocksResource(coordinator, reads, grants))
+        .exact(MultiLocksResource.PLAIN_PATH, new MultiLocksResource(coordinator, reads, grants))
         .prefix(
             LocksResource.ELECTIONS,
             new LocksResource(LockKind.ELECTION, coordinator, mutations, reads, grants))

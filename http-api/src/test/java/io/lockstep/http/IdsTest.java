@@ -50,7 +50,7 @@ class IdsTest {
         refused("POST", "/v1/ids/rows:skip", 404, "unknown-verb"),
         refused("POST", "/v1/ids/rows", 404, "unknown-verb"),
         refused("GET", "/v1/ids/rows", 405, "method-not-allowed"),
-        refused("POST", "/v1/ids", 404, "no-such-route"),
+        refused("POST", "/v1/ids", 405, "method-not-allowed"),
         advance.body("{}"),
         advance.body("{\"token\":0}"),
         advance.body("{\"token\":\"47\"}"),

@@ -41,6 +41,7 @@ final class StateScript {
     fencesAndLatches();
     periods();
     sequences();
+    lists();
     requests();
     signatures();
     watches();
@@ -57,6 +58,20 @@ final class StateScript {
 
   private static String base64(String text) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(UTF_8));
+  }
+
+  /** Lists the objects that the earlier steps have left. */
+  private void lists() throws IOException {
+    String[] kinds = {
+      "locks", "elections", "semaphores", "latches", "once", "fences", "ids", "worker-ids"
+    };
+    for (String kind : kinds) {
+      request(200, "GET", "/v1/" + kind, "");
+      request(200, "GET", "/v1/" + kind + "?limit=1&consistency=stale", "");
+      request(504, "GET", "/v1/" + kind + "?min_revision=99999", "", SHORT_TIMEOUT);
+    }
+    request(200, "GET", "/v1/locks?prefix=a&held_over=1h&waiting", "");
+    request(200, "GET", "/v1/leases?mine", "");
   }
 
   private void limits() throws IOException {

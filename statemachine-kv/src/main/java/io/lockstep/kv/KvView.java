@@ -506,6 +506,11 @@ public final class KvView {
             ReplayedAnswer.of(state, stored, stored.index()));
   }
 
+  /** Cursors over the locks and the other named objects. */
+  public Listings listings() {
+    return new Listings(this, state, latestMillis);
+  }
+
   /** The users and roles. */
   public AccessTable access() {
     return state.access().table();

@@ -6,6 +6,7 @@ import io.lockstep.http.request.Query;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.Reads;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.Label;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Need;
@@ -19,8 +20,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /v1/leases}: lists the live leases in creation order. The node examines a limited
- * number of leases per page, so a page can be empty even though more pages follow.
+ * {@code GET /v1/leases}: lists the live leases in creation order, with {@code mine} only those
+ * that the client's user owns. The node examines a limited number of leases per page, so a page can
+ * be empty even though more pages follow.
  */
 final class LeasePages {
   private static final int LIMIT_DEFAULT = 1_000;
@@ -39,14 +41,26 @@ final class LeasePages {
     Predicate<List<Label>> labels = LeaseLabels.filter(query.text("label"));
     int limit = (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT);
     LeaseId after = after(query.text("after"));
+    boolean mine = query.flag("mine");
     Consistency consistency = Consistency.of(query);
     query.finish();
     exchange.refuseBody();
-    reads.read(
-        exchange,
-        consistency,
-        Need.on(ObjectKind.LEASE, Verb.READ),
-        (x, view) -> show(x, view, after, labels, limit));
+    Reads.Reading reading =
+        (x, view) -> {
+          Authorization reader = x.access().reader(view);
+          String user = x.access().user();
+          show(
+              x,
+              view,
+              mine
+                  ? view.listings().leasesOf(user, after, labels, limit, EXAMINED_MAX, reader)
+                  : view.leases(after, labels, limit, EXAMINED_MAX, reader));
+        };
+    if (mine) {
+      reads.readOwn(exchange, consistency, reading);
+    } else {
+      reads.read(exchange, consistency, Need.on(ObjectKind.LEASE, Verb.READ), reading);
+    }
   }
 
   private static @Nullable LeaseId after(@Nullable String text) {
@@ -57,14 +71,7 @@ final class LeasePages {
     return after;
   }
 
-  private static void show(
-      Exchange exchange,
-      KvView view,
-      @Nullable LeaseId after,
-      Predicate<List<Label>> labels,
-      int limit) {
-    LeaseListing page =
-        view.leases(after, labels, limit, EXAMINED_MAX, exchange.access().reader(view));
+  private static void show(Exchange exchange, KvView view, LeaseListing page) {
     JsonWriter json = exchange.json().begin().name("leases").beginArray();
     LeaseId next = page.next();
     int bytesMax = exchange.loop().options().sizes().pageBytesMax();

@@ -119,6 +119,18 @@ public final class Grants {
     return first;
   }
 
+  /** The {@code max} grants that were made first, in the order of their tokens. */
+  public List<Grant> oldest(int max) {
+    List<Grant> oldest = new ArrayList<>(Math.min(max, size()));
+    MapCursor<TokenKey, TicketId> cursor = byToken.cursor();
+    TicketId ticket = cursor.nextValue();
+    while (ticket != null && oldest.size() < max) {
+      oldest.add(byTicket.require(ticket));
+      ticket = cursor.nextValue();
+    }
+    return oldest;
+  }
+
   /** Returns a copy with {@code grant} added. */
   public Grants with(Grant grant) {
     Invariant.check(

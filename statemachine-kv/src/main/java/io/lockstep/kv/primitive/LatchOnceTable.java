@@ -134,6 +134,11 @@ public final class LatchOnceTable {
     return latches.cursor();
   }
 
+  /** A cursor over the latches in name order, starting at {@code name}. */
+  public MapCursor<Bytes, Latch> latches(Bytes name) {
+    return latches.cursor(name);
+  }
+
   /** The number of names with once-per-period work. */
   public int onceCount() {
     return onces.size();

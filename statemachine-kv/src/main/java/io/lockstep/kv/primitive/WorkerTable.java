@@ -97,6 +97,11 @@ public final class WorkerTable {
     return pools.cursor();
   }
 
+  /** A cursor over the pools in name order, starting at {@code name}. */
+  public MapCursor<Bytes, WorkerPool> pools(Bytes name) {
+    return pools.cursor(name);
+  }
+
   public long weightBytes() {
     return weightBytes;
   }

@@ -1,0 +1,112 @@
+package io.lockstep.http.locks;
+
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.PageCursor;
+import io.lockstep.kv.Listings;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes one page of a list of named objects. This runs on an event loop, so a page ends after a
+ * bounded number of scanned entries and written bytes. It can be empty although more pages follow.
+ */
+final class ListPage {
+  /** An item shows at most this many holders. */
+  static final int HOLDERS_MAX = 100;
+
+  private static final int SCANNED_MAX = 10_000;
+
+  /**
+   * The part of a list that a client requests.
+   *
+   * @param after the last name that the previous page has scanned; null for the first page
+   */
+  record Range(Bytes prefix, @Nullable Bytes after, int limit) {}
+
+  final JsonWriter json;
+  final Listings listings;
+
+  /** Whether the client accepts a state of any age. */
+  final boolean stale;
+
+  private final Range range;
+  private final int bytesMax;
+  private int scanned;
+
+  ListPage(JsonWriter json, Listings listings, boolean stale, Range range, int bytesMax) {
+    this.json = json;
+    this.listings = listings;
+    this.stale = stale;
+    this.range = range;
+    this.bytesMax = bytesMax;
+  }
+
+  /** The least name that the page can contain. */
+  Bytes from() {
+    Bytes after = range.after();
+    return after == null || after.compareTo(range.prefix()) < 0
+        ? range.prefix()
+        : Bytes.wrap(Arrays.copyOf(after.toArray(), after.length() + 1));
+  }
+
+  /** Writes a page of a table whose keys are the names, without a filter. */
+  <V> void write(MapCursor<Bytes, V> cursor, Consumer<V> fields) {
+    write(cursor, name -> name, value -> true, fields);
+  }
+
+  /**
+   * Writes {@code items}, {@code next} and {@code more} into the open object.
+   *
+   * @param cursor starts at {@link #from}
+   * @param nameOf returns null for a key that comes after all keys of the list
+   * @param fields writes all fields of an item except its name
+   */
+  <K, V> void write(
+      MapCursor<K, V> cursor,
+      Function<K, @Nullable Bytes> nameOf,
+      Predicate<V> filter,
+      Consumer<V> fields) {
+    json.name("items").beginArray();
+    Bytes last = null;
+    int items = 0;
+    for (MapCursor.Entry<K, V> entry = cursor.next(); entry != null; entry = cursor.next()) {
+      Bytes name = nameOf.apply(entry.key());
+      if (name == null || !name.startsWith(range.prefix())) {
+        break;
+      }
+      boolean full = items == range.limit() || scanned >= SCANNED_MAX || json.size() >= bytesMax;
+      if (full && last != null) {
+        json.endArray().field("next", PageCursor.of(last)).field("more", true);
+        return;
+      }
+      if (filter.test(entry.value())) {
+        json.begin().key("name", name);
+        fields.accept(entry.value());
+        json.end();
+        items++;
+      }
+      last = name;
+      scanned++;
+    }
+    json.endArray().field("more", false);
+  }
+
+  /** Counts entries that were scanned within an item against the bound of the page. */
+  void countScanned(int entries) {
+    scanned += entries;
+  }
+
+  /** Writes the field {@code user}, if the lease has an owner. */
+  void writeUser(LeaseId lease) {
+    String user = listings.user(lease);
+    if (user != null) {
+      json.field("user", user);
+    }
+  }
+}

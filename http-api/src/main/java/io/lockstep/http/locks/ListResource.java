@@ -1,0 +1,101 @@
+package io.lockstep.http.locks;
+
+import io.lockstep.http.request.Consistency;
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.PageCursor;
+import io.lockstep.http.request.Query;
+import io.lockstep.http.server.AcceptHeader;
+import io.lockstep.http.server.AllowedMethods;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.Keys;
+import io.lockstep.http.server.Reads;
+import io.lockstep.http.server.Resource;
+import io.lockstep.http.server.Router;
+import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.LockKind;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Lists the objects of one kind by name, such as {@code GET /v1/elections}. */
+public final class ListResource implements Resource {
+  private static final int LIMIT_DEFAULT = 1_000;
+  private static final int LIMIT_MAX = 10_000;
+
+  private final Reads reads;
+  private final String path;
+  private final String route;
+  private final ObjectKind kind;
+
+  /** Reads the filters of a request, and returns the writer of its page. */
+  private final Function<Query, Consumer<ListPage>> list;
+
+  private ListResource(
+      Reads reads, String path, ObjectKind kind, Function<Query, Consumer<ListPage>> list) {
+    this.reads = reads;
+    this.path = path;
+    this.route = "GET " + path;
+    this.kind = kind;
+    this.list = list;
+  }
+
+  /** The list of locks. It shares its path with {@link MultiLocksResource}, which calls it. */
+  static ListResource ofLocks(Reads reads) {
+    return of(reads, MultiLocksResource.PLAIN_PATH, LockKind.LOCK);
+  }
+
+  /** Adds the lists of all kinds except locks to {@code router}. */
+  public static void addTo(Router router, Reads reads) {
+    ListResource[] lists = {
+      of(reads, "/v1/elections", LockKind.ELECTION),
+      of(reads, "/v1/semaphores", LockKind.SEMAPHORE),
+      new ListResource(reads, "/v1/latches", ObjectKind.LATCH, query -> PrimitiveLists::latches),
+      new ListResource(reads, "/v1/once", ObjectKind.ONCE, query -> PrimitiveLists::onces),
+      new ListResource(reads, "/v1/fences", ObjectKind.FENCE, query -> PrimitiveLists::fences),
+      new ListResource(reads, "/v1/ids", ObjectKind.SEQUENCE, query -> PrimitiveLists::sequences),
+      new ListResource(reads, "/v1/worker-ids", ObjectKind.WORKER, query -> PrimitiveLists::pools)
+    };
+    for (ListResource resource : lists) {
+      router.exact(resource.path, resource);
+    }
+  }
+
+  private static ListResource of(Reads reads, String path, LockKind kind) {
+    return new ListResource(reads, path, ObjectKind.of(kind), query -> LockList.of(kind, query));
+  }
+
+  @Override
+  public void serve(Exchange exchange) {
+    AcceptHeader.json(exchange);
+    exchange.route(route);
+    AllowedMethods.readOnly(exchange);
+    Query query = exchange.query();
+    ListPage.Range range = range(query);
+    Consumer<ListPage> writer = list.apply(query);
+    Consistency consistency = Consistency.of(query);
+    query.finish();
+    Keys.requirePrefix(range.prefix());
+    reads.readStale(
+        exchange,
+        consistency,
+        new Need.OnRange(kind, Verb.READ, KeyRange.prefix(range.prefix())),
+        (x, view, stale) -> {
+          JsonWriter json = x.json().begin();
+          int bytesMax = x.loop().options().sizes().pageBytesMax();
+          writer.accept(new ListPage(json, view.listings(), stale, range, bytesMax));
+          x.answer(200, view.revision(), json.field("revision", view.revision()).end());
+        });
+  }
+
+  private static ListPage.Range range(Query query) {
+    Bytes prefix = query.bytes("prefix");
+    Bytes after = query.bytes("after");
+    return new ListPage.Range(
+        prefix == null ? Bytes.EMPTY : prefix,
+        after == null ? null : PageCursor.keyOf(after),
+        (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT));
+  }
+}

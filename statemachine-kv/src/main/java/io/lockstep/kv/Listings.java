@@ -1,0 +1,133 @@
+package io.lockstep.kv;
+
+import io.lockstep.kv.apply.Authorization;
+import io.lockstep.kv.apply.LockResults;
+import io.lockstep.kv.apply.State;
+import io.lockstep.kv.command.HolderInfo;
+import io.lockstep.kv.command.Label;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.Sequence;
+import io.lockstep.kv.lease.LeaseListing;
+import io.lockstep.kv.lease.LeaseView;
+import io.lockstep.kv.lock.Grant;
+import io.lockstep.kv.lock.Lock;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.kv.primitive.Latch;
+import io.lockstep.kv.primitive.OncePeriods;
+import io.lockstep.kv.primitive.WorkerPool;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the tables of a {@link KvView} in order, for lists. Each cursor starts at the given name
+ * and continues to the end of its table.
+ */
+public final class Listings {
+  private final KvView view;
+  private final State state;
+  private final long latestMillis;
+
+  Listings(KvView view, State state, long latestMillis) {
+    this.view = view;
+    this.state = state;
+    this.latestMillis = latestMillis;
+  }
+
+  /** The locks, then the elections, then the semaphores, including the idle ones. */
+  public MapCursor<LockName, Lock> locks(LockName from) {
+    return state.locks().cursor(from);
+  }
+
+  public MapCursor<Bytes, Latch> latches(Bytes from) {
+    return state.latchesAndPeriods().latches(from);
+  }
+
+  public MapCursor<Bytes, OncePeriods> onces(Bytes from) {
+    return state.latchesAndPeriods().onces(from);
+  }
+
+  /** The fences, each with the greatest token that it has accepted. */
+  public MapCursor<Bytes, Long> fences(Bytes from) {
+    return state.sequencesAndFences().fences(from);
+  }
+
+  public MapCursor<Bytes, Sequence> sequences(Bytes from) {
+    return state.sequencesAndFences().sequences(from);
+  }
+
+  public MapCursor<Bytes, WorkerPool> pools(Bytes from) {
+    return state.workers().pools(from);
+  }
+
+  /** The holder of a current grant. */
+  public HolderInfo holder(Grant grant) {
+    return LockResults.of(state, latestMillis).holder(grant);
+  }
+
+  /** The time since a grant was made, up to the last applied entry. */
+  public long heldMillis(Grant grant) {
+    return state.clusterTimeMillis() - grant.sinceMillis();
+  }
+
+  /** The remaining time of the lock delay; 0 without a delay. */
+  public long opensInMillis(Lock lock) {
+    long now = latestMillis == Long.MAX_VALUE ? state.clusterTimeMillis() : latestMillis;
+    return LockResults.of(state, now).remainingDelayMillis(lock);
+  }
+
+  /** The remaining time of a live lease. */
+  public long expiresInMillis(LeaseId lease) {
+    return state.leases().require(lease).expiresInMillis(latestMillis);
+  }
+
+  /** The user who owns a lease; null if it has no owner. */
+  public @Nullable String user(LeaseId lease) {
+    return state.access().leaseOwners().get(lease);
+  }
+
+  /**
+   * As {@link KvView#leases}, for the leases that {@code user} owns. Leases without an owner do not
+   * count against {@code scannedMax}. {@link LeaseListing#next} never reveals a generated id of
+   * another user, so a page ends only after all leases of one log entry.
+   */
+  public LeaseListing leasesOf(
+      String user,
+      @Nullable LeaseId after,
+      Predicate<List<Label>> labels,
+      int limit,
+      int scannedMax,
+      @Nullable Authorization reader) {
+    OrderedMap<LeaseId, String> owners = state.access().leaseOwners();
+    MapCursor<LeaseId, String> cursor = after == null ? owners.cursor() : owners.cursor(after);
+    if (after != null && owners.contains(after)) {
+      cursor.next();
+    }
+    List<LeaseView> items = new ArrayList<>();
+    LeaseId last = null;
+    int scanned = 0;
+    for (var owned = cursor.next(); owned != null; owned = cursor.next(), scanned++) {
+      if (items.size() == limit) {
+        return new LeaseListing(items, last);
+      }
+      if (last != null && scanned >= scannedMax) {
+        if (last.isNamed()) {
+          return new LeaseListing(items, last);
+        } else if (last.index() < owned.key().index()) {
+          return new LeaseListing(items, new LeaseId(last.index(), Long.MAX_VALUE));
+        }
+      }
+      last = owned.key();
+      // The lease of a waiter has an owner before it exists.
+      LeaseView lease = owned.value().equals(user) ? view.lease(last, 0, reader) : null;
+      if (lease != null && labels.test(lease.labels())) {
+        items.add(lease);
+      }
+    }
+    return new LeaseListing(items, null);
+  }
+}
