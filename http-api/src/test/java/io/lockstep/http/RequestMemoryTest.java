@@ -62,7 +62,8 @@ class RequestMemoryTest {
       second.send("POST", "/v1/locks/a:acquire", acquire);
       Response refused = second.answer(false);
 
-      assertEquals("overloaded", refused.json().path("code").asText());
+      assertEquals(504, refused.status());
+      assertEquals("outcome-unknown", refused.json().path("code").asText());
       assertEquals("unknown", refused.json().path("outcome").asText());
       await().atMost(PATIENCE).until(() -> waiters() == 1);
     }

@@ -119,9 +119,12 @@ public final class RequestMemory {
       return true;
     }
     if (!moveToWaiting(exchange)) {
-      // The wait may have succeeded at the same moment.
+      // The wait may have succeeded at the same moment, and 503 would mean "not tried".
       Problem problem =
-          overloaded("this node has no memory for more large requests that wait: use another node")
+          Problem.of(
+                  ProblemCode.OUTCOME_UNKNOWN,
+                  "this node has no memory for more large requests that wait, and has ended this"
+                      + " wait: check the state, and use another node")
               .withOutcome(RequestOutcome.UNKNOWN);
       exchange.cancel(() -> exchange.problem(problem));
     }
