@@ -21,7 +21,11 @@
     <module>raft-core</module>
     <module>statemachine-kv</module>
     <module>http-api</module>
+    <module>clients/java</module>
+    <module>clients/cli</module>
     <module>ops</module>
+    <module>clients/junit</module>
+    <module>clients/conformance</module>
     <module>benchmarks</module>
   </modules>
 
@@ -143,6 +147,21 @@
       <dependency>
         <groupId>io.lockstep</groupId>
         <artifactId>ops</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
+        <artifactId>lockstep-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
+        <artifactId>lockstep-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
+        <artifactId>lockstep-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -347,7 +366,7 @@
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.3</version>
           <executions>
-            <!-- Error Prone and NullAway. ops and benchmarks bind this to a phase, and name the modules. -->
+            <!-- Error Prone and NullAway. The modules that bind this to a phase name the modules to check. -->
             <execution>
               <id>lint</id>
               <goals>
@@ -379,7 +398,7 @@
                   <argument>--sun-misc-unsafe-memory-access=allow</argument>
                   <argument>-cp</argument>
                   <classpath/>
-                  <argument>${project.basedir}/../.ci/Lint.java</argument>
+                  <argument>${maven.multiModuleProjectDirectory}/.ci/Lint.java</argument>
                 </arguments>
               </configuration>
             </execution>

@@ -53,6 +53,12 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- The packages contain the command line, and process tests use it and the client. A node uses neither. -->
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>raft-core</artifactId>
@@ -268,6 +274,8 @@
                 <argument>${project.basedir}/../raft-core</argument>
                 <argument>${project.basedir}/../statemachine-kv</argument>
                 <argument>${project.basedir}/../http-api</argument>
+                <argument>${project.basedir}/../clients/java</argument>
+                <argument>${project.basedir}/../clients/cli</argument>
                 <argument>${project.basedir}</argument>
               </arguments>
             </configuration>

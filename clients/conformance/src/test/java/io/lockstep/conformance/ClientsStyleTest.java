@@ -1,0 +1,15 @@
+package io.lockstep.conformance;
+
+import io.lockstep.style.SourceStyle;
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the style of all client modules, so that they need no test classes of the server. */
+class ClientsStyleTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"java", "cli", "junit", "conformance"})
+  void sourcesKeepTheRules(String module) {
+    SourceStyle.check(Path.of("..", module));
+  }
+}
