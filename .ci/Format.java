@@ -74,8 +74,9 @@ final class Format {
   }
 
   private static Stream<Path> sources(Path root) throws IOException {
-    try (Stream<Path> modules = Files.list(root)) {
-      return modules
+    try (Stream<Path> server = Files.list(root);
+        Stream<Path> clients = Files.list(root.resolve("clients"))) {
+      return Stream.concat(server, clients)
           .map(module -> module.resolve("src"))
           .filter(Files::isDirectory)
           .sorted()

@@ -64,7 +64,9 @@ final class Lint {
     for (String directory : args) {
       Path module = Path.of(directory).normalize();
       checks.add(() -> check(module, "src/main/java", MAIN_CHECKS));
-      checks.add(() -> check(module, "src/test/java", TEST_CHECKS));
+      if (Files.isDirectory(module.resolve("src/test/java"))) {
+        checks.add(() -> check(module, "src/test/java", TEST_CHECKS));
+      }
     }
     boolean clean = true;
     try (ExecutorService threads =

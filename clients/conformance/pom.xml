@@ -13,7 +13,7 @@
 
   <artifactId>lockstep-conformance</artifactId>
   <name>Lockstep client conformance</name>
-  <description>The scenarios that every client must pass, and their runner.</description>
+  <description>The scenarios that every client must pass, and all other tests of clients that need real nodes.</description>
 
   <dependencies>
     <dependency>
@@ -23,6 +23,11 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-cli</artifactId>
+      <scope>test</scope>
     </dependency>
     <!-- The tests start the program that ops builds. -->
     <dependency>
@@ -59,6 +64,13 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- The tests wait for other processes, which need the time of the optimizing compiler more. -->
+          <argLine>@{jvm.agent} -Xmx1500m -ea -XX:TieredStopAtLevel=1</argLine>
+          <systemPropertyVariables>
+            <lockstep.home>${project.basedir}/../..</lockstep.home>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -118,8 +118,10 @@ class SourceStyleTest {
           .forEach(name -> unknown.add(name.group()));
     }
     assertTrue(unknown.size() > 50, "names are found: " + unknown);
-    try (Stream<Path> modules = Files.list(top)) {
-      for (Path tests : modules.map(module -> module.resolve("src/test/java")).toList()) {
+    try (Stream<Path> server = Files.list(top);
+        Stream<Path> clients = Files.list(top.resolve("clients"))) {
+      for (Path module : Stream.concat(server, clients).toList()) {
+        Path tests = module.resolve("src/test/java");
         for (Path test : Files.isDirectory(tests) ? files(tests, ".java") : List.<Path>of()) {
           unknown.remove(test.getFileName().toString().replace(".java", ""));
         }
