@@ -1,0 +1,173 @@
+package io.lockstep.junit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * A cluster of one node for tests. The node runs as a process of its own, on free loopback ports
+ * and with a temporary data directory.
+ *
+ * <p>The server must be installed: in the folder that the system property {@code lockstep.home} or
+ * the variable {@code LOCKSTEP_HOME} names, or on the {@code PATH}. It needs Java 25, but the test
+ * may run on Java 17.
+ */
+public final class LockstepNode implements AutoCloseable {
+  /** The first start of an installation creates its class cache, or even builds a checkout. */
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+
+  private static final int PORT_TAKEN = 72;
+  private static final int PORT_ATTEMPTS = 5;
+
+  /** The launcher reads these. Other LOCKSTEP_ variables would set options of the node. */
+  private static final Set<String> INHERITED =
+      Set.of("LOCKSTEP_CACHE", "LOCKSTEP_HEAP", "LOCKSTEP_JAVA_OPTS", "LOCKSTEP_LOG_LEVEL");
+
+  private final Path directory;
+  private final String endpoint;
+  private final Process process;
+  private final Thread shutdownHook = new Thread(this::destroy, "lockstep-node-shutdown");
+
+  private LockstepNode(Path launcher, List<String> options) throws IOException {
+    String client;
+    String peer;
+    InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+    try (ServerSocket first = new ServerSocket(0, 1, loopback);
+        ServerSocket second = new ServerSocket(0, 1, loopback)) {
+      client = "127.0.0.1:" + first.getLocalPort();
+      peer = "127.0.0.1:" + second.getLocalPort();
+    }
+    endpoint = "http://" + client;
+    directory = Files.createTempDirectory("lockstep-node");
+    List<String> command = new ArrayList<>(List.of(launcher.toString(), "node", "--id=n1"));
+    command.addAll(List.of("--client=" + client, "--peer=" + peer, "--cluster=n1=" + peer));
+    command.add("--data=" + directory.resolve("data"));
+    command.addAll(options);
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("log").toFile());
+    builder
+        .environment()
+        .keySet()
+        .removeIf(name -> name.startsWith("LOCKSTEP_") && !INHERITED.contains(name));
+    builder.environment().putIfAbsent("LOCKSTEP_HEAP", "256m");
+    process = builder.start();
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
+  }
+
+  /**
+   * Starts a node and returns when it is ready.
+   *
+   * @param options more options of {@code lockstep node}, such as {@code --quota-mib=16}, but not
+   *     those for its id, addresses, data directory or TLS
+   * @throws IllegalStateException if the server is not installed or does not become ready
+   */
+  public static LockstepNode start(String... options) {
+    Path launcher = Installation.launcher(System.getProperty("lockstep.home"), System.getenv());
+    for (int attempt = 1; ; attempt++) {
+      LockstepNode node;
+      try {
+        node = new LockstepNode(launcher, List.of(options));
+      } catch (IOException e) {
+        throw new UncheckedIOException("cannot run " + launcher, e);
+      }
+      if (node.awaitReady()) {
+        return node;
+      }
+      // Another process can take a free port before the node listens on it.
+      boolean portTaken = !node.process.isAlive() && node.process.exitValue() == PORT_TAKEN;
+      String log = node.log();
+      node.close();
+      if (!portTaken || attempt == PORT_ATTEMPTS) {
+        throw new IllegalStateException("the Lockstep node did not become ready. Its log:\n" + log);
+      }
+    }
+  }
+
+  /** Returns the URL for clients, such as {@code http://127.0.0.1:41234}. */
+  public String endpoint() {
+    return endpoint;
+  }
+
+  /** Returns everything that the node has logged so far. */
+  public String log() {
+    try {
+      return new String(Files.readAllBytes(directory.resolve("log")), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Kills the node and deletes its data. A second call has no effect. */
+  @Override
+  public void close() {
+    destroy();
+    try {
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
+    } catch (IllegalStateException ignored) {
+      // The JVM is already shutting down.
+    }
+  }
+
+  private boolean awaitReady() {
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+    try {
+      while (!process.waitFor(50, TimeUnit.MILLISECONDS) && System.nanoTime() - deadline < 0) {
+        if (isReady()) {
+          return true;
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return false;
+  }
+
+  private boolean isReady() {
+    try {
+      HttpURLConnection probe =
+          (HttpURLConnection)
+              URI.create(endpoint + "/readyz").toURL().openConnection(Proxy.NO_PROXY);
+      probe.setConnectTimeout(2_000);
+      probe.setReadTimeout(2_000);
+      try {
+        return probe.getResponseCode() == 200;
+      } finally {
+        probe.disconnect();
+      }
+    } catch (IOException notListeningYet) {
+      return false;
+    }
+  }
+
+  private void destroy() {
+    process.descendants().forEach(ProcessHandle::destroyForcibly);
+    process.destroyForcibly().onExit().join();
+    if (!Files.exists(directory)) {
+      return;
+    }
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot delete " + directory, e);
+    }
+  }
+}
