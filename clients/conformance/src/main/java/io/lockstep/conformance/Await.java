@@ -1,0 +1,27 @@
+package io.lockstep.conformance;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/** Waits for conditions. The bound is generous, so that a slow machine only takes longer. */
+final class Await {
+  static final Duration BOUND = Duration.ofSeconds(60);
+
+  /** A condition that may ask another process. */
+  interface Condition {
+    boolean holds() throws IOException, InterruptedException;
+  }
+
+  private Await() {}
+
+  static void until(String expectation, Condition condition)
+      throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    while (!condition.holds()) {
+      if (System.nanoTime() - start > BOUND.toNanos()) {
+        throw new IOException("waited " + BOUND.toSeconds() + " s in vain for " + expectation);
+      }
+      Thread.sleep(25);
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package io.lockstep.conformance;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.URI;
+import org.jspecify.annotations.Nullable;
+
+/** Carries one request to a node and its answer back, with at most one fault. */
+record Exchange(ProxiedRequest request, @Nullable Fault fault, Socket client, URI node, Gate link) {
+  private static final String REFUSAL =
+      """
+      {"status":503,"code":"no-leader","title":"No leader","detail":"The proxy refused it.",\
+      "outcome":"not_applied","retryable":true}""";
+
+  void runAfter(Gate gate) {
+    try {
+      gate.pass();
+      if (!run()) {
+        client.close();
+      }
+    } catch (InterruptedException cancelled) {
+      Thread.currentThread().interrupt();
+    } catch (IOException broken) {
+      closeClient();
+    }
+  }
+
+  /** Returns whether the connection to the client stays open. */
+  private boolean run() throws IOException, InterruptedException {
+    if (is(Fault.Action.DROP_REQUEST)) {
+      return false;
+    }
+    if (is(Fault.Action.REFUSE)) {
+      refuse();
+      return true;
+    }
+    if (is(Fault.Action.DUPLICATE_REQUEST)) {
+      try (Socket first = send()) {
+        first.getInputStream().transferTo(OutputStream.nullOutputStream());
+      }
+    }
+    try (Socket upstream = send()) {
+      InputStream in = new BufferedInputStream(upstream.getInputStream());
+      HttpHead head = HttpHead.read(in);
+      request.answered(Integer.parseInt(head.word(1)));
+      if (is(Fault.Action.DROP_ANSWER)) {
+        return false;
+      }
+      if (fault != null) {
+        Thread.sleep(fault.delayMs);
+      }
+      link.pass();
+      client.getOutputStream().write(head.bytes(""));
+      return forwardBody(in, head);
+    }
+  }
+
+  private boolean forwardBody(InputStream in, HttpHead head)
+      throws IOException, InterruptedException {
+    String marker = fault == null ? "" : fault.afterText;
+    byte[] buffer = new byte[16 * 1024];
+    String tail = "";
+    long total = 0;
+    for (int count; (count = in.read(buffer)) >= 0; total += count) {
+      link.pass();
+      String text = tail + new String(buffer, 0, count, ISO_8859_1);
+      if (!marker.isEmpty() && text.contains(marker)) {
+        int end = text.indexOf(marker) + marker.length() - tail.length();
+        client.getOutputStream().write(buffer, 0, end);
+        return is(Fault.Action.STALL_ANSWER);
+      }
+      client.getOutputStream().write(buffer, 0, count);
+      tail = text.substring(Math.max(0, text.length() - marker.length() - 5));
+    }
+    link.pass();
+    // If the node has died inside its answer, the client must see the connection close.
+    return head.header("Transfer-Encoding").isPresent()
+        ? tail.endsWith("0\r\n\r\n")
+        : total == head.header("Content-Length").map(Long::parseLong).orElse(0L);
+  }
+
+  private Socket send() throws IOException {
+    Socket upstream = new Socket(node.getHost(), node.getPort());
+    upstream.setTcpNoDelay(true);
+    request.writeTo(upstream.getOutputStream());
+    return upstream;
+  }
+
+  private void refuse() throws IOException {
+    request.answered(503);
+    String answer =
+        "HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/problem+json\r\n"
+            + "Content-Length: %d\r\n\r\n%s".formatted(REFUSAL.length(), REFUSAL);
+    client.getOutputStream().write(answer.getBytes(ISO_8859_1));
+  }
+
+  private boolean is(Fault.Action action) {
+    return fault != null && fault.action == action;
+  }
+
+  private void closeClient() {
+    try {
+      client.close();
+    } catch (IOException alreadyBroken) {
+      // The client sees the end of the connection in either case.
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.lockstep.conformance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.regex.Pattern;
+
+/** A request that has reached the proxy. */
+final class ProxiedRequest {
+  final int node;
+  final long arrivedMs = BootClock.millis();
+  private final HttpHead head;
+  private final byte[] body;
+  private volatile int status;
+
+  private ProxiedRequest(int node, HttpHead head, byte[] body) {
+    this.node = node;
+    this.head = head;
+    this.body = body;
+  }
+
+  static ProxiedRequest read(int node, InputStream in) throws IOException {
+    HttpHead head = HttpHead.read(in);
+    int length = head.header("Content-Length").map(Integer::parseInt).orElse(0);
+    return new ProxiedRequest(node, head, in.readNBytes(length));
+  }
+
+  /** Sends the request so that the node closes the connection after its answer. */
+  void writeTo(OutputStream out) throws IOException {
+    out.write(head.bytes("Connection: close\r\n"));
+    out.write(body);
+  }
+
+  /** Whether the pattern occurs in the method, target and body, which blanks separate. */
+  boolean matches(Pattern pattern) {
+    return pattern.matcher(text()).find();
+  }
+
+  boolean hasHeader(String name) {
+    return head.header(name).isPresent();
+  }
+
+  /** The status of the answer, or 0 while there is none. */
+  int status() {
+    return status;
+  }
+
+  void answered(int status) {
+    this.status = status;
+  }
+
+  private String text() {
+    return head.word(0) + " " + head.word(1) + " " + new String(body, UTF_8);
+  }
+
+  @Override
+  public String toString() {
+    return arrivedMs + " node " + node + " " + text() + " -> " + status;
+  }
+}
