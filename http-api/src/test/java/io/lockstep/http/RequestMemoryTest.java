@@ -53,16 +53,19 @@ class RequestMemoryTest {
   void largeWaitersLeaveRoomForLargeWritesAndHaveALimitOfTheirOwn() throws Exception {
     assertEquals(200, http.post("/v1/locks/a:acquire", "{\"ttl\":\"1h\"}").status());
     byte[] acquire = ("{\"wait\":\"60s\"" + PADDING + "}").getBytes(UTF_8);
-    try (Connection first = http.connect();
-        Connection second = http.connect()) {
+    try (Connection first = http.connect()) {
       first.send("POST", "/v1/locks/a:acquire", acquire);
       await().atMost(PATIENCE).until(() -> waiters() == 1);
       await().atMost(PATIENCE).until(() -> http.put("/v1/kv/large", PADDING).status() / 100 == 2);
 
-      second.send("POST", "/v1/locks/a:acquire", acquire);
-      Response refused = second.answer(false);
+      Response refused =
+          await()
+              .atMost(PATIENCE)
+              .until(
+                  () -> http.call("POST", "/v1/locks/a:acquire", acquire),
+                  RequestMemoryTest::wasTried);
 
-      assertEquals(504, refused.status());
+      assertEquals(504, refused.status(), refused.text());
       assertEquals("outcome-unknown", refused.json().path("code").asText());
       assertEquals("unknown", refused.json().path("outcome").asText());
       await().atMost(PATIENCE).until(() -> waiters() == 1);
@@ -80,6 +83,11 @@ class RequestMemoryTest {
       assertEquals(201, http.put("/v1/kv/large", PADDING).status());
     }
     await().atMost(PATIENCE).until(() -> status("/v3/watch", watch) == 200);
+  }
+
+  /** Any busy node may refuse a request untried, such as a leader whose last commit was slow. */
+  private static boolean wasTried(Response response) {
+    return response.status() != 503 || !response.text().contains("\"outcome\":\"not_applied\"");
   }
 
   private int status(String target, byte[] body) throws IOException {
