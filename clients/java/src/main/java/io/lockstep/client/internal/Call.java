@@ -1,0 +1,223 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
+import io.lockstep.client.internal.Request.Retry;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.concurrent.ThreadLocalRandom;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/** One request with all its attempts. */
+final class Call {
+  private static final long MILLISECOND = 1_000_000;
+  private static final long ATTEMPT_MIN = 100 * MILLISECOND;
+
+  /** The cluster keeps a stored response for at least this long, and allows no longer attempt. */
+  private static final long MINUTE = 60_000 * MILLISECOND;
+
+  /** A retry with a key gets these statuses only as the stored response to the first attempt. */
+  private static final Set<Integer> STORED_REFUSALS = Set.of(404, 409, 410, 412, 423);
+
+  private static final String UNTRUSTED = "the client does not trust its certificate";
+
+  @FunctionalInterface
+  private interface Reader<T> {
+    T read(ResponseStream stream, long sentAt, long deadline)
+        throws IOException, InterruptedException;
+  }
+
+  private final Api api;
+  private final Request request;
+  private final Clock clock;
+  private final long timeout;
+  private final Map<String, String> headers;
+  private final Map<String, String> failures = new LinkedHashMap<>();
+  private @Nullable ProblemException lastProblem;
+  private @Nullable IOException lastFailure;
+  private boolean maybeApplied;
+
+  Call(Api api, Request request) {
+    Settings settings = api.settings();
+    this.api = api;
+    this.request = request;
+    this.clock = settings.clock();
+    this.timeout = (request.timeout == null ? settings.timeout() : request.timeout).toNanos();
+    this.headers = new LinkedHashMap<>(request.headers);
+    if (settings.token() != null) {
+      headers.put("Authorization", "Bearer " + settings.token());
+    }
+  }
+
+  Response response() throws InterruptedException {
+    if (request.retry != Retry.KEYED) {
+      return run(Call::readAll);
+    }
+    IdempotencyKeys.Key key = api.keys.take();
+    headers.put("Idempotency-Key", key.header());
+    try {
+      return run(Call::readAll);
+    } finally {
+      api.keys.finish(key);
+    }
+  }
+
+  ResponseStream stream() throws InterruptedException {
+    return run((stream, sentAt, deadline) -> stream);
+  }
+
+  /** Returns the outcome of the attempts so far. */
+  Outcome outcome() {
+    return maybeApplied && request.retry != Retry.READ ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+  }
+
+  private <T> T run(Reader<T> reader) throws InterruptedException {
+    List<String> endpoints = api.settings().endpoints();
+    long start = clock.nanos();
+    long total = timeout + request.wait.toNanos();
+    long end = start + (request.retry == Retry.KEYED ? Math.min(total, MINUTE) : total);
+    int first = api.currentEndpoint();
+    for (int attempts = 1; ; attempts++) {
+      String endpoint = endpoints.get((first + attempts - 1) % endpoints.size());
+      T result = attempt(endpoint, start + total - clock.nanos(), reader);
+      if (result != null) {
+        return result;
+      }
+      api.failOver(endpoint);
+      if (request.retry == Retry.AT_MOST_ONCE && maybeApplied) {
+        throw failure();
+      }
+      if (attempts % endpoints.size() == 0) {
+        if (failures.values().stream().allMatch(UNTRUSTED::equals)) {
+          throw failure();
+        }
+        long backoff =
+            Math.min(1000, 25L << Math.min(attempts / endpoints.size(), 6)) * MILLISECOND;
+        long pause = ThreadLocalRandom.current().nextLong(backoff / 2, backoff);
+        api.pause(Duration.ofNanos(Math.min(pause, end - clock.nanos())));
+      }
+      if (end - clock.nanos() <= 0) {
+        throw failure();
+      }
+    }
+  }
+
+  /** Returns null if another attempt may succeed. */
+  private <T> @Nullable T attempt(String endpoint, long left, Reader<T> reader)
+      throws InterruptedException {
+    if (api.isClosed()) {
+      throw Api.closedError(outcome());
+    }
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    long share = request.attemptTimeout == null ? timeout / 3 : request.attemptTimeout.toNanos();
+    long limit = Math.max(ATTEMPT_MIN, Math.min(Math.min(share, left), MINUTE));
+    // The node gives up a little earlier, so that its reason still reaches the client.
+    headers.put("Request-Timeout", Math.max(ATTEMPT_MIN, limit / 10 * 9) / MILLISECOND + "ms");
+    Duration withWait = request.wait.plusNanos(limit);
+    long deadline = System.nanoTime() + withWait.toNanos();
+    long sentAt = clock.nanos();
+    try {
+      ResponseStream stream = api.transport.send(endpoint, request, headers, withWait);
+      if (stream.status() < 300) {
+        return reader.read(stream, sentAt, deadline);
+      }
+      refused(endpoint, ProblemException.of(readAll(stream, sentAt, deadline)));
+    } catch (IOException e) {
+      maybeApplied |= !failedBeforeSending(e);
+      lastFailure = e;
+      failures.put(endpoint, describe(e));
+    } catch (InterruptedException e) {
+      maybeApplied = true;
+      throw e;
+    }
+    return null;
+  }
+
+  private static Response readAll(ResponseStream stream, long sentAt, long deadline)
+      throws IOException, InterruptedException {
+    try (stream) {
+      return new Response(stream, stream.readAll(deadline), sentAt);
+    }
+  }
+
+  /** Throws the problem, unless another attempt may succeed. */
+  private void refused(String endpoint, ProblemException problem) {
+    int status = problem.status();
+    maybeApplied |= problem.outcome() == Outcome.UNKNOWN;
+    boolean temporary =
+        (status >= 502 && status <= 504)
+            || status == 408
+            || problem.code().equals("answers-full")
+            || problem.code().equals("too-many-connections");
+    if (temporary) {
+      lastProblem = problem;
+      failures.put(endpoint, problem.code());
+      return;
+    }
+    boolean stored = request.retry == Retry.KEYED && STORED_REFUSALS.contains(status);
+    throw stored || problem.outcome() == Outcome.APPLIED ? problem : problem.withOutcome(outcome());
+  }
+
+  private LockstepException failure() {
+    if (api.isClosed()) {
+      return Api.closedError(outcome());
+    }
+    if (lastProblem != null) {
+      return lastProblem.withOutcome(outcome());
+    }
+    StringJoiner tried = new StringJoiner(", ");
+    failures.forEach((endpoint, reason) -> tried.add(endpoint + " (" + reason + ")"));
+    String remedy =
+        failures.containsValue(UNTRUSTED)
+            ? "Give the cluster's ca.crt, and use a host name that the node's certificate has."
+            : "Check the endpoints, and that the nodes run.";
+    String message = "No node responded: " + tried + ". " + remedy;
+    return new LockstepException("unreachable", outcome(), 0, message, lastFailure);
+  }
+
+  private static boolean failedBeforeSending(IOException failure) {
+    return failure instanceof ConnectException
+        || failure instanceof HttpConnectTimeoutException
+        || causedBy(failure, CertificateException.class);
+  }
+
+  private static String describe(IOException failure) {
+    if (causedBy(failure, UnresolvedAddressException.class)) {
+      return "unknown host";
+    } else if (failure instanceof HttpTimeoutException) {
+      return "timed out";
+    } else if (failure instanceof ConnectException) {
+      return "cannot connect";
+    } else if (causedBy(failure, CertificateException.class)) {
+      return UNTRUSTED;
+    } else if (failure instanceof SSLHandshakeException) {
+      return "the TLS handshake failed";
+    } else if (causedBy(failure, SSLException.class)) {
+      return "TLS failed; the node may use plain http";
+    }
+    return "the connection closed without a complete response";
+  }
+
+  private static boolean causedBy(Throwable failure, Class<? extends Exception> type) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (type.isInstance(cause)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,60 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
+
+/** An error response, with the fields of its body. */
+public final class ProblemException extends LockstepException {
+  private static final long serialVersionUID = 1;
+
+  private final transient Response response;
+  private final transient Json problem;
+
+  private ProblemException(Response response, Json problem, Outcome outcome, String message) {
+    super(problem.text("code", "bad-response"), outcome, response.status(), message, null);
+    this.response = response;
+    this.problem = problem;
+  }
+
+  static ProblemException of(Response response) {
+    Json problem;
+    try {
+      problem = Json.parse(response.body());
+    } catch (IllegalArgumentException e) {
+      problem = Json.NULL;
+    }
+    if (!problem.get("code").isText()) {
+      String message =
+          response.endpoint()
+              + " responded with status "
+              + response.status()
+              + " and no error code. Check that it is a Lockstep node.";
+      Outcome outcome = response.status() >= 500 ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+      return new ProblemException(response, Json.object(), outcome, message);
+    }
+    Outcome outcome =
+        switch (problem.text("outcome", "unknown")) {
+          case "applied" -> Outcome.APPLIED;
+          case "not_applied" -> Outcome.NOT_APPLIED;
+          default -> Outcome.UNKNOWN;
+        };
+    String message = problem.text("detail", problem.text("title", problem.text("code")));
+    return new ProblemException(response, problem, outcome, message);
+  }
+
+  ProblemException withOutcome(Outcome outcome) {
+    return outcome == outcome()
+        ? this
+        : new ProblemException(response, problem, outcome, getMessage());
+  }
+
+  /** Returns the body, with fields such as {@code holder} or {@code needs}. */
+  public Json problem() {
+    return problem;
+  }
+
+  /** Returns the response, for its headers. */
+  public Response response() {
+    return response;
+  }
+}

@@ -1,0 +1,167 @@
+package io.lockstep.client.internal;
+
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request of the HTTP API and the rule for its retries. The setters change this object.
+ *
+ * <pre>{@code Request.post("/v1/locks/" + Request.escape(name) + ":acquire").body(json)}</pre>
+ */
+public final class Request {
+  /** Says how the client may repeat a request whose response it did not get. */
+  public enum Retry {
+    /** The request changes nothing. This is the default for GET. */
+    READ,
+    /** The request gets an {@code Idempotency-Key}. This is the default for other methods. */
+    KEYED,
+    /** The request has no key, because a second application does no harm. */
+    REPEATABLE,
+    /** The request has no key, and is repeated only while it is certainly not applied. */
+    AT_MOST_ONCE
+  }
+
+  private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+  final String method;
+  final Map<String, String> headers = new LinkedHashMap<>();
+  private final StringBuilder target;
+  byte[] body = new byte[0];
+  Retry retry;
+  Duration wait = Duration.ZERO;
+  @Nullable Duration timeout;
+  @Nullable Duration attemptTimeout;
+
+  private Request(String method, String path, Retry retry) {
+    this.method = method;
+    this.target = new StringBuilder(path);
+    this.retry = retry;
+  }
+
+  /** Returns a GET. The names in the path must be {@linkplain #escape escaped}. */
+  public static Request get(String path) {
+    return new Request("GET", path, Retry.READ);
+  }
+
+  /** Returns a POST. */
+  public static Request post(String path) {
+    return new Request("POST", path, Retry.KEYED);
+  }
+
+  /** Returns a PUT. */
+  public static Request put(String path) {
+    return new Request("PUT", path, Retry.KEYED);
+  }
+
+  /** Returns a DELETE. */
+  public static Request delete(String path) {
+    return new Request("DELETE", path, Retry.KEYED);
+  }
+
+  /** Adds a query parameter. A byte array becomes base64, and null adds nothing. */
+  public Request query(String name, @Nullable Object value) {
+    if (value == null) {
+      return this;
+    }
+    String text;
+    if (value instanceof byte[] bytes) {
+      text = Base64.getUrlEncoder().encodeToString(bytes);
+    } else {
+      text = value instanceof Duration duration ? duration(duration) : value.toString();
+    }
+    target.append(target.indexOf("?") < 0 ? '?' : '&').append(name);
+    target.append('=').append(escape(text));
+    return this;
+  }
+
+  /** Adds a header. A second value of the same name is appended after a comma. */
+  public Request header(String name, String value) {
+    String earlier = headers.get(name);
+    headers.put(name, earlier == null ? value : earlier + ", " + value);
+    return this;
+  }
+
+  /** Sets a JSON body. */
+  public Request body(Json json) {
+    headers.put("Content-Type", "application/json");
+    return body(json.toBytes());
+  }
+
+  /** Sets the bytes of the body. The caller must not change them afterwards. */
+  public Request body(byte[] bytes) {
+    this.body = bytes;
+    return this;
+  }
+
+  /** Sets the rule for retries. */
+  public Request retry(Retry retry) {
+    this.retry = retry;
+    return this;
+  }
+
+  /** Declares the {@code wait} in the body or query, so that the timeouts allow for it. */
+  public Request waits(Duration wait) {
+    this.wait = wait;
+    return this;
+  }
+
+  /** Replaces the client's timeout for all attempts together. */
+  public Request timeout(Duration timeout) {
+    this.timeout = timeout;
+    return this;
+  }
+
+  /** Sets the time for one attempt, which is by default a third of the timeout. */
+  public Request attemptTimeout(Duration timeout) {
+    this.attemptTimeout = timeout;
+    return this;
+  }
+
+  String target() {
+    return target.toString();
+  }
+
+  /** Escapes a name for a path, a query or a header such as {@code If-Lock}. */
+  public static String escape(String name) {
+    // Proxies resolve the segments "." and "..", so a name with a segment like these has no
+    // slashes.
+    boolean keepSlashes = !name.startsWith(".") && !name.contains("/.");
+    boolean keepDots = !name.equals(".") && !name.equals("..");
+    StringBuilder escaped = new StringBuilder();
+    for (byte b : utf8(name)) {
+      boolean plain = b > 0 && (Character.isLetterOrDigit(b) || b == '-' || b == '_' || b == '~');
+      if (plain || (b == '/' && keepSlashes) || (b == '.' && keepDots)) {
+        escaped.append((char) b);
+      } else {
+        escaped.append('%').append(HEX.toHexDigits(b));
+      }
+    }
+    return escaped.toString();
+  }
+
+  /** Encodes a text. Unlike {@link String#getBytes}, it refuses an unpaired surrogate. */
+  public static byte[] utf8(String text) {
+    try {
+      ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
+      byte[] encoded = new byte[bytes.remaining()];
+      bytes.get(encoded);
+      return encoded;
+    } catch (CharacterCodingException e) {
+      throw new IllegalArgumentException(
+          "The text has an unpaired surrogate, which UTF-8 cannot encode. Pass bytes instead.", e);
+    }
+  }
+
+  /** Formats a duration for the API. */
+  public static String duration(Duration duration) {
+    return duration.toMillis() + "ms";
+  }
+}

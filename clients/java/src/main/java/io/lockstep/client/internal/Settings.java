@@ -1,0 +1,166 @@
+package io.lockstep.client.internal;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The validated settings of a client. Each endpoint has the form {@code scheme://host:port}. */
+public record Settings(
+    List<String> endpoints,
+    @Nullable Path certificates,
+    @Nullable String token,
+    Duration timeout,
+    @Nullable String owner,
+    Clock clock) {
+  private static final List<String> DEFAULT_ENDPOINTS =
+      List.of("127.0.0.1:8400", "127.0.0.1:8401", "127.0.0.1:8402");
+
+  /** Returns a builder without any setting. */
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /** Omits the token. */
+  @Override
+  public String toString() {
+    return "Settings" + endpoints;
+  }
+
+  /** Collects settings. Its methods throw IllegalArgumentException for invalid values. */
+  public static final class Builder {
+    private @Nullable List<String> endpoints;
+    private @Nullable Path certificates;
+    private @Nullable String token;
+    private Duration timeout = Duration.ofSeconds(10);
+    private @Nullable String owner;
+    private Clock clock = Clock.system();
+
+    private Builder() {}
+
+    /**
+     * Sets the endpoints. An item may hold several, separated by commas. One without a scheme uses
+     * https if the client has certificates, else http.
+     */
+    public Builder endpoints(List<String> urls) {
+      this.endpoints = List.copyOf(urls);
+      return this;
+    }
+
+    /** Sets the folder with the PEM files. */
+    public Builder certificates(Path folder) {
+      this.certificates = folder;
+      return this;
+    }
+
+    /** Sets the bearer token. */
+    public Builder token(String token) {
+      this.token = token;
+      return this;
+    }
+
+    /** Sets the time for one call with all its retries. */
+    public Builder timeout(Duration timeout) {
+      if (timeout.compareTo(Duration.ofMillis(100)) < 0
+          || timeout.compareTo(Duration.ofDays(1)) > 0) {
+        throw new IllegalArgumentException("The timeout must be between 100 ms and 24 h.");
+      }
+      this.timeout = timeout;
+      return this;
+    }
+
+    /** Sets the name of the holder of grants. */
+    public Builder owner(String owner) {
+      if (owner.getBytes(StandardCharsets.UTF_8).length > 256) {
+        throw new IllegalArgumentException("The owner must have at most 256 bytes.");
+      }
+      this.owner = owner;
+      return this;
+    }
+
+    /** Replaces the clock, for tests. */
+    public Builder clock(Clock clock) {
+      this.clock = clock;
+      return this;
+    }
+
+    /** Validates the settings, and takes the missing ones from the environment variables. */
+    public Settings build(Map<String, String> environment) {
+      String folderVariable = environment.getOrDefault("LOCKSTEP_CERTS", "");
+      Path folder =
+          certificates != null || folderVariable.isBlank() ? certificates : Path.of(folderVariable);
+      String tokenVariable = environment.getOrDefault("LOCKSTEP_AUTH_TOKEN", "");
+      String secret = token != null || tokenVariable.isBlank() ? token : tokenVariable;
+      String urlVariable = environment.getOrDefault("LOCKSTEP_ENDPOINTS", "");
+      List<String> urls = endpoints;
+      if (urls == null) {
+        urls = urlVariable.isBlank() ? DEFAULT_ENDPOINTS : List.of(urlVariable);
+      }
+      return new Settings(
+          parseEndpoints(urls, folder == null ? "http" : "https"),
+          folder,
+          secret == null ? null : parseToken(secret),
+          timeout,
+          owner,
+          clock);
+    }
+  }
+
+  private static String parseToken(String text) {
+    String token = text.replace("\uFEFF", "").strip();
+    boolean valid = !token.isEmpty();
+    for (int i = 0; i < token.length(); i++) {
+      valid &= token.charAt(i) > ' ' && token.charAt(i) <= '~';
+    }
+    if (!valid) {
+      throw new IllegalArgumentException(
+          "The token must be one word of ASCII characters. Give only the token itself.");
+    }
+    return token;
+  }
+
+  private static List<String> parseEndpoints(List<String> items, String defaultScheme) {
+    List<String> endpoints = new ArrayList<>();
+    for (String item : items) {
+      for (String url : item.split(",", -1)) {
+        if (!url.isBlank()) {
+          endpoints.add(parseEndpoint(url.strip(), defaultScheme));
+        }
+      }
+    }
+    if (endpoints.isEmpty()) {
+      throw new IllegalArgumentException("The list of endpoints is empty. Give at least one URL.");
+    }
+    return List.copyOf(endpoints);
+  }
+
+  private static String parseEndpoint(String url, String defaultScheme) {
+    if (url.contains("@")) {
+      throw new IllegalArgumentException(
+          "An endpoint contains a user or password. Remove it, and use a token instead.");
+    }
+    String advice = "The endpoint '" + url + "' is not valid. Write it as http[s]://HOST:PORT.";
+    URI uri;
+    try {
+      uri = new URI(url.contains("://") ? url : defaultScheme + "://" + url);
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException(advice, e);
+    }
+    String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
+    if (!(scheme.equals("http") || scheme.equals("https"))
+        || uri.getHost() == null
+        || uri.getPort() > 65_535
+        || uri.getRawPath().length() > 1
+        || uri.getRawQuery() != null
+        || uri.getRawFragment() != null) {
+      throw new IllegalArgumentException(advice);
+    }
+    return scheme + "://" + uri.getRawAuthority();
+  }
+}

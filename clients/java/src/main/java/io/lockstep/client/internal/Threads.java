@@ -1,0 +1,27 @@
+package io.lockstep.client.internal;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Creates the client's threads. They are daemons, so they never keep a program running. */
+public final class Threads {
+  private Threads() {}
+
+  /** Returns a thread named {@code lockstep-NAME} that has not started. */
+  public static Thread daemon(String name, Runnable task) {
+    Thread thread = new Thread(task, "lockstep-" + name);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /** Returns a pool that queues tasks while all its threads are busy, and ends idle threads. */
+  static ExecutorService pool(String name, int size) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            size, size, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), t -> daemon(name, t));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+}
