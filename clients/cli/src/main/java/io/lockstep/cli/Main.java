@@ -1,0 +1,93 @@
+package io.lockstep.cli;
+
+import io.lockstep.cli.Commands.Entry;
+import io.lockstep.cli.common.BaseCommand;
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Failures;
+import io.lockstep.cli.common.Invocation;
+import io.lockstep.cli.common.Output;
+import io.lockstep.client.LockstepException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+/** The commands of {@code lockstep} that talk to a cluster. */
+public final class Main {
+  private static final Entry ROOT = new Entry("", null, "Use and administer a Lockstep cluster.");
+
+  private Main() {}
+
+  public static void main(String[] arguments) {
+    // Picocli would load the classes of java.time and java.sql for converters that nothing uses.
+    System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+    System.setProperty("picocli.disable.closures", "true");
+    System.exit(run(Invocation.ofProcess(), arguments));
+  }
+
+  /** Runs one command and returns its exit status. */
+  public static int run(Invocation invocation, String... arguments) {
+    CommandException failure;
+    try {
+      return dispatch(invocation, List.of(arguments));
+    } catch (CommandException e) {
+      failure = e;
+    } catch (LockstepException e) {
+      failure = Failures.of(e);
+    } catch (IOException e) {
+      failure = Failures.of(e);
+    } catch (UncheckedIOException e) {
+      failure = Failures.of(Objects.requireNonNull(e.getCause()));
+    } catch (IllegalArgumentException e) { // the client has refused an argument
+      failure = CommandException.usage(String.valueOf(e.getMessage()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      failure = CommandException.refused("the command was interrupted");
+    }
+    if (failure.status() != ExitStatus.BROKEN_PIPE) {
+      new Output(invocation, false).note(String.valueOf(failure.getMessage()));
+    }
+    return failure.status();
+  }
+
+  private static int dispatch(Invocation invocation, List<String> arguments)
+      throws IOException, InterruptedException {
+    boolean help = !arguments.isEmpty() && arguments.get(0).equals("help");
+    int next = help ? 1 : 0;
+    Entry entry = ROOT;
+    for (Entry candidate : Commands.TABLE) {
+      String prefix = next == (help ? 1 : 0) ? "" : entry.name() + " ";
+      if (next < arguments.size() && candidate.name().equals(prefix + arguments.get(next))) {
+        entry = candidate;
+        next++;
+      }
+    }
+    List<String> rest = arguments.subList(next, arguments.size());
+    if (entry.type() == null) {
+      if (rest.isEmpty() ? !help : !List.of("-h", "--help").contains(rest.get(0))) {
+        throw UsageErrors.noCommand(entry, rest);
+      }
+      return print(invocation, Help.ofGroup(entry));
+    }
+    CommandLine parser = entry.build();
+    try {
+      if (help || parser.parseArgs(rest.toArray(new String[0])).isUsageHelpRequested()) {
+        return print(invocation, Help.ofCommand(entry, parser));
+      }
+    } catch (ParameterException e) {
+      throw UsageErrors.of(entry, e);
+    }
+    BaseCommand command = parser.getCommand();
+    return command.execute(invocation, rest);
+  }
+
+  private static int print(Invocation invocation, String text) {
+    Output output = new Output(invocation, false);
+    text.lines().forEach(output::line);
+    output.flush();
+    return ExitStatus.OK;
+  }
+}

@@ -1,0 +1,43 @@
+package io.lockstep.cli.common;
+
+import io.lockstep.client.Lockstep;
+import io.lockstep.client.internal.Api;
+import io.lockstep.client.internal.Client;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+
+/** A command that talks to a cluster, and so has the common options. */
+public abstract class ClusterCommand extends BaseCommand {
+  @Mixin final CommonOptions common = new CommonOptions();
+
+  private @Nullable Client client;
+
+  /** The client. The first call creates it, and the end of the command closes it. */
+  protected final Lockstep lockstep() {
+    return client();
+  }
+
+  /** The request layer of the client, for operations that its public API lacks. */
+  protected final Api api() {
+    return client().api();
+  }
+
+  private Client client() {
+    if (client == null) {
+      client = new Client(common.settings(invocation()));
+    }
+    return client;
+  }
+
+  @Override
+  final boolean wantsJson() {
+    return common.format == CommonOptions.Format.JSON;
+  }
+
+  @Override
+  final void disconnect() {
+    if (client != null) {
+      client.close();
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.lockstep.cli.common;
+
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.Settings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The options of all commands that talk to a cluster. An option has priority over its environment
+ * variable, and the variable over the file of settings.
+ */
+public final class CommonOptions {
+  enum Format {
+    TABLE,
+    JSON
+  }
+
+  @Option(
+      names = "--endpoints",
+      paramLabel = "URLS",
+      order = 901,
+      description =
+          "The URLs of the nodes, separated by commas. Default: the three nodes of 'lockstep up'.")
+  @Nullable String endpoints;
+
+  @Option(
+      names = "--certs",
+      paramLabel = "DIR",
+      order = 902,
+      description = "The folder that 'lockstep certs user' wrote. With a token, ca.crt is enough.")
+  @Nullable Path certs;
+
+  @Option(
+      names = "--auth-token-file",
+      paramLabel = "FILE",
+      order = 903,
+      description = "A file with the token of a user.")
+  @Nullable Path tokenFile;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      order = 904,
+      description = "The time for one request with all its retries. Default: 10s.")
+  @Nullable Duration timeout;
+
+  @Option(
+      names = "--client-config",
+      paramLabel = "FILE",
+      order = 905,
+      description = "The file of settings. Default: ~/.config/lockstep/client.properties.")
+  @Nullable Path configFile;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORMAT",
+      order = 906,
+      description = "table (default) or json.")
+  Format format = Format.TABLE;
+
+  Settings settings(Invocation invocation) {
+    SettingsFile file = SettingsFile.find(configFile, invocation);
+    Settings.Builder builder = Settings.builder();
+    String urls =
+        first(endpoints, invocation.variable("LOCKSTEP_ENDPOINTS"), file.get("endpoints"));
+    if (urls != null) {
+      builder.endpoints(List.of(urls));
+    }
+    String certsVariable = invocation.variable("LOCKSTEP_CERTS");
+    Path folder =
+        first(certs, certsVariable == null ? null : Path.of(certsVariable), file.path("certs"));
+    if (folder != null) {
+      builder.certificates(folder);
+    }
+    String token = invocation.variable("LOCKSTEP_AUTH_TOKEN");
+    Path tokenPath = tokenFile != null || token != null ? tokenFile : file.path("auth-token-file");
+    token = tokenPath == null ? token : readToken(tokenPath);
+    if (token != null) {
+      builder.token(token);
+    }
+    Duration limit = timeout(invocation, file);
+    if (limit != null) {
+      builder.timeout(limit);
+    }
+    return builder.build(Map.of());
+  }
+
+  private @Nullable Duration timeout(Invocation invocation, SettingsFile file) {
+    String variable = invocation.variable("LOCKSTEP_TIMEOUT");
+    String text = variable != null ? variable : file.get("timeout");
+    try {
+      return timeout != null || text == null ? timeout : Durations.parse(text);
+    } catch (IllegalArgumentException e) {
+      String origin = variable != null ? "LOCKSTEP_TIMEOUT" : "timeout in " + file;
+      throw CommandException.usage(origin + ": " + e.getMessage());
+    }
+  }
+
+  /** The file holds the token, or the response of the HTTP API that created it. */
+  private static String readToken(Path file) {
+    String text;
+    try {
+      text = SmallFiles.read(file).strip();
+    } catch (IOException e) {
+      throw CommandException.usage("cannot read the token: " + Failures.of(e).getMessage());
+    }
+    if (text.startsWith("{")) {
+      try {
+        Json token = Json.parse(text).get("token");
+        text = token.isText() ? token.asText() : "";
+      } catch (IllegalArgumentException notJson) { // its message could quote the token
+        text = "";
+      }
+    }
+    if (text.isEmpty()) {
+      throw CommandException.usage(
+          file + " holds no token: create one with 'lockstep token create USER --out FILE'");
+    }
+    return text;
+  }
+
+  private static <T> @Nullable T first(@Nullable T a, @Nullable T b, @Nullable T c) {
+    if (a != null) {
+      return a;
+    }
+    return b != null ? b : c;
+  }
+}

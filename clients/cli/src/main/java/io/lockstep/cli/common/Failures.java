@@ -1,0 +1,65 @@
+package io.lockstep.cli.common;
+
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+
+/** Gives each failure of the client or of a file its exit status, its cause and its remedy. */
+public final class Failures {
+  private Failures() {}
+
+  public static CommandException of(LockstepException failure) {
+    StringBuilder line = new StringBuilder(failure.getMessage().replaceFirst("\\.$", ""));
+    String remedy = remedy(failure.code());
+    if (!remedy.isEmpty()) {
+      line.append(". ").append(remedy);
+    }
+    if (failure.outcome() == Outcome.UNKNOWN && !failure.code().equals("bad-response")) {
+      line.append(". The change may have been applied: check that before you repeat it");
+    }
+    return new CommandException(status(failure), line + " (" + failure.code() + ")");
+  }
+
+  public static CommandException of(IOException failure) {
+    if (failure instanceof NoSuchFileException e) {
+      return CommandException.usage(e.getFile() + " does not exist: check the path");
+    }
+    if (failure instanceof AccessDeniedException e) {
+      return CommandException.usage(
+          "you may not open " + e.getFile() + ": check its owner and mode");
+    }
+    return CommandException.refused(
+        failure.getMessage() == null ? failure.toString() : failure.getMessage());
+  }
+
+  private static int status(LockstepException failure) {
+    return switch (failure.code()) {
+      case "unreachable", "bad-response" -> ExitStatus.UNREACHABLE;
+      case "grant-lost", "grant-in-doubt", "stale-token" -> ExitStatus.LOST;
+      default ->
+          switch (failure.status()) {
+            case 400 -> ExitStatus.USAGE;
+            case 401, 403 -> ExitStatus.NO_PERMISSION;
+            case 423, 429 -> ExitStatus.BUSY;
+            case 502, 503, 504 -> ExitStatus.UNREACHABLE;
+            default -> ExitStatus.REFUSED;
+          };
+    };
+  }
+
+  private static String remedy(String code) {
+    return switch (code) {
+      case "unreachable" -> "Set the endpoints with --endpoints or LOCKSTEP_ENDPOINTS";
+      case "unauthenticated" -> "Give a token with --auth-token-file or LOCKSTEP_AUTH_TOKEN";
+      case "certificate-required" -> "Give the folder of 'lockstep certs user' with --certs";
+      case "https-required" -> "Begin the endpoints with https://";
+      case "forbidden" -> "An administrator can add the permission with 'lockstep role put'";
+      case "level-too-low" -> "Raise the level with 'lockstep upgrade'";
+      case "no-leader", "not-confirmed", "quorum-would-be-lost", "member-not-found" ->
+          "'lockstep status' shows the members";
+      default -> "";
+    };
+  }
+}

@@ -1,0 +1,62 @@
+package io.lockstep.cli.common;
+
+import java.io.Console;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The environment and the standard streams of one run of the command line. */
+public record Invocation(
+    Map<String, String> environment,
+    InputStream in,
+    OutputStream out,
+    OutputStream err,
+    boolean outIsTerminal,
+    boolean errIsTerminal) {
+
+  /** The invocation of this process. Unlike {@code System.out}, its streams report errors. */
+  public static Invocation ofProcess() {
+    return new Invocation(
+        System.getenv(),
+        System.in,
+        new FileOutputStream(FileDescriptor.out),
+        new FileOutputStream(FileDescriptor.err),
+        isTerminal(1),
+        isTerminal(2));
+  }
+
+  /** The value of an environment variable without outer blanks, or null if it is empty or unset. */
+  public @Nullable String variable(String name) {
+    String value = environment.get(name);
+    return value == null || value.isBlank() ? null : value.strip();
+  }
+
+  private static boolean isTerminal(int descriptor) {
+    try {
+      String file = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor)).toString();
+      return file.startsWith("/dev/pts/")
+          || file.startsWith("/dev/tty")
+          || file.equals("/dev/console");
+    } catch (IOException notLinux) {
+      return hasConsole();
+    }
+  }
+
+  /** Whether both the standard input and the standard output are a terminal. */
+  @SuppressWarnings("SystemConsoleNull") // it can be null in Java 17
+  private static boolean hasConsole() {
+    Console console = System.console();
+    try {
+      // Java 22 to 24 have a console also without a terminal.
+      return console != null && (boolean) Console.class.getMethod("isTerminal").invoke(console);
+    } catch (ReflectiveOperationException beforeJava22) {
+      return true;
+    }
+  }
+}

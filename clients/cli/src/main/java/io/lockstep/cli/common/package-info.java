@@ -1,0 +1,5 @@
+/** The parts that all commands share: options, settings, output and exit statuses. */
+@NullMarked
+package io.lockstep.cli.common;
+
+import org.jspecify.annotations.NullMarked;
