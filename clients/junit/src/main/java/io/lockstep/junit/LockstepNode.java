@@ -2,6 +2,9 @@ package io.lockstep.junit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lockstep.client.Lockstep;
+import io.lockstep.client.internal.Client;
+import io.lockstep.client.internal.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -15,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -103,6 +107,11 @@ public final class LockstepNode implements AutoCloseable {
   /** Returns the URL for clients, such as {@code http://127.0.0.1:41234}. */
   public String endpoint() {
     return endpoint;
+  }
+
+  /** Returns a new client of this node, which the caller closes. It ignores the environment. */
+  public Lockstep connect() {
+    return new Client(Settings.builder().endpoints(List.of(endpoint)).build(Map.of()));
   }
 
   /** Returns everything that the node has logged so far. */
