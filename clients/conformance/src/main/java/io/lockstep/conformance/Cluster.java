@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** Real nodes on free loopback ports. Nodes are numbered from 0. */
 public final class Cluster implements AutoCloseable {
@@ -30,16 +32,20 @@ public final class Cluster implements AutoCloseable {
   private final List<URI> endpoints = new ArrayList<>();
   private final List<String> peers = new ArrayList<>();
   private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient http;
+  private final @Nullable Certificates certificates;
   private final Thread shutdownHook = new Thread(this::killAll);
   private int generation;
 
-  private Cluster(Path launcher, Path folder, int size) {
+  private Cluster(Path launcher, Path folder, int size, @Nullable Certificates certificates) {
     this.launcher = launcher;
     this.folder = folder;
+    this.certificates = certificates;
+    HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    this.http = (certificates == null ? builder : builder.sslContext(certificates.trust())).build();
+    String scheme = certificates == null ? "http" : "https";
     for (int node = 0; node < size; node++) {
-      endpoints.add(URI.create("http://127.0.0.1:" + freePort()));
+      endpoints.add(URI.create(scheme + "://127.0.0.1:" + freePort()));
       peers.add("127.0.0.1:" + freePort());
     }
   }
@@ -52,7 +58,16 @@ public final class Cluster implements AutoCloseable {
    */
   public static Cluster start(Path launcher, Path folder, int size)
       throws IOException, InterruptedException {
-    Cluster cluster = new Cluster(launcher, Files.createDirectories(folder), size);
+    return start(new Cluster(launcher, Files.createDirectories(folder), size, null));
+  }
+
+  /** Starts one node that needs TLS and a client certificate. */
+  static Cluster startWithTls(Path launcher, Path folder) throws IOException, InterruptedException {
+    Certificates certificates = Certificates.create(launcher, Files.createDirectories(folder));
+    return start(new Cluster(launcher, folder, 1, certificates));
+  }
+
+  private static Cluster start(Cluster cluster) throws IOException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(cluster.shutdownHook);
     try {
       cluster.restartKilled();
@@ -66,6 +81,11 @@ public final class Cluster implements AutoCloseable {
   /** The client URLs, in the order of the nodes. */
   public List<URI> endpoints() {
     return List.copyOf(endpoints);
+  }
+
+  /** The folder of a client's certificate, if the cluster has TLS. */
+  Optional<Path> userCertificates() {
+    return Optional.ofNullable(certificates).map(Certificates::user);
   }
 
   /** Waits until a running node regards itself as the leader, and returns its number. */
@@ -103,16 +123,19 @@ public final class Cluster implements AutoCloseable {
     restartKilled();
   }
 
-  /** Sends a request to a node, past any proxy. */
-  public HttpResponse<String> send(int node, String method, String target, String body)
+  /** Sends a request to a node, past any proxy. The headers are pairs of name and value. */
+  public HttpResponse<String> send(
+      int node, String method, String target, String body, String... headers)
       throws IOException, InterruptedException {
-    HttpRequest request =
+    HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(endpoints.get(node) + target))
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .header("Request-Timeout", "30s")
-            .timeout(Await.BOUND)
-            .build();
-    return http.send(request, HttpResponse.BodyHandlers.ofString());
+            .timeout(Await.BOUND);
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
+    return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
   @Override
@@ -141,6 +164,10 @@ public final class Cluster implements AutoCloseable {
             "--peer=" + peers.get(node),
             "--cluster=" + members,
             "--segment-mib=12");
+    if (certificates != null) {
+      builder.command().add("--tls=" + certificates.node());
+    }
+    builder.environment().keySet().removeIf(name -> name.matches("LOCKSTEP_(?!CACHE$).*"));
     builder.environment().put("LOCKSTEP_HEAP", "256m");
     builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log(node).toFile()));
     return builder.start();

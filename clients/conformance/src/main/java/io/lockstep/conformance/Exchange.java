@@ -36,7 +36,11 @@ record Exchange(ProxiedRequest request, @Nullable Fault fault, Socket client, UR
       return false;
     }
     if (is(Fault.Action.REFUSE)) {
-      refuse();
+      answer(503, "problem+json", REFUSAL);
+      return true;
+    }
+    if (fault != null && is(Fault.Action.REPLACE_ANSWER)) {
+      answer(200, "x-ndjson", fault.text + "\n");
       return true;
     }
     if (is(Fault.Action.DUPLICATE_REQUEST)) {
@@ -62,7 +66,7 @@ record Exchange(ProxiedRequest request, @Nullable Fault fault, Socket client, UR
 
   private boolean forwardBody(InputStream in, HttpHead head)
       throws IOException, InterruptedException {
-    String marker = fault == null ? "" : fault.afterText;
+    String marker = fault == null ? "" : fault.text;
     byte[] buffer = new byte[16 * 1024];
     String tail = "";
     long total = 0;
@@ -91,11 +95,11 @@ record Exchange(ProxiedRequest request, @Nullable Fault fault, Socket client, UR
     return upstream;
   }
 
-  private void refuse() throws IOException {
-    request.answered(503);
+  private void answer(int status, String type, String body) throws IOException {
+    request.answered(status);
     String answer =
-        "HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/problem+json\r\n"
-            + "Content-Length: %d\r\n\r\n%s".formatted(REFUSAL.length(), REFUSAL);
+        "HTTP/1.1 %d Proxy\r\nContent-Type: application/%s\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(status, type, body.length(), body);
     client.getOutputStream().write(answer.getBytes(ISO_8859_1));
   }
 

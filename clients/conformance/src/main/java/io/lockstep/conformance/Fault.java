@@ -17,6 +17,8 @@ final class Fault {
     REFUSE,
     /** Closes the connection when the node has answered. */
     DROP_ANSWER,
+    /** Answers 200 with a given line, and does not forward the request. */
+    REPLACE_ANSWER,
     /** Forwards the answer late. */
     DELAY_ANSWER,
     /** Closes the connection after a given text of the answer. */
@@ -27,16 +29,16 @@ final class Fault {
 
   final Action action;
   final long delayMs;
-  final String afterText;
+  final String text;
   private final Pattern pattern;
   private final AtomicInteger left;
 
-  Fault(Action action, Pattern pattern, int times, long delayMs, String afterText) {
+  Fault(Action action, Pattern pattern, int times, long delayMs, String text) {
     this.action = action;
     this.pattern = pattern;
     this.left = new AtomicInteger(times);
     this.delayMs = delayMs;
-    this.afterText = afterText;
+    this.text = text;
   }
 
   /** Whether the fault applies to this request. If it does, it has one use less. */

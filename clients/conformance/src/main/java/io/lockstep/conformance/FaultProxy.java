@@ -10,6 +10,8 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,6 +33,8 @@ public final class FaultProxy implements AutoCloseable {
   private final Gate delayedRequests = new Gate();
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
   private final Queue<ProxiedRequest> requests = new ConcurrentLinkedQueue<>();
+
+  private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
 
   private FaultProxy(List<URI> nodes) {
     this.nodes = List.copyOf(nodes);
@@ -62,6 +66,13 @@ public final class FaultProxy implements AutoCloseable {
   /** Cuts the network to one node. */
   public void silence(int node) {
     links.get(node).close();
+  }
+
+  /** Closes the open connections. */
+  void disconnect() throws IOException {
+    for (Socket client : clients) {
+      client.close();
+    }
   }
 
   /** Ends all faults, and delivers the data that they held back. */
@@ -105,6 +116,7 @@ public final class FaultProxy implements AutoCloseable {
   private void serve(Socket client, int node) {
     Gate link = links.get(node);
     Future<?> open = null;
+    clients.add(client);
     try (client) {
       client.setTcpNoDelay(true);
       InputStream in = new BufferedInputStream(client.getInputStream());
@@ -120,6 +132,7 @@ public final class FaultProxy implements AutoCloseable {
         }
       }
     } catch (IOException closed) {
+      clients.remove(client);
       if (open != null) {
         cancelAfter(link, open);
       }

@@ -10,9 +10,10 @@ import java.util.regex.Pattern;
 /** A request that has reached the proxy. */
 final class ProxiedRequest {
   final int node;
-  final long arrivedMs = BootClock.millis();
+  private final long arrivedMs = BootClock.millis();
   private final HttpHead head;
   private final byte[] body;
+  private volatile long answeredMs;
   private volatile int status;
 
   private ProxiedRequest(int node, HttpHead head, byte[] body) {
@@ -47,7 +48,13 @@ final class ProxiedRequest {
     return status;
   }
 
+  /** The time at which the answer reached the proxy, or 0 while there is none. */
+  long answeredMs() {
+    return answeredMs;
+  }
+
   void answered(int status) {
+    this.answeredMs = BootClock.millis();
     this.status = status;
   }
 
@@ -57,6 +64,6 @@ final class ProxiedRequest {
 
   @Override
   public String toString() {
-    return arrivedMs + " node " + node + " " + text() + " -> " + status;
+    return arrivedMs + " node " + node + " " + text().strip() + " -> " + status;
   }
 }

@@ -1,0 +1,87 @@
+package io.lockstep.conformance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The process of the client under test. It serves any number of client objects. */
+final class DriverProcess implements AutoCloseable {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final Process process;
+  private final PrintStream commands;
+  private final AtomicInteger ids = new AtomicInteger();
+  private final Map<Integer, CompletableFuture<JsonNode>> results = new ConcurrentHashMap<>();
+  private final Map<String, List<JsonNode>> events = new ConcurrentHashMap<>();
+  private final CompletableFuture<JsonNode> ended = new CompletableFuture<>();
+
+  private DriverProcess(Process process) {
+    this.process = process;
+    this.commands = new PrintStream(process.getOutputStream(), true, UTF_8);
+  }
+
+  static DriverProcess start(List<String> command) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().keySet().removeIf(name -> name.startsWith("LOCKSTEP_"));
+    DriverProcess driver =
+        new DriverProcess(builder.redirectError(ProcessBuilder.Redirect.INHERIT).start());
+    Thread.ofPlatform().daemon().name("driver-output").start(driver::read);
+    return driver;
+  }
+
+  /** Gives the command an {@code id} and sends it. */
+  CompletableFuture<JsonNode> send(ObjectNode command) {
+    int id = ids.incrementAndGet();
+    CompletableFuture<JsonNode> result = new CompletableFuture<>();
+    results.put(id, result);
+    commands.println(command.put("id", id));
+    return result.applyToEither(ended, message -> message);
+  }
+
+  /** The events of a client. The list grows as they arrive. */
+  List<JsonNode> events(String client) {
+    return events.computeIfAbsent(client, _ -> new CopyOnWriteArrayList<>());
+  }
+
+  void signal(String name) throws IOException, InterruptedException {
+    String kill = "kill -" + name + " " + process.pid();
+    if (new ProcessBuilder("sh", "-c", kill).start().waitFor() != 0) {
+      throw new IOException(kill + " failed");
+    }
+  }
+
+  @Override
+  public void close() {
+    process.descendants().forEach(ProcessHandle::destroyForcibly);
+    process.destroyForcibly().onExit().join();
+  }
+
+  private void read() {
+    String reason = "the driver has ended";
+    try (BufferedReader lines = process.inputReader(UTF_8)) {
+      for (String line; (line = lines.readLine()) != null; ) {
+        JsonNode message = JSON.readTree(line);
+        CompletableFuture<JsonNode> result = results.remove(message.path("id").asInt());
+        if (result == null) {
+          events(message.path("client").asText()).add(message);
+        } else {
+          result.complete(message);
+        }
+      }
+    } catch (IOException e) {
+      reason = "cannot read the driver's output: " + e.getMessage();
+    }
+    ended.complete(JSON.createObjectNode().put("error", reason));
+  }
+}

@@ -1,0 +1,72 @@
+package io.lockstep.conformance;
+
+import static io.lockstep.conformance.Expectation.require;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** The steps that disturb or inspect the requests of one client. */
+record NetworkSteps(FaultProxy proxy, JsonNode step) {
+  void addFault() {
+    String action = step.required("action").asText().toUpperCase(Locale.ROOT);
+    proxy.add(
+        new Fault(
+            Fault.Action.valueOf(action),
+            pattern(),
+            step.path("times").asInt(Integer.MAX_VALUE),
+            step.path("ms").asLong(),
+            step.path("text").asText()));
+  }
+
+  void silence() {
+    if (step.has("match")) {
+      proxy.silence(requests().getLast().node);
+    } else {
+      proxy.silence();
+    }
+  }
+
+  void awaitRequests() throws IOException, InterruptedException {
+    boolean answered = step.path("answered").asBoolean();
+    int count = step.path("count").asInt(1);
+    Await.until(
+        "the requests",
+        () -> requests().stream().filter(r -> !answered || r.status() != 0).count() >= count);
+  }
+
+  void checkRequests() {
+    List<ProxiedRequest> requests = requests();
+    require(!requests.isEmpty(), "no request matches");
+    for (ProxiedRequest request : requests) {
+      for (var header : step.path("headers").properties()) {
+        require(
+            request.hasHeader(header.getKey()) == header.getValue().asBoolean(),
+            "the header " + header.getKey() + " is wrong in " + request);
+      }
+    }
+    long moves =
+        IntStream.range(1, requests.size())
+            .filter(i -> requests.get(i).node != requests.get(i - 1).node)
+            .count();
+    require(step.path("moves").asLong(moves) == moves, "the endpoint changed " + moves + " times");
+  }
+
+  void limitRequests() throws InterruptedException {
+    int before = requests().size();
+    Thread.sleep(step.required("ms").asLong());
+    int count = requests().size() - before;
+    require(count <= step.required("at_most").asInt(), count + " requests arrived");
+  }
+
+  private List<ProxiedRequest> requests() {
+    return proxy.requests(pattern());
+  }
+
+  private Pattern pattern() {
+    return Pattern.compile(step.required("match").asText());
+  }
+}

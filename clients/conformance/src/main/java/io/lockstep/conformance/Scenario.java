@@ -1,0 +1,67 @@
+package io.lockstep.conformance;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** A scenario file, with its variables replaced. The README describes the format. */
+record Scenario(String name, Content content) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** The cluster on which a scenario runs. */
+  enum ClusterType {
+    @JsonProperty("shared")
+    SHARED,
+    @JsonProperty("one-node")
+    ONE_NODE,
+    @JsonProperty("three-nodes")
+    THREE_NODES,
+    @JsonProperty("tls")
+    TLS
+  }
+
+  /** The fields of a file. Jackson refuses all others. */
+  static final class Content {
+    @JsonProperty String requires = "";
+    @JsonProperty boolean slow;
+    @JsonProperty ClusterType cluster = ClusterType.SHARED;
+    @JsonProperty List<String> kinds = List.of();
+    @JsonProperty Map<String, JsonNode> clients = Map.of();
+    @JsonProperty List<ObjectNode> steps = List.of();
+  }
+
+  /** Reads all files of a folder. A file with {@code kinds} gives one scenario for each. */
+  static List<Scenario> readAll(Path folder) throws IOException {
+    List<Scenario> scenarios = new ArrayList<>();
+    try (Stream<Path> files = Files.list(folder)) {
+      for (Path file : files.filter(f -> f.toString().endsWith(".json")).sorted().toList()) {
+        String name = file.getFileName().toString().replace(".json", "");
+        Scenario plain = read(file, name, "lock");
+        if (plain.content.kinds.isEmpty()) {
+          scenarios.add(plain);
+        }
+        for (String kind : plain.content.kinds) {
+          scenarios.add(read(file, name + "." + kind, kind));
+        }
+      }
+    }
+    return scenarios;
+  }
+
+  private static Scenario read(Path file, String name, String kind) throws IOException {
+    String text = Files.readString(file).replace("${name}", name).replace("${kind}", kind);
+    try {
+      return new Scenario(name, JSON.readValue(text, Content.class));
+    } catch (IOException e) {
+      throw new IOException(file + " is not a scenario: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.lockstep.conformance;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the steps of one scenario, and then the checks that apply to every scenario. */
+final class ScenarioRun implements AutoCloseable {
+  private final Scenario scenario;
+  private final Cluster cluster;
+  private final DriverProcess sharedDriver;
+  private final List<String> driverCommand;
+  private final Map<String, DrivenClient> clients = new TreeMap<>();
+  private final Map<String, CompletableFuture<JsonNode>> started = new HashMap<>();
+
+  ScenarioRun(
+      Scenario scenario, Cluster cluster, DriverProcess sharedDriver, List<String> driverCommand) {
+    this.scenario = scenario;
+    this.cluster = cluster;
+    this.sharedDriver = sharedDriver;
+    this.driverCommand = driverCommand;
+  }
+
+  /** Returns the report of the failure, if the client fails. */
+  Optional<String> run() throws InterruptedException {
+    String place = "";
+    try {
+      int number = 0;
+      for (ObjectNode step : scenario.content().steps) {
+        place = "step " + ++number + " " + step;
+        perform(step);
+      }
+      place = "after the last step";
+      Hold.checkNoOverlap(clients.values().stream().flatMap(c -> c.holds().stream()).toList());
+      clients.values().forEach(DrivenClient::checkDeadlines);
+      return Optional.empty();
+    } catch (IOException | RuntimeException | AssertionError e) {
+      StringBuilder report = new StringBuilder(place + ": " + e.getMessage());
+      report.append("\n  required: ").append(scenario.content().requires);
+      clients.values().forEach(client -> report.append(client.history()));
+      return Optional.of(report.toString());
+    }
+  }
+
+  @Override
+  public void close() {
+    for (DrivenClient client : clients.values()) {
+      if (client.driver.equals(sharedDriver)) {
+        client.proxy.heal();
+        await(client.send(JsonNodeFactory.instance.objectNode().put("do", "close")));
+      } else {
+        client.driver.close();
+      }
+      client.proxy.close();
+    }
+  }
+
+  private void perform(ObjectNode step) throws IOException, InterruptedException {
+    switch (step.required("do").asText()) {
+      case "http" -> new HttpStep(cluster, step).run();
+      case "kill_leader" -> cluster.kill(cluster.leader());
+      case "recreate_cluster" -> cluster.recreate();
+      case "sleep" -> Thread.sleep(step.required("ms").asLong());
+      case "result" -> Expectation.check(step, await(startedCommand(step)));
+      default -> perform(step, client(step.path("client").asText("a")));
+    }
+  }
+
+  private void perform(ObjectNode step, DrivenClient client)
+      throws IOException, InterruptedException {
+    NetworkSteps network = new NetworkSteps(client.proxy, step);
+    String handle = step.path("handle").asText("h");
+    switch (step.required("do").asText()) {
+      case "fault" -> network.addFault();
+      case "silence" -> network.silence();
+      case "disconnect" -> client.proxy.disconnect();
+      case "heal" -> client.proxy.heal();
+      case "await_requests" -> network.awaitRequests();
+      case "check_requests" -> network.checkRequests();
+      case "limit_requests" -> network.limitRequests();
+      case "signal" -> client.driver.signal(step.required("name").asText());
+      case "next_event" -> Expectation.check(step, client.nextEvent(handle));
+      case "await_event" -> client.awaitEvent(handle, step.required("event").asText());
+      case "await_renewal" -> client.awaitRenewal(handle);
+      case "await_deadline" -> client.awaitDeadline(handle);
+      default -> {
+        ObjectNode command = step.deepCopy().put("handle", handle).remove(List.of("as", "expect"));
+        CompletableFuture<JsonNode> result = client.send(command);
+        if (step.has("as")) {
+          started.put(step.get("as").asText(), result);
+        } else {
+          Expectation.check(step, await(result));
+        }
+      }
+    }
+  }
+
+  private CompletableFuture<JsonNode> startedCommand(JsonNode step) {
+    return Optional.ofNullable(started.get(step.required("of").asText()))
+        .orElseThrow(() -> new IllegalArgumentException("no earlier step has this \"as\""));
+  }
+
+  /** Connects a client at its first step. Its first endpoint is the leader. */
+  private DrivenClient client(String name) throws IOException, InterruptedException {
+    DrivenClient known = clients.get(name);
+    if (known != null) {
+      return known;
+    }
+    ObjectNode connect = JsonNodeFactory.instance.objectNode();
+    JsonNode options = scenario.content().clients.getOrDefault(name, connect.objectNode());
+    Optional<Path> certificates = cluster.userCertificates();
+    List<URI> nodes = new ArrayList<>(cluster.endpoints());
+    Collections.rotate(nodes, nodes.size() == 1 ? 0 : -cluster.leader());
+    DriverProcess driver =
+        options.path("own_process").asBoolean() ? DriverProcess.start(driverCommand) : sharedDriver;
+    DrivenClient client =
+        new DrivenClient(scenario.name() + "/" + name, driver, FaultProxy.start(nodes));
+    clients.put(name, client);
+    connect.put("do", "connect").put("timeout_ms", options.path("timeout_ms").asLong(30_000));
+    for (URI endpoint : certificates.isPresent() ? nodes : client.proxy.endpoints()) {
+      connect.withArrayProperty("endpoints").add(endpoint.toString());
+    }
+    certificates.ifPresent(folder -> connect.put("certificates", folder.toString()));
+    Expectation.check(connect, await(client.send(connect)));
+    return client;
+  }
+
+  private static JsonNode await(CompletableFuture<JsonNode> result) {
+    JsonNode none = JsonNodeFactory.instance.objectNode().put("error", "no result in time");
+    return result.completeOnTimeout(none, Await.BOUND.toSeconds(), TimeUnit.SECONDS).join();
+  }
+}
