@@ -22,10 +22,14 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    // Picocli would load the classes of java.time and java.sql for converters that nothing uses.
+    skipUnusedPicocliFeatures();
+    System.exit(run(Invocation.ofProcess(), arguments));
+  }
+
+  /** Picocli would load the classes of java.time and java.sql for converters that nothing uses. */
+  static void skipUnusedPicocliFeatures() {
     System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
     System.setProperty("picocli.disable.closures", "true");
-    System.exit(run(Invocation.ofProcess(), arguments));
   }
 
   /** Runs one command and returns its exit status. */

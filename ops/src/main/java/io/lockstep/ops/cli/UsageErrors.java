@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -51,7 +51,7 @@ public final class UsageErrors implements IParameterExceptionHandler {
           + group
           + suggestion
           + "Commands: "
-          + commands(command);
+          + String.join(", ", commands(command));
     }
     String kind = word.startsWith("-") ? "an option" : "an argument";
     return "'" + word + "' is not " + kind + " of " + name + suggestion + "See " + name + " --help";
@@ -59,16 +59,19 @@ public final class UsageErrors implements IParameterExceptionHandler {
 
   private static @Nullable String nearest(CommandLine command, String word) {
     Collection<String> words =
-        word.startsWith("-")
-            ? command.getCommandSpec().optionsMap().keySet()
-            : command.getSubcommands().keySet();
+        word.startsWith("-") ? command.getCommandSpec().optionsMap().keySet() : commands(command);
     return NearestWord.among(words, word.replaceFirst("=.*", ""));
   }
 
-  private static String commands(CommandLine program) {
-    return program.getSubcommands().entrySet().stream()
-        .filter(each -> !each.getValue().getCommandSpec().usageMessage().hidden())
-        .map(Map.Entry::getKey)
-        .collect(Collectors.joining(", "));
+  /** The launcher names the commands that it passes to the command line instead of this program. */
+  private static List<String> commands(CommandLine program) {
+    String others =
+        program.getParent() == null ? System.getProperty("lockstep.clientCommands", "") : "";
+    return Stream.concat(
+            program.getSubcommands().entrySet().stream()
+                .filter(each -> !each.getValue().getCommandSpec().usageMessage().hidden())
+                .map(Map.Entry::getKey),
+            Stream.of(others.split(" ", -1)).filter(name -> !name.isEmpty()))
+        .toList();
   }
 }

@@ -21,12 +21,19 @@ import picocli.CommandLine.ParameterException;
  */
 public final class Defaults implements IDefaultValueProvider {
   /**
-   * Known variables that match no option. The launcher, the log configuration and container images
-   * use them.
+   * Known variables that match no option. The launcher, the log configuration, container images and
+   * clients use them.
    */
   private static final Set<String> OTHER_VARIABLES =
       Set.of(
+          "LOCKSTEP_AUTH_TOKEN",
           "LOCKSTEP_CACHE",
+          "LOCKSTEP_CERTS",
+          "LOCKSTEP_CLIENT_CONFIG",
+          "LOCKSTEP_ENDPOINTS",
+          "LOCKSTEP_LOCK_NAME",
+          "LOCKSTEP_LOCK_TOKEN",
+          "LOCKSTEP_TIMEOUT",
           "LOCKSTEP_HEAP",
           "LOCKSTEP_HOME",
           "LOCKSTEP_JAVA_OPTS",

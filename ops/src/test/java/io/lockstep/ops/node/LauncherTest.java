@@ -42,9 +42,9 @@ class LauncherTest {
 
   @Test
   void unknownCommandWithoutABuildIsNamedAndListsTheCommands() throws Exception {
-    Run unknown = checkout.launch(Map.of(), "status");
+    Run unknown = checkout.launch(Map.of(), "state");
     assertEquals(ExitCode.USAGE.status(), unknown.status(), unknown.output());
-    assertTrue(unknown.output().contains("unknown command 'status'"), unknown.output());
+    assertTrue(unknown.output().contains("unknown command 'state'"), unknown.output());
     assertTrue(unknown.output().contains("recover"), unknown.output());
   }
 
