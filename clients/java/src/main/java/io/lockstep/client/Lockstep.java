@@ -31,7 +31,33 @@ public interface Lockstep extends AutoCloseable {
     return new Builder();
   }
 
-  /** Releases the grants and leases that the client still has, and closes its connections. */
+  /** Describes a lock, or up to 32 locks that the cluster grants together or not at all. */
+  LockBuilder lock(String name, String... moreNames);
+
+  /** Describes a semaphore. All its users must give the same total number of permits. */
+  SemaphoreBuilder semaphore(String name, int limit);
+
+  /** Describes an election. */
+  Election election(String name);
+
+  /**
+   * Describes work that is due once in each period of this length, at least 1 s. Periods count from
+   * 1970-01-01 at 00:00 UTC, so those of 24 h begin at midnight UTC. The wall clock of this machine
+   * selects the period at each claim.
+   */
+  Once once(String name, Duration every);
+
+  /** Describes the work of a period that you name, such as {@code 2026-11-21}. */
+  Once once(String name, String period);
+
+  /** Returns the operations on leases. */
+  Leases leases();
+
+  /**
+   * Closes the connections and ends all waits. Close your grants and leases first: the client does
+   * not release open ones, because their work may still run. It reports them as lost, and they
+   * expire after their ttl.
+   */
   @Override
   void close();
 

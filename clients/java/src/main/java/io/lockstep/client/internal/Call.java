@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +68,28 @@ final class Call {
     }
     IdempotencyKeys.Key key = api.keys.take();
     headers.put("Idempotency-Key", key.header());
+    Consumer<Response> undo = request.afterInterrupt;
+    boolean finished = true;
     try {
       return run(Call::readAll);
+    } catch (InterruptedException e) {
+      if (undo != null && maybeApplied) {
+        finished = false;
+        Threads.daemon("undo", () -> finishAndUndo(key, undo)).start();
+      }
+      throw e;
+    } finally {
+      if (finished) {
+        api.keys.finish(key);
+      }
+    }
+  }
+
+  private void finishAndUndo(IdempotencyKeys.Key key, Consumer<Response> undo) {
+    try {
+      undo.accept(run(Call::readAll));
+    } catch (InterruptedException | LockstepException ignored) {
+      // The request was refused, or its grant expires because nothing renews it.
     } finally {
       api.keys.finish(key);
     }
@@ -158,18 +179,22 @@ final class Call {
   private void refused(String endpoint, ProblemException problem) {
     int status = problem.status();
     maybeApplied |= problem.outcome() == Outcome.UNKNOWN;
-    boolean temporary =
-        (status >= 502 && status <= 504)
-            || status == 408
-            || problem.code().equals("answers-full")
-            || problem.code().equals("too-many-connections");
-    if (temporary) {
+    if (isTemporary(problem)) {
       lastProblem = problem;
       failures.put(endpoint, problem.code());
       return;
     }
     boolean stored = request.retry == Retry.KEYED && STORED_REFUSALS.contains(status);
     throw stored || problem.outcome() == Outcome.APPLIED ? problem : problem.withOutcome(outcome());
+  }
+
+  /** Returns whether the same request can succeed when the cluster has recovered. */
+  static boolean isTemporary(LockstepException error) {
+    return error.code().equals("unreachable")
+        || error.code().equals("answers-full")
+        || error.code().equals("too-many-connections")
+        || error.status() == 408
+        || (error.status() >= 502 && error.status() <= 504);
   }
 
   private LockstepException failure() {

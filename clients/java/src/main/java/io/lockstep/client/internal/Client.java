@@ -1,14 +1,27 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.Election;
+import io.lockstep.client.Grant.Kind;
+import io.lockstep.client.LockBuilder;
 import io.lockstep.client.Lockstep;
+import io.lockstep.client.Once;
+import io.lockstep.client.SemaphoreBuilder;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The client behind {@link Lockstep}. The command line also uses its {@link #api()}. */
 public final class Client implements Lockstep {
   private final Api api;
+  private final LeaseClient leases;
+  private final GrantClient grants;
 
   /** Creates a client that has not connected yet. */
   public Client(Settings settings) {
     this.api = new Api(settings);
+    this.leases = new LeaseClient(api);
+    this.grants = new GrantClient(api, leases);
   }
 
   /** Returns the layer that sends requests. */
@@ -17,7 +30,45 @@ public final class Client implements Lockstep {
   }
 
   @Override
+  public LockBuilder lock(String name, String... moreNames) {
+    List<String> names = Stream.concat(Stream.of(name), Stream.of(moreNames)).distinct().toList();
+    return new LockRequest(grants, grants.request(Kind.LOCK, names));
+  }
+
+  @Override
+  public SemaphoreBuilder semaphore(String name, int limit) {
+    GrantRequest request = grants.request(Kind.SEMAPHORE, List.of(name));
+    return new SemaphoreRequest(grants, request.with("limit", limit));
+  }
+
+  @Override
+  public Election election(String name) {
+    return new Candidate(grants, grants.request(Kind.ELECTION, List.of(name)));
+  }
+
+  @Override
+  public Once once(String name, Duration every) {
+    if (every.compareTo(Duration.ofSeconds(1)) < 0) {
+      throw new IllegalArgumentException("The period is too short. Give at least 1 s.");
+    }
+    GrantRequest request = GrantRequest.of(Kind.ONCE, List.of(name));
+    return new OnceRequest(grants, request, () -> OnceRequest.periodAt(Instant.now(), every));
+  }
+
+  @Override
+  public Once once(String name, String period) {
+    return new OnceRequest(grants, GrantRequest.of(Kind.ONCE, List.of(name)), () -> period);
+  }
+
+  @Override
+  public LeaseClient leases() {
+    return leases;
+  }
+
+  @Override
   public void close() {
+    grants.close();
     api.close();
+    leases.close();
   }
 }

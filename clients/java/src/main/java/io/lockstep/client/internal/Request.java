@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ public final class Request {
   Duration wait = Duration.ZERO;
   @Nullable Duration timeout;
   @Nullable Duration attemptTimeout;
+  @Nullable Consumer<Response> afterInterrupt;
 
   private Request(String method, String path, Retry retry) {
     this.method = method;
@@ -122,6 +124,12 @@ public final class Request {
   /** Sets the time for one attempt, which is by default a third of the timeout. */
   public Request attemptTimeout(Duration timeout) {
     this.attemptTimeout = timeout;
+    return this;
+  }
+
+  /** Lets an interrupted request with a key finish in the background, to undo its success. */
+  Request afterInterrupt(Consumer<Response> undo) {
+    this.afterInterrupt = undo;
     return this;
   }
 

@@ -1,0 +1,54 @@
+package io.lockstep.client;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** An election and the settings of a candidate. Each setter returns a new, immutable object. */
+public interface Election {
+  /** The elected candidate: its owner, the value that it publishes, and its fencing token. */
+  record Leader(String owner, String value, long token) {}
+
+  /** The work of a leader. */
+  @FunctionalInterface
+  interface Task {
+    /** Does the work. It must return soon after an interrupt. */
+    void lead(Leadership leadership) throws InterruptedException;
+  }
+
+  /** Sets the time after which the grant ends without a renewal: 1 s to 24 h, by default 15 s. */
+  Election ttl(Duration ttl);
+
+  /** Sets the value that the candidate publishes when it is elected, such as its address. */
+  Election value(String value);
+
+  /** Sets the priority, by default 0. The waiting candidate with the highest one is next. */
+  Election priority(int priority);
+
+  /** Returns the present leader, or nothing if the election is vacant. */
+  Optional<Leader> leader();
+
+  /** Campaigns without waiting. The result is empty only if another candidate leads or is next. */
+  Optional<Leadership> tryCampaign();
+
+  /**
+   * Campaigns, and waits for up to this time to be elected.
+   *
+   * <p>Waiting needs the permission {@code lease write}. The client keeps its position in the queue
+   * if a node fails, and leaves the queue if the thread is interrupted.
+   *
+   * @throws LockstepException with the code {@code lock-held} when the wait is over
+   */
+  Leadership campaign(Duration wait) throws InterruptedException;
+
+  /**
+   * Waits to be elected and runs the task on a new thread. If the leadership comes into doubt, the
+   * client interrupts the task, waits for its end, resigns and campaigns again. It keeps trying
+   * while the cluster is unreachable.
+   *
+   * <p>If the task ends without such a doubt, the client resigns, and this method returns or throws
+   * the task's exception.
+   *
+   * @throws InterruptedException if this thread is interrupted; the task has ended by then
+   */
+  void run(Task task) throws InterruptedException;
+}

@@ -1,0 +1,26 @@
+package io.lockstep.client;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** Describes a request for permits. It is immutable: each setter returns a new builder. */
+public interface SemaphoreBuilder {
+  /** Sets the time after which the grant ends without a renewal: 1 s to 24 h, by default 15 s. */
+  SemaphoreBuilder ttl(Duration ttl);
+
+  /** Sets the number of permits, by default 1. */
+  SemaphoreBuilder permits(int permits);
+
+  /** Acquires the permits without waiting. The result is empty only if too few are free. */
+  Optional<Grant> tryAcquire();
+
+  /**
+   * Acquires the permits, and waits for up to this time if too few are free.
+   *
+   * <p>Waiting needs the permission {@code lease write}. The client keeps its position in the queue
+   * if a node fails, and leaves the queue if the thread is interrupted.
+   *
+   * @throws LockstepException with the code {@code lock-held} when the wait is over
+   */
+  Grant acquire(Duration wait) throws InterruptedException;
+}

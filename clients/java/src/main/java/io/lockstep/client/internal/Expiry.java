@@ -1,0 +1,27 @@
+package io.lockstep.client.internal;
+
+import java.util.concurrent.TimeUnit;
+
+/** The times of a lease, in nanoseconds on the client's clock. */
+record Expiry(long ttl, long renewAt, long deadline) {
+  /** Counts from the moment of sending, because the response may have been slow. */
+  static Expiry of(Json body, long sentAt) {
+    long start = sentAt + nanos(body.number("waited_ms", 0));
+    return new Expiry(
+        nanos(body.number("ttl_ms")),
+        start + nanos(body.number("renew_after_ms")),
+        start + nanos(body.number("expires_in_ms")));
+  }
+
+  static Expiry of(Response response) {
+    return of(response.json(), response.sentAt());
+  }
+
+  boolean isInDoubt(long now) {
+    return deadline - now <= ttl / 4;
+  }
+
+  private static long nanos(long millis) {
+    return TimeUnit.MILLISECONDS.toNanos(millis);
+  }
+}

@@ -1,0 +1,119 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Grant.Kind;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.internal.HeldGrant.Acquired;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/** Acquires grants of every kind. */
+final class GrantClient {
+  /** Longer waits count as this one, so that their nanoseconds fit into a long. */
+  static final Duration FOREVER = Duration.ofDays(36_500);
+
+  private static final Set<String> BUSY = Set.of("lock-held", "period-running", "period-done");
+
+  final Api api;
+  final LeaseClient leases;
+
+  /** The leases of the calls that wait in a queue. */
+  final Set<String> waiting = ConcurrentHashMap.newKeySet();
+
+  volatile boolean closing;
+
+  GrantClient(Api api, LeaseClient leases) {
+    this.api = api;
+    this.leases = leases;
+  }
+
+  /** Describes a grant that names this client as its owner. */
+  GrantRequest request(Kind kind, List<String> names) {
+    String owner = api.settings().owner();
+    return GrantRequest.of(kind, names).with("owner", owner == null ? ThisProcess.NAME : owner);
+  }
+
+  Optional<Acquired> tryAcquire(GrantRequest request) {
+    try {
+      return Optional.of(acquireNow(request));
+    } catch (LockstepException e) {
+      if (BUSY.contains(e.code())) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  Acquired acquireNow(GrantRequest request) {
+    Response response =
+        api.call(
+            request
+                .immediate()
+                .afterInterrupt(late -> leases.cleanUp(request.granted(late.json()).release())));
+    Json body = response.json();
+    GrantId id = request.granted(body);
+    LeaseTimer timer = leases.startRenewing(id.lease(), id, Expiry.of(body, response.sentAt()));
+    return new Acquired(id, timer, false, id.kind() == Kind.SEMAPHORE);
+  }
+
+  Acquired acquire(GrantRequest request, Duration wait) throws InterruptedException {
+    if (wait.isNegative()) {
+      throw new IllegalArgumentException("The wait is negative. Give zero or more.");
+    }
+    long end =
+        api.settings().clock().nanos() + (wait.compareTo(FOREVER) > 0 ? FOREVER : wait).toNanos();
+    try {
+      try {
+        return acquireNow(request);
+      } catch (LockstepException e) {
+        if (wait.isZero() || !(e.code().equals("lock-held") || LeaseClient.hasEnded(e))) {
+          throw e;
+        }
+      }
+      return new Waiter(this, request, end).await();
+    } catch (LockstepException e) {
+      if (e.code().equals("interrupted") && Thread.interrupted()) {
+        throw new InterruptedException("The wait for " + request.names() + " was interrupted.");
+      }
+      throw e;
+    }
+  }
+
+  /** Takes the waiting calls out of their queues, so that they do not delay other clients. */
+  void close() {
+    closing = true;
+    if (waiting.isEmpty()) {
+      return;
+    }
+    CompletableFuture<?>[] deletions =
+        waiting.stream()
+            .map(lease -> LeaseClient.deletion(lease).timeout(LeaseClient.CLEANUP_TIMEOUT))
+            .map(api::callAsync)
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.allOf(deletions)
+        .orTimeout(LeaseClient.CLEANUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .handle((done, failure) -> true)
+        .join();
+  }
+
+  /** The default owner. It avoids a lookup in the DNS, which can take seconds. */
+  private static final class ThisProcess {
+    static final String NAME = ProcessHandle.current().pid() + "@" + host();
+
+    private static String host() {
+      try {
+        return Files.readAllLines(Path.of("/proc/sys/kernel/hostname")).get(0);
+      } catch (IOException e) {
+        String windows = System.getenv().getOrDefault("COMPUTERNAME", "unknown");
+        return System.getenv().getOrDefault("HOSTNAME", windows);
+      }
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Grant.Kind;
+import java.util.List;
+
+/** Identifies a grant, and builds the requests that concern it. */
+record GrantId(Kind kind, List<String> names, long token, String lease) {
+  static String path(Kind kind, String name) {
+    String collection =
+        switch (kind) {
+          case LOCK -> "/v1/locks/";
+          case SEMAPHORE -> "/v1/semaphores/";
+          case ELECTION -> "/v1/elections/";
+          case ONCE -> "/v1/once/";
+        };
+    return collection + Request.escape(name);
+  }
+
+  /** Returns the beginning of a sentence about the object. */
+  static String subject(Kind kind, List<String> names) {
+    String noun =
+        switch (kind) {
+          case LOCK -> "The lock '";
+          case SEMAPHORE -> "The permit of '";
+          case ELECTION -> "The leadership of '";
+          case ONCE -> "The claim of '";
+        };
+    return noun + String.join("', '", names) + "'";
+  }
+
+  /** Renews the grant itself, because its lease can outlive a forced release. */
+  Request renewal() {
+    return kind == Kind.ONCE ? LeaseClient.renewal(lease) : byLease("renew");
+  }
+
+  Request release() {
+    return switch (kind) {
+      case LOCK, SEMAPHORE -> byLease("release");
+      case ELECTION -> byLease("resign");
+      case ONCE -> LeaseClient.deletion(lease);
+    };
+  }
+
+  Request post(String verb, Json body) {
+    return Request.post(path(kind, names.get(0)) + ":" + verb).body(body);
+  }
+
+  /** Shared holders can have the same token, so the lease names the grant. */
+  private Request byLease(String verb) {
+    return post(verb, Json.object().put("lease", lease)).retry(Request.Retry.REPEATABLE);
+  }
+}

@@ -1,0 +1,62 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Grant.Kind;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The immutable description of a wanted grant. The fields go into the body of the request. */
+record GrantRequest(Kind kind, List<String> names, Duration ttl, Map<String, Object> fields) {
+  static GrantRequest of(Kind kind, List<String> names) {
+    if (names.contains("")) {
+      throw new IllegalArgumentException("The name is empty. Give 1 to 1,024 bytes.");
+    }
+    return new GrantRequest(kind, names, Duration.ofSeconds(15), Map.of());
+  }
+
+  GrantRequest withTtl(Duration newTtl) {
+    return new GrantRequest(kind, names, newTtl, fields);
+  }
+
+  GrantRequest with(String field, Object value) {
+    Map<String, Object> changed = new HashMap<>(fields);
+    changed.put(field, value);
+    return new GrantRequest(kind, names, ttl, Map.copyOf(changed));
+  }
+
+  boolean isShared() {
+    return "shared".equals(fields.get("mode"));
+  }
+
+  String path() {
+    return GrantId.path(kind, names.get(0));
+  }
+
+  /** Asks for the grant and a new lease, without waiting. */
+  Request immediate() {
+    return post(Json.of(fields).put("ttl", ttl));
+  }
+
+  /** Asks for the grant, or a position in the queue that lasts as long as the lease. */
+  Request queued(String lease) {
+    return post(Json.of(fields).put("lease", lease).put("keep", true));
+  }
+
+  GrantId granted(Json response) {
+    return new GrantId(kind, names, response.number("token"), response.text("lease"));
+  }
+
+  private Request post(Json body) {
+    if (names.size() > 1) {
+      return Request.post("/v1/locks:acquire").body(body.put("names", names));
+    }
+    String verb =
+        switch (kind) {
+          case LOCK, SEMAPHORE -> ":acquire";
+          case ELECTION -> ":campaign";
+          case ONCE -> ":claim";
+        };
+    return Request.post(path() + verb).body(body);
+  }
+}

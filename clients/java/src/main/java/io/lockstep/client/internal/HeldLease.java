@@ -1,0 +1,43 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Grant.State;
+import io.lockstep.client.Lease;
+import io.lockstep.client.LockstepException;
+
+/** A lease that the client renews. */
+final class HeldLease extends Held implements Lease {
+  private final LeaseClient leases;
+  private final String id;
+
+  HeldLease(LeaseClient leases, String id, LeaseTimer timer) {
+    super(timer);
+    this.leases = leases;
+    this.id = id;
+  }
+
+  @Override
+  public String id() {
+    return id;
+  }
+
+  @Override
+  public void close() {
+    State before = timer.release();
+    if (before == State.LOST) {
+      leases.cleanUp(LeaseClient.deletion(id));
+    } else if (before != State.RELEASED) {
+      try {
+        leases.release(LeaseClient.deletion(id));
+      } catch (LockstepException e) {
+        if (!LeaseClient.hasEnded(e)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "Lease[" + id + ", " + state() + "]";
+  }
+}

@@ -1,0 +1,178 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Grant.Kind;
+import io.lockstep.client.LockstepException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Renews the leases and grants of a client. One thread compares their deadlines with the clock at
+ * short intervals, because a timer would miss a suspension of the machine. It never waits for the
+ * network: threads that do nothing else send the renewals, in bulk if several are due.
+ */
+final class Renewer {
+  private static final Duration TICK = Duration.ofMillis(50);
+  private static final int BULK_MAX = 10_000;
+  private static final long BULK_PAUSE = Duration.ofMinutes(1).toNanos();
+
+  private record Entry(LeaseTimer timer, String lease, @Nullable GrantId grant) {
+    /** A claim ends only with its lease. Other grants can end while their lease is alive. */
+    boolean canOutliveGrant() {
+      return grant != null && grant.kind() != Kind.ONCE;
+    }
+  }
+
+  private final Api api;
+  private final Clock clock;
+  private final Map<LeaseTimer, Entry> entries = new ConcurrentHashMap<>();
+  private final ExecutorService senders = Threads.pool("renewal", 64);
+  private final AtomicBoolean started = new AtomicBoolean();
+  private volatile long bulkAllowedAt;
+
+  Renewer(Api api) {
+    this.api = api;
+    this.clock = api.settings().clock();
+    this.bulkAllowedAt = clock.nanos();
+  }
+
+  /** Renews a lease, or the grant on it, until the timer is released or lost. */
+  void add(LeaseTimer timer, String lease, @Nullable GrantId grant) {
+    entries.put(timer, new Entry(timer, lease, grant));
+    if (api.isClosed()) {
+      loseAll();
+    } else if (started.compareAndSet(false, true)) {
+      Threads.daemon("deadlines", this::run).start();
+    }
+  }
+
+  void loseAll() {
+    entries.keySet().forEach(timer -> timer.lose("the client was closed."));
+  }
+
+  private void run() {
+    try {
+      while (!api.isClosed()) {
+        api.pause(TICK);
+        tick();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      loseAll();
+    }
+  }
+
+  private void tick() {
+    long now = clock.nanos();
+    List<Entry> due = new ArrayList<>();
+    for (Iterator<Entry> all = entries.values().iterator(); all.hasNext(); ) {
+      Entry entry = all.next();
+      LeaseTimer.Step step = entry.timer.tick(now);
+      if (step == LeaseTimer.Step.RENEW) {
+        due.add(entry);
+      } else if (step == LeaseTimer.Step.FORGET) {
+        all.remove();
+      }
+    }
+    if (due.size() == 1 || now - bulkAllowedAt < 0) {
+      due.forEach(this::renewSingly);
+      return;
+    }
+    for (int from = 0; from < due.size(); from += BULK_MAX) {
+      List<Entry> batch = due.subList(from, Math.min(due.size(), from + BULK_MAX));
+      senders.execute(() -> renewInBulk(batch));
+    }
+  }
+
+  private void renewSingly(Entry entry) {
+    senders.execute(() -> renew(entry));
+  }
+
+  private void renew(Entry entry) {
+    Duration remaining = entry.timer.remaining();
+    if (remaining.isZero()) {
+      return;
+    }
+    try {
+      Request request =
+          entry.grant == null ? LeaseClient.renewal(entry.lease) : entry.grant.renewal();
+      entry.timer.renewed(Expiry.of(send(request, remaining)));
+    } catch (LockstepException e) {
+      if (LeaseClient.hasEnded(e)) {
+        entry.timer.lose(e.getMessage());
+      } else {
+        entry.timer.renewalFailed(e.getMessage());
+      }
+    }
+  }
+
+  private void renewInBulk(List<Entry> due) {
+    List<Entry> batch = new ArrayList<>();
+    List<Duration> times = new ArrayList<>();
+    for (Entry entry : due) {
+      Duration remaining = entry.timer.remaining();
+      if (!remaining.isZero()) {
+        batch.add(entry);
+        times.add(remaining);
+      }
+    }
+    if (batch.isEmpty()) {
+      return;
+    }
+    Json body = Json.object().put("ids", batch.stream().map(Entry::lease).toList());
+    Request request = Request.post("/v1/leases:renew").body(body).retry(Request.Retry.REPEATABLE);
+    try {
+      Response response = send(request, Collections.min(times));
+      List<Json> results = response.json().list("results");
+      for (int i = 0; i < batch.size(); i++) {
+        apply(batch.get(i), i < results.size() ? results.get(i) : Json.NULL, response.sentAt());
+      }
+    } catch (LockstepException e) {
+      if (Call.isTemporary(e)) {
+        batch.forEach(entry -> entry.timer.renewalFailed(e.getMessage()));
+      } else {
+        // A user who may renew its locks may still lack the permission for leases.
+        bulkAllowedAt = clock.nanos() + BULK_PAUSE;
+        batch.forEach(this::renewSingly);
+      }
+    }
+  }
+
+  private void apply(Entry entry, Json result, long sentAt) {
+    long status = result.number("status", 200);
+    if (status == 404 || status == 410) {
+      entry.timer.lose("its lease has ended.");
+    } else if (!result.has("expires_in_ms")) {
+      renewSingly(entry);
+    } else if (!entry.canOutliveGrant() || confirmsGrant(result)) {
+      entry.timer.renewed(Expiry.of(result, sentAt));
+    } else {
+      if (!result.has("lost")) {
+        // Below level 3 the renewal of a lease says nothing about its grants.
+        bulkAllowedAt = clock.nanos() + BULK_PAUSE;
+      }
+      renewSingly(entry);
+    }
+  }
+
+  private static boolean confirmsGrant(Json result) {
+    return result.has("lost")
+        && result.list("lost").isEmpty()
+        && !result.flag("lost_incomplete")
+        && result.number("grants_held", 0) > 0;
+  }
+
+  /** Uses a third of the remaining time, so that time is left to try other nodes. */
+  private Response send(Request request, Duration remaining) {
+    Duration limit = Collections.min(List.of(remaining.dividedBy(3), api.settings().timeout()));
+    return api.call(request.timeout(limit).attemptTimeout(limit));
+  }
+}

@@ -1,0 +1,29 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Grant;
+import io.lockstep.client.SemaphoreBuilder;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The builder for permits. */
+record SemaphoreRequest(GrantClient grants, GrantRequest request) implements SemaphoreBuilder {
+  @Override
+  public SemaphoreBuilder ttl(Duration ttl) {
+    return new SemaphoreRequest(grants, request.withTtl(ttl));
+  }
+
+  @Override
+  public SemaphoreBuilder permits(int permits) {
+    return new SemaphoreRequest(grants, request.with("permits", permits));
+  }
+
+  @Override
+  public Optional<Grant> tryAcquire() {
+    return grants.tryAcquire(request).map(acquired -> new HeldGrant(grants.leases, acquired));
+  }
+
+  @Override
+  public Grant acquire(Duration wait) throws InterruptedException {
+    return new HeldGrant(grants.leases, grants.acquire(request, wait));
+  }
+}

@@ -1,0 +1,122 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Grant.Kind;
+import io.lockstep.client.Grant.State;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
+import io.lockstep.client.internal.HeldGrant.Acquired;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits in a queue with a lease and a durable ticket. The position then survives failed nodes and
+ * any length of wait. Deleting the lease cancels the wait, also for a request that arrives late.
+ */
+final class Waiter {
+  /** A poll is short, so that the client soon leaves a node that has become silent. */
+  private static final long POLL_MAX = Duration.ofSeconds(5).toNanos();
+
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
+  private record Position(String lease, LeaseTimer timer) {}
+
+  private final GrantClient grants;
+  private final Api api;
+  private final GrantRequest request;
+  private final long end;
+  private @Nullable Position position;
+  private @Nullable String ticket;
+
+  Waiter(GrantClient grants, GrantRequest request, long end) {
+    this.grants = grants;
+    this.api = grants.api;
+    this.request = request;
+    this.end = end;
+  }
+
+  Acquired await() throws InterruptedException {
+    try {
+      do {
+        try {
+          Acquired acquired = step();
+          if (acquired != null) {
+            return acquired;
+          }
+        } catch (LockstepException e) {
+          if (LeaseClient.hasEnded(e)) {
+            leave();
+          } else if (!Call.isTemporary(e) || left() <= 0) {
+            throw e;
+          }
+          api.pause(RETRY_PAUSE);
+        }
+      } while (left() > 0);
+    } finally {
+      leave();
+    }
+    String message =
+        GrantId.subject(request.kind(), request.names())
+            + " did not become free in time. Wait longer, or try again later.";
+    throw new LockstepException("lock-held", Outcome.NOT_APPLIED, 423, message, null);
+  }
+
+  /** Enters the queue or polls the ticket. Returns null while the grant is not there. */
+  private @Nullable Acquired step() throws InterruptedException {
+    if (grants.closing) {
+      throw Api.closedError(Outcome.NOT_APPLIED);
+    }
+    if (position != null && position.timer.state() == State.LOST) {
+      leave();
+    }
+    Position present = position == null ? grantLease() : position;
+    Request next = request.queued(present.lease);
+    if (ticket != null) {
+      Duration wait = Duration.ofMillis(Math.max(0, Math.min(left(), POLL_MAX)) / 1_000_000 + 1);
+      next = Request.get(request.path()).query("ticket", ticket).query("wait", wait).waits(wait);
+    }
+    Response response = api.callInterruptibly(next);
+    if (response.status() == 202) {
+      ticket = response.json().text("ticket");
+      return null;
+    }
+    GrantId id = request.granted(response.json());
+    boolean guardWithLease =
+        id.kind() == Kind.SEMAPHORE || (request.isShared() && guardsAcceptLease(id.lease()));
+    LeaseTimer timer = grants.leases.startRenewing(id.lease(), id, present.timer.expiry());
+    forget(present);
+    return new Acquired(id, timer, true, guardWithLease);
+  }
+
+  private Position grantLease() throws InterruptedException {
+    Json body = Json.object().put("ttl", request.ttl());
+    Response response = api.callInterruptibly(Request.post("/v1/leases").body(body));
+    String lease = response.json().text("id");
+    position = new Position(lease, grants.leases.startRenewing(lease, null, Expiry.of(response)));
+    grants.waiting.add(lease);
+    return position;
+  }
+
+  /** Guards accept a lease from level 3 on, which is also when renewals begin to have "lost". */
+  private boolean guardsAcceptLease(String lease) throws InterruptedException {
+    return api.callInterruptibly(LeaseClient.renewal(lease)).json().has("lost");
+  }
+
+  private void leave() {
+    Position present = position;
+    if (present != null) {
+      forget(present);
+      grants.leases.cleanUp(LeaseClient.deletion(present.lease));
+    }
+  }
+
+  private void forget(Position present) {
+    present.timer.release();
+    grants.waiting.remove(present.lease);
+    position = null;
+    ticket = null;
+  }
+
+  private long left() {
+    return end - api.settings().clock().nanos();
+  }
+}
