@@ -3,6 +3,7 @@ package io.lockstep.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
@@ -34,6 +35,7 @@ final class CodeScript {
     transactions();
     leases();
     lostGrants();
+    leaseWithLostGrant();
     conflictingRequests();
     forgottenGrants();
     sharedUnderOneToken();
@@ -143,6 +145,15 @@ final class CodeScript {
     expectProblem("grant-lost", "POST", path + "resign", token(election) + "}");
     expectProblem("grant-lost", "POST", path + "proclaim", token(election) + ",\"value\":\"v\"}");
     expectProblem("grant-lost", "POST", path + "transfer", token(election) + ",\"to\":\"n2\"}");
+  }
+
+  /** Checks both renewals against the description while a lease has a lost grant. */
+  private void leaseWithLostGrant() throws IOException {
+    JsonNode lease = expectSuccess("POST", "/v1/leases", "{\"ttl\":\"1h\"}").json().get("id");
+    expectSuccess("POST", "/v1/locks/taken:acquire", "{\"lease\":" + lease + "}");
+    expectSuccess("DELETE", "/v1/locks/taken?force=true&reason=test", NO_BODY);
+    expectSuccess("POST", "/v1/leases/" + lease.asText() + ":renew", NO_BODY);
+    expectSuccess("POST", "/v1/leases:renew", "{\"ids\":[" + lease + "]}");
   }
 
   /** Ends so many grants that the state forgets the oldest ones. */

@@ -131,4 +131,23 @@ class ForceReleaseTest {
     assertEquals(second, other.json().get("holder").get("token").asLong());
     assertEquals(200, call("r", "renew", second).status());
   }
+
+  @Test
+  void leaseRenewalsReportAForcedRelease() throws Exception {
+    JsonNode lease = http.post("/v1/leases", "{\"ttl\":\"1h\"}").json().get("id");
+    Response grant = http.post("/v1/locks/reported:acquire", "{\"lease\":" + lease + "}");
+    String renew = "/v1/leases/" + lease.asText() + ":renew";
+    JsonNode before = http.post(renew, "").json();
+    assertEquals("[]", before.get("lost").toString());
+    assertEquals(1, before.get("grants_held").asInt());
+    assertEquals(200, http.delete("/v1/locks/reported?force&reason=x").status());
+    String lost =
+        "[{\"kind\":\"lock\",\"name\":\"reported\",\"token\":" + grant.json().get("token") + "}]";
+    JsonNode bulk = http.post("/v1/leases:renew", "{\"ids\":[" + lease + "]}").json();
+    for (JsonNode renewal : List.of(bulk.at("/results/0"), http.post(renew, "").json())) {
+      assertEquals(lost, renewal.get("lost").toString());
+      assertEquals(0, renewal.get("grants_held").asInt());
+      assertTrue(renewal.path("lost_incomplete").isMissingNode());
+    }
+  }
 }

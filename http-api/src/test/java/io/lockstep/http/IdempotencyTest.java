@@ -60,6 +60,20 @@ class IdempotencyTest {
   }
 
   @Test
+  void lateRequestOfASessionIsRefusedWithAnUnknownOutcome() throws Exception {
+    String session = "Idempotency-Key: lockstep-session:a:";
+    assertEquals(201, http.put("/v1/kv/session", "1", session + 1).status());
+    assertEquals(200, http.put("/v1/kv/session", "2", session + 2).status());
+    Response late = http.put("/v1/kv/session", "1", session + 1);
+    assertEquals(422, late.status());
+    assertEquals("request-superseded", late.json().get("code").asText());
+    assertEquals("unknown", late.json().get("outcome").asText());
+    assertEquals("2", http.get("/v1/kv/session").json().get("value").asText());
+    assertEquals(404, http.get("/v1/requests/lockstep-session:a:1").status());
+    assertEquals(200, http.get("/v1/requests/lockstep-session:a:2").status());
+  }
+
+  @Test
   void keyOfAnotherRequestIsRefused() throws Exception {
     assertEquals(201, http.put("/v1/kv/m", "a", "Idempotency-Key: k3").status());
     String[][] others = {{"/v1/kv/m", "b"}, {"/v1/kv/n", "a"}, {"/v1/kv/m?keep_lease", "a"}};

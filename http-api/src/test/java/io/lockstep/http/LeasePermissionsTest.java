@@ -2,6 +2,7 @@ package io.lockstep.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.TestUsers;
@@ -68,6 +69,17 @@ class LeasePermissionsTest {
         post("/v1/leases:renew", "{'ids':['" + LEASE + "']}", token),
         post("/v3/lease/keepalive", "{'ID':7}", token),
         post("/v1/touch/k", "", token));
+  }
+
+  @Test
+  void renewalHidesALostLockThatTheClientMayNotRead() throws IOException {
+    assertEquals(200, http.delete("/v1/locks/l?force&reason=x", administrator).status());
+    String renew = "/v1/leases/" + LEASE + ":renew";
+    assertEquals("l", http.post(renew, "", app).json().at("/lost/0/name").asText());
+    roles("'leases'");
+    JsonNode renewal = http.post(renew, "", app).json();
+    assertEquals("[]", renewal.get("lost").toString());
+    assertEquals("true", renewal.get("lost_incomplete").toString());
   }
 
   @Test

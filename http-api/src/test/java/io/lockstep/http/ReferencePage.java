@@ -34,7 +34,12 @@ final class ReferencePage {
 
   /** Codes of status 422 that the table of common responses explains. */
   private static final List<String> COMMON_CODES =
-      List.of("key-length", "name-length", "duration-out-of-range", "request-mismatch");
+      List.of(
+          "key-length",
+          "name-length",
+          "duration-out-of-range",
+          "request-mismatch",
+          "request-superseded");
 
   private static final String INTRODUCTION =
       """
@@ -52,9 +57,10 @@ final class ReferencePage {
 
   private static final String LAST_COMMON_RESPONSES =
       """
-      | 422 | `key-length`, `name-length`, `duration-out-of-range`, `request-mismatch` | A key or \
+      | 422 | `key-length`, `name-length`, `duration-out-of-range`, `request-mismatch`, \
+      `request-superseded` | A key or \
       name does not have 1 to 1,024 bytes, a duration is out of range, or the `Idempotency-Key` \
-      was used for another request. |
+      was used for another request or is superseded. |
       | 429 | `too-many-connections`, `answers-full` | Too many connections are open, or the \
       table of stored responses is full and the request has an `Idempotency-Key`. |
       | 503 | `no-leader`, `overloaded`, `shutting-down`, `diverged`; reads: `too-stale` | This \

@@ -34,6 +34,7 @@ final class WrongRequests {
           "Last-Event-ID: x",
           "Idempotency-Key:",
           "Idempotency-Key: " + USED_KEY,
+          "Idempotency-Key: lockstep-session:used:1",
           "Idempotency-Key: \u00e4");
 
   private final Contract contract;
@@ -51,6 +52,7 @@ final class WrongRequests {
       http.put("/v1/kv/revision", Integer.toString(i));
     }
     http.put("/v1/kv/a", "x", "Idempotency-Key: " + USED_KEY);
+    http.put("/v1/kv/a", "x", "Idempotency-Key: lockstep-session:used:2");
     for (Operation operation : contract.description.operations()) {
       String body =
           contract.description.exampleBody(operation).replaceAll(",\"wait\":\"\\d+s\"", "");

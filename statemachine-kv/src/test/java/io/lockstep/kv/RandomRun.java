@@ -191,6 +191,8 @@ final class RandomRun {
       for (RenewalResult one : renewed.results()) {
         if (one instanceof RenewalResult.Refused refused) {
           count(refused.failure());
+        } else if (one instanceof RenewalResult.Alive alive && alive.grants() != null) {
+          resultCounts.merge("LostGrant", alive.grants().lost().grants().size(), Integer::sum);
         } else if (one instanceof RenewalResult.Polled polled) {
           resultCounts.merge("Polled" + polled.state().getClass().getSimpleName(), 1, Integer::sum);
         }

@@ -37,6 +37,7 @@ class RandomRunTest {
       assertTrue(resultCounts.getOrDefault("PolledLockQueued", 0) >= LEAST_OF_EACH_RESULT, "polls");
       assertTrue(
           resultCounts.getOrDefault("PolledLockGranted", 0) >= LEAST_OF_EACH_RESULT, "polls");
+      assertTrue(resultCounts.getOrDefault("LostGrant", 0) >= LEAST_OF_EACH_RESULT, "lost grants");
       assertTrue(resultCounts.getOrDefault("TogetherLockQueued", 0) >= 100, "several locks");
       assertTrue(resultCounts.getOrDefault("TogetherLockGranted", 0) >= 100, "several locks");
       assertTrue(

@@ -63,6 +63,7 @@ class ReleasedBytesTest {
             "GrantForgotten",
             "LevelTooLow",
             "NoLeaseToKeep",
+            "RequestSuperseded",
             "ReservedName",
             "TooManyAccessNames"),
         typesOfLaterReleases("results.txt", Result.class));

@@ -20,6 +20,7 @@ import io.lockstep.http.server.Resource;
 import io.lockstep.http.server.TimeToLive;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
@@ -133,19 +134,17 @@ public final class LeasesResource implements Resource {
           JsonBody json = JsonBody.parse(body);
           json.finish();
           mutations.submit(
-              exchange,
-              new Command.Renew(List.of(new Renewal.OfLease(id))),
-              json,
-              LeasesResource::renewed);
+              exchange, new Command.Renew(List.of(new Renewal.OfLease(id))), json, this::renewed);
         });
   }
 
-  private static void renewed(Exchange exchange, AppliedResult applied, Result.Success result) {
+  private void renewed(Exchange exchange, AppliedResult applied, Result.Success result) {
     RenewalResult renewal = Mutations.expect(Result.Renewed.class, result).results().getFirst();
     switch (renewal) {
       case RenewalResult.Alive alive -> {
         JsonWriter json = exchange.json().begin().field("id", alive.lease().toString());
         LeaseFields.write(exchange, json, alive.ttlMillis(), alive.expiresInMillis());
+        GrantReportFields.write(json, alive.grants(), exchange.access().reader(coordinator.view()));
         exchange.answer(200, applied.revision(), json.field("revision", applied.revision()).end());
       }
       case RenewalResult.Held held -> throw Mutations.unexpected(held.grant());
@@ -183,15 +182,18 @@ public final class LeasesResource implements Resource {
         });
   }
 
-  private static void renewedMany(
+  private void renewedMany(
       Exchange exchange, List<String> ids, AppliedResult applied, Result.Success result) {
     List<RenewalResult> results = Mutations.expect(Result.Renewed.class, result).results();
+    Authorization reader = exchange.access().reader(coordinator.view());
     JsonWriter json = exchange.json().begin().name("results").beginArray();
     for (int i = 0; i < results.size(); i++) {
       json.begin().field("id", ids.get(i));
       switch (results.get(i)) {
-        case RenewalResult.Alive alive ->
-            LeaseFields.write(exchange, json, alive.ttlMillis(), alive.expiresInMillis());
+        case RenewalResult.Alive alive -> {
+          LeaseFields.write(exchange, json, alive.ttlMillis(), alive.expiresInMillis());
+          GrantReportFields.write(json, alive.grants(), reader);
+        }
         case RenewalResult.Held held -> throw Mutations.unexpected(held.grant());
         case RenewalResult.Polled polled -> throw Mutations.unexpected(polled.state());
         case RenewalResult.Refused refused -> writeRefused(json, refused.failure());

@@ -216,6 +216,11 @@ public enum ProblemCode {
       422,
       "Idempotency key reused",
       "This idempotency key was used for another request; nothing was done."),
+  REQUEST_SUPERSEDED(
+      422,
+      "Request superseded",
+      "The session in the idempotency key has already sent a request with a higher number. This"
+          + " attempt was not applied, but an earlier one may have been."),
   NOT_ALLOWED(
       422,
       "Not allowed",

@@ -103,6 +103,15 @@ public final class Problems {
         "the condition failed at the first attempt; its full answer was too long to store");
   }
 
+  /** The outcome is unknown, because the cluster no longer has the answer to a first attempt. */
+  private static Problem superseded() {
+    return Problem.of(
+            ProblemCode.REQUEST_SUPERSEDED,
+            "the session in this Idempotency-Key has already sent a higher number: send only one"
+                + " request at a time in each session")
+        .withOutcome(RequestOutcome.UNKNOWN);
+  }
+
   /** The problem of a failure; {@code condition} is the condition of the request, or null. */
   public static Problem of(Failure failure, @Nullable KeyCondition condition) {
     return switch (failure) {
@@ -143,6 +152,7 @@ public final class Problems {
           Problem.of(
               ProblemCode.REQUEST_MISMATCH,
               "this Idempotency-Key was used for another request: use a new one");
+      case Failure.RequestSuperseded superseded -> superseded();
       case Failure.ValueTooLarge large ->
           limited(ProblemCode.VALUE_TOO_LARGE, "bytes are allowed in a value", large.limit());
       case Failure.KeyLengthInvalid length ->

@@ -108,8 +108,10 @@ public final class Mutations {
   public static void refuse(
       Exchange exchange, AppliedResult applied, Failure failure, @Nullable KeyCondition condition) {
     Problem problem = problem(applied, failure, condition);
-    // This failure means that the table of stored answers has no room, so it is not stored itself.
-    boolean kept = hasIdempotencyKey(exchange) && !(failure instanceof Failure.AnswersFull);
+    // The table of stored answers itself causes these failures, so it does not store them.
+    boolean ofTable =
+        failure instanceof Failure.AnswersFull || failure instanceof Failure.RequestSuperseded;
+    boolean kept = hasIdempotencyKey(exchange) && !ofTable;
     exchange.problem(kept ? Problems.keptUnderKey(problem, applied.replayed()) : problem);
   }
 

@@ -4,11 +4,15 @@ import io.lockstep.kv.access.AccessState;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.QuotaExceeded;
 import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.Label;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
+import io.lockstep.kv.command.LostGrants;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.Lease;
+import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lease.LeaseTable;
 import io.lockstep.kv.lease.LeaseTable.EndingLease;
 import io.lockstep.kv.lock.Grant;
@@ -53,7 +57,7 @@ final class Draft {
   /** The leader's wall clock when it proposed the entry; 0 if the entry does not contain it. */
   long wallMillis;
 
-  /** The {@link io.lockstep.kv.command.Level} whose rules apply to this entry. */
+  /** The {@link Level} whose rules apply to this entry. */
   int level;
 
   Limits limits;
@@ -123,6 +127,12 @@ final class Draft {
   void replace(Lock lock, Waiter before, Waiter after) {
     locks = locks.with(lock.withWaiter(after));
     tickets = tickets.replace(before, after);
+  }
+
+  /** A lease whose TTL starts now. The caller must add it to {@link #leases}. */
+  Lease newLease(LeaseId id, long ttlMillis, LeaseKind kind, List<Label> labels) {
+    LostGrants lost = level >= Level.THIRD ? LostGrants.NONE : LostGrants.UNKNOWN;
+    return Lease.start(id, ttlMillis, kind, labels, lost, now);
   }
 
   /** Describes the locks, tickets and leases as they are now. */

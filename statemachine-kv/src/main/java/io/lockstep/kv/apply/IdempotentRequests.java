@@ -8,7 +8,9 @@ import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.AnswersFull;
 import io.lockstep.kv.command.Failure.Forbidden;
 import io.lockstep.kv.command.Failure.RequestMismatch;
+import io.lockstep.kv.command.Failure.RequestSuperseded;
 import io.lockstep.kv.command.FirstOutcome;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.RequestKey;
@@ -21,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Handles requests with an idempotency key: stores the answer to the first attempt, and answers
  * retries from it.
+ *
+ * <p>From {@link Level#THIRD} on, a request with the key {@code lockstep-session:ID:N} acknowledges
+ * the previous answer of the session ID, and replaces it. The number in the new answer's key is
+ * enough to refuse late copies of all earlier requests.
  */
 final class IdempotentRequests {
   /**
@@ -32,23 +38,39 @@ final class IdempotentRequests {
   private IdempotentRequests() {}
 
   /**
-   * Returns the result for a request that must not be executed: a retry, or a request whose answer
-   * there is no room to store. For any other request, makes room for its answer and returns null;
-   * the caller must then execute it.
+   * Returns the result for a request that must not be executed: a retry, a superseded request, or a
+   * request whose answer there is no room to store. For any other request, makes room for its
+   * answer and returns null; the caller must then execute it.
    */
   static @Nullable AppliedResult replay(Draft draft, RequestKey key, Command command) {
     StoredAnswer stored = firstAnswer(draft, key);
     if (stored == null) {
-      return makeRoom(draft, command)
-          ? null
-          : answer(
-              draft,
-              new AnswersFull(Math.min(draft.requests.size(), draft.limits.storedAnswersMax())));
+      Failure refusal = admit(draft, key, command);
+      return refusal == null ? null : answer(draft, refusal);
     }
     if (!stored.key().isSameRequest(key)) {
       return answer(draft, new RequestMismatch());
     }
     return ReplayedAnswer.of(draft.state(), stored, draft.index);
+  }
+
+  /** Makes room for the answer to a new request. Returns the refusal, or null if there is room. */
+  private static @Nullable Failure admit(Draft draft, RequestKey key, Command command) {
+    StoredAnswer latest = draft.level >= Level.THIRD ? draft.requests.latestOfSession(key) : null;
+    if (latest != null) {
+      if (latest.supersedes(key)) {
+        return new RequestSuperseded();
+      }
+      draft.requests = draft.requests.without(latest);
+    }
+    if (makeRoom(draft, command)) {
+      return null;
+    }
+    if (latest != null) {
+      // Without this answer, a late copy of an earlier request would be applied again.
+      draft.requests = draft.requests.with(latest);
+    }
+    return new AnswersFull(Math.min(draft.requests.size(), draft.limits.storedAnswersMax()));
   }
 
   /**

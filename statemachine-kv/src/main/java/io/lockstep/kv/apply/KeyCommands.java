@@ -68,7 +68,7 @@ final class KeyCommands {
     }
     if (put.lease() instanceof OwnTtl(long ttlMillis, long nonce)) {
       LeaseId own = new LeaseId(draft.index, nonce);
-      draft.leases = draft.leases.with(Lease.start(own, ttlMillis, LeaseKind.OF_KEY, draft.now));
+      draft.leases = draft.leases.with(draft.newLease(own, ttlMillis, LeaseKind.OF_KEY, List.of()));
     }
     if (lease != null && !lease.equals(leaseBefore)) {
       draft.leases = draft.leases.with(draft.leases.require(lease).withKey(put.key()));

@@ -31,6 +31,7 @@ import io.lockstep.kv.primitive.OncePeriods.Claimed;
 import io.lockstep.kv.watch.Event.LeaseEnd;
 import io.lockstep.kv.watch.Event.OnceChange;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.List;
 
 /** Commands for latches and for work that is done once in each period. */
 final class LatchOnceCommands {
@@ -102,7 +103,7 @@ final class LatchOnceCommands {
 
   private static Result grant(Draft draft, ClaimOnce claim) {
     LeaseId id = new LeaseId(draft.index, claim.nonce());
-    Lease lease = Lease.start(id, claim.ttlMillis(), LeaseKind.PLAIN, draft.now);
+    Lease lease = draft.newLease(id, claim.ttlMillis(), LeaseKind.PLAIN, List.of());
     draft.leases = draft.leases.with(lease);
     long token = draft.nextRevision();
     draft.latchesAndPeriods =

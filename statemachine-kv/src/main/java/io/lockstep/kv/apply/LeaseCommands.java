@@ -12,6 +12,7 @@ import io.lockstep.kv.command.Failure.TtlOutOfRange;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Renewal.OfGrant;
@@ -53,7 +54,7 @@ final class LeaseCommands {
       return refusal;
     }
     LeaseId id = new LeaseId(draft.index, grant.nonce());
-    Lease lease = Lease.start(id, grant.ttlMillis(), LeaseKind.PLAIN, grant.labels(), draft.now);
+    Lease lease = draft.newLease(id, grant.ttlMillis(), LeaseKind.PLAIN, grant.labels());
     draft.leases = draft.leases.with(lease);
     return new LeaseGranted(id, lease.ttlMillis(), lease.expiresInMillis(draft.now));
   }
@@ -71,7 +72,7 @@ final class LeaseCommands {
       return refusal;
     }
     draft.leases =
-        draft.leases.with(Lease.start(id, grant.ttlMillis(), LeaseKind.PLAIN, draft.now));
+        draft.leases.with(draft.newLease(id, grant.ttlMillis(), LeaseKind.PLAIN, List.of()));
     return new LeaseGranted(id, grant.ttlMillis(), grant.ttlMillis());
   }
 
@@ -81,11 +82,12 @@ final class LeaseCommands {
       return refusal;
     }
     pollTickets(draft, renew);
+    GrantReports reports = new GrantReports(draft.latchesAndPeriods);
     List<RenewalResult> results = new ArrayList<>(renew.renewals().size());
     for (Renewal renewal : renew.renewals()) {
       results.add(
           switch (renewal) {
-            case OfLease(LeaseId id) -> renewLease(draft, id);
+            case OfLease(LeaseId id) -> renewLease(draft, id, reports);
             case OfGrant(LockName name, GrantReference reference) ->
                 LockCommands.renew(draft, name, reference);
             case OfKey(Bytes key) -> renewKey(draft, key);
@@ -200,9 +202,15 @@ final class LeaseCommands {
     return ttlMillis < min || ttlMillis > max ? new TtlOutOfRange(min, max) : null;
   }
 
-  private static RenewalResult renewLease(Draft draft, LeaseId id) {
+  private static RenewalResult renewLease(Draft draft, LeaseId id, GrantReports reports) {
     Lease lease = draft.leases.get(id);
-    return lease == null ? new Refused(missingLeaseFailure(draft, id)) : renew(draft, lease);
+    if (lease == null) {
+      return new Refused(missingLeaseFailure(draft, id));
+    }
+    Alive alive = renew(draft, lease);
+    return draft.level >= Level.THIRD
+        ? new Alive(id, alive.ttlMillis(), alive.expiresInMillis(), reports.of(lease))
+        : alive;
   }
 
   private static RenewalResult renewKey(Draft draft, Bytes key) {
@@ -216,7 +224,7 @@ final class LeaseCommands {
         : renew(draft, draft.leases.require(lease));
   }
 
-  static RenewalResult renew(Draft draft, Lease lease) {
+  static Alive renew(Draft draft, Lease lease) {
     WorkerCommands.recordTime(draft, lease);
     Lease renewed = lease.renewed(draft.now);
     draft.leases = draft.leases.with(renewed);

@@ -3,10 +3,12 @@ package io.lockstep.kv.apply;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource.ExistingLease;
 import io.lockstep.kv.command.LeaseSource.OwnLease;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.LockRequest;
+import io.lockstep.kv.command.LostGrant;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.Lease;
@@ -83,8 +85,11 @@ final class LockGrants {
     List<LockName> names = draft.tickets.locksOf(grant.ticket());
     for (LockName name : names) {
       Lock lock = draft.locks.require(name);
-      draft.leases =
-          draft.leases.withLockChanged(draft.leases.require(grant.lease()).withoutLock(name), name);
+      Lease lease = draft.leases.require(grant.lease()).withoutLock(name);
+      if (end.lost() && draft.level >= Level.THIRD) {
+        lease = lease.withLost(LostGrant.of(name, grant.token()));
+      }
+      draft.leases = draft.leases.withLockChanged(lease, name);
       removeGrant(draft, lock, lock.grants().require(grant.ticket()), end, reason);
     }
     return names;
@@ -383,7 +388,7 @@ final class LockGrants {
             LeaseId id = new LeaseId(ticket.index(), ticket.nonce());
             Lease started = draft.leases.get(id);
             yield started == null
-                ? Lease.start(id, ttlMillis, LeaseKind.OF_LOCK, draft.now)
+                ? draft.newLease(id, ttlMillis, LeaseKind.OF_LOCK, List.of())
                 : started;
           }
         };

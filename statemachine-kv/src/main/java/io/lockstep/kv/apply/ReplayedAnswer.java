@@ -11,6 +11,7 @@ import io.lockstep.kv.command.Failure.TicketNotFound;
 import io.lockstep.kv.command.FirstOutcome;
 import io.lockstep.kv.command.GrantReference.ByLease;
 import io.lockstep.kv.command.GrantReference.ByToken;
+import io.lockstep.kv.command.GrantReport;
 import io.lockstep.kv.command.HolderInfo;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
@@ -39,10 +40,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Answers a retry from the stored answer to the first attempt. Remaining times and queue positions
- * are recomputed, so that a client never counts on time that has already passed. The revision and
- * all other fields come from the first answer. If the type of the result has changed, for example
- * because a lease has ended, the revision is the current one.
+ * Answers a retry from the stored answer to the first attempt. Remaining times, queue positions and
+ * the grants of a renewed lease are recomputed, so that a client never counts on time that has
+ * already passed. The revision and all other fields come from the first answer. If the type of the
+ * result has changed, for example because a lease has ended, the revision is the current one.
  */
 public final class ReplayedAnswer {
   private ReplayedAnswer() {}
@@ -190,15 +191,20 @@ public final class ReplayedAnswer {
   }
 
   private static Result renewed(State state, Renewed renewed) {
+    GrantReports reports = new GrantReports(state.latchesAndPeriods());
     List<RenewalResult> results = new ArrayList<>(renewed.results().size());
     for (RenewalResult result : renewed.results()) {
       results.add(
           switch (result) {
-            case Alive(LeaseId id, long ttlMillis, long expiresIn) -> {
+            case Alive(LeaseId id, long ttlMillis, long _, GrantReport first) -> {
               Lease lease = state.leases().get(id);
               yield lease == null
                   ? new Refused(missingLeaseFailure(state, id))
-                  : new Alive(id, ttlMillis, expiresIn(state, lease));
+                  : new Alive(
+                      id,
+                      ttlMillis,
+                      expiresIn(state, lease),
+                      first == null ? null : reports.of(lease));
             }
             case Held(LockGranted granted) -> held(state, granted);
             case Polled(Result.Success status) -> polled(state, status);

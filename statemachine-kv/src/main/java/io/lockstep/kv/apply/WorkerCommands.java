@@ -21,6 +21,7 @@ import io.lockstep.kv.primitive.WorkerTable;
 import io.lockstep.kv.primitive.WorkerTable.Held;
 import io.lockstep.kv.watch.Event.LeaseEnd;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.List;
 
 /**
  * Commands for worker ids. A lease gets the smallest free number of a pool, and holds the number
@@ -55,7 +56,7 @@ final class WorkerCommands {
 
   private static Result grant(Draft draft, LeaseWorkerId request, WorkerPool pool, int number) {
     LeaseId id = new LeaseId(draft.index, request.nonce());
-    Lease lease = Lease.start(id, request.ttlMillis(), LeaseKind.PLAIN, draft.now);
+    Lease lease = draft.newLease(id, request.ttlMillis(), LeaseKind.PLAIN, List.of());
     draft.leases = draft.leases.with(lease);
     Slot before = pool.slot(number);
     long wall = Math.max(request.wallMillis(), draft.wallMillis);

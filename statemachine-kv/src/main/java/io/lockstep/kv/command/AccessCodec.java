@@ -174,7 +174,7 @@ public final class AccessCodec {
     throw new Malformed("unknown mode of permissions " + code);
   }
 
-  private static ObjectKind readKind(ByteReader in) {
+  static ObjectKind readKind(ByteReader in) {
     int code = in.u8();
     for (ObjectKind kind : ObjectKind.values()) {
       if (kind.code() == code) {

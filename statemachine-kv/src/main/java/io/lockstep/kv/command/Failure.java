@@ -150,6 +150,9 @@ public sealed interface Failure extends Result {
   /** The idempotency key was used for another request. */
   record RequestMismatch() implements Failure {}
 
+  /** A later request of the same session has replaced the answer to this request. */
+  record RequestSuperseded() implements Failure {}
+
   /** The value is longer than {@code limit} bytes. */
   record ValueTooLarge(long limit) implements Failure {}
 

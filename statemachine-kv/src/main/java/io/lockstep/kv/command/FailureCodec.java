@@ -33,6 +33,7 @@ import io.lockstep.kv.command.Failure.PermitsDiffer;
 import io.lockstep.kv.command.Failure.QueueFull;
 import io.lockstep.kv.command.Failure.QuotaExceeded;
 import io.lockstep.kv.command.Failure.RequestMismatch;
+import io.lockstep.kv.command.Failure.RequestSuperseded;
 import io.lockstep.kv.command.Failure.ReservedName;
 import io.lockstep.kv.command.Failure.RevisionUnreadable;
 import io.lockstep.kv.command.Failure.SemaphoreLimitDiffers;
@@ -74,6 +75,7 @@ final class FailureCodec {
       case QueueFull(long limit) -> out.u8(46).varint(limit);
       case AnswersFull(long limit) -> out.u8(47).varint(limit);
       case RequestMismatch() -> out.u8(48);
+      case RequestSuperseded() -> out.u8(63);
       case ValueTooLarge(long limit) -> out.u8(49).varint(limit);
       case KeyLengthInvalid(long limit) -> out.u8(50).varint(limit);
       case MalformedCommand(String text) -> out.u8(51).text(text);
@@ -156,6 +158,7 @@ final class FailureCodec {
       case 46 -> new QueueFull(in.varint());
       case 47 -> new AnswersFull(in.varint());
       case 48 -> new RequestMismatch();
+      case 63 -> new RequestSuperseded();
       case 49 -> new ValueTooLarge(in.varint());
       case 50 -> new KeyLengthInvalid(in.varint());
       case 51 -> new MalformedCommand(FieldCodec.text(in));

@@ -1,9 +1,21 @@
 package io.lockstep.kv.command;
 
+import org.jspecify.annotations.Nullable;
+
 /** The result of one {@link Renewal}. */
 public sealed interface RenewalResult {
-  /** The lease was renewed. */
-  record Alive(LeaseId lease, long ttlMillis, long expiresInMillis) implements RenewalResult {}
+  /**
+   * The lease was renewed.
+   *
+   * @param grants null below {@link Level#THIRD}, and for a renewal through a key
+   */
+  record Alive(LeaseId lease, long ttlMillis, long expiresInMillis, @Nullable GrantReport grants)
+      implements RenewalResult {
+    /** A result without a report of the grants. */
+    public Alive(LeaseId lease, long ttlMillis, long expiresInMillis) {
+      this(lease, ttlMillis, expiresInMillis, null);
+    }
+  }
 
   /** The lease of this grant was renewed. */
   record Held(Result.LockGranted grant) implements RenewalResult {}

@@ -227,9 +227,12 @@ public final class ResultCodec {
     out.varint(results.size());
     for (RenewalResult result : results) {
       switch (result) {
-        case Alive(LeaseId lease, long ttl, long expiresIn) -> {
-          FieldCodec.write(out.u8(0), lease);
+        case Alive(LeaseId lease, long ttl, long expiresIn, GrantReport grants) -> {
+          FieldCodec.write(out.u8(grants == null ? 0 : 4), lease);
           out.varint(ttl).varint(expiresIn);
+          if (grants != null) {
+            grants.lost().writeTo(out.varint(grants.held()));
+          }
         }
         case Refused(Failure failure) -> FailureCodec.write(out.u8(1), failure);
         case Polled(Success state) -> writeSuccess(out.u8(2), state);
@@ -249,6 +252,12 @@ public final class ResultCodec {
             case 1 -> new Refused(FailureCodec.read(in.u8(), in));
             case 2 -> readPolled(in);
             case 3 -> readHeld(in);
+            case 4 ->
+                new Alive(
+                    FieldCodec.leaseId(in),
+                    in.varint(),
+                    in.varint(),
+                    new GrantReport(in.varint(), LostGrants.read(in)));
             default -> throw new Malformed("unknown renewal result " + tag);
           });
     }

@@ -5,6 +5,8 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.LockRequest;
+import io.lockstep.kv.command.LostGrant;
+import io.lockstep.kv.command.LostGrants;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.OrderedMap;
@@ -23,6 +25,7 @@ import java.util.List;
  *     the grants, so the state digest and snapshots do not contain it
  * @param waitingFor the locks, elections and semaphores that the lease waits for, each with the
  *     ticket of the waiter
+ * @param lost the grants that the lease has lost
  */
 public record Lease(
     LeaseId id,
@@ -33,7 +36,8 @@ public record Lease(
     OrderedMap<Bytes, Boolean> keys,
     OrderedMap<LockName, TicketId> locks,
     OrderedMap<LockName, SharedGrant> shared,
-    OrderedMap<LockName, TicketId> waitingFor) {
+    OrderedMap<LockName, TicketId> waitingFor,
+    LostGrants lost) {
   /** How many bytes a lease counts against the quota. */
   public static final long WEIGHT_BYTES = 400;
 
@@ -49,7 +53,12 @@ public record Lease(
 
   /** A lease whose TTL starts at {@code clusterTimeMillis}. */
   public static Lease start(
-      LeaseId id, long ttlMillis, LeaseKind kind, List<Label> labels, long clusterTimeMillis) {
+      LeaseId id,
+      long ttlMillis,
+      LeaseKind kind,
+      List<Label> labels,
+      LostGrants lost,
+      long clusterTimeMillis) {
     return new Lease(
         id,
         ttlMillis,
@@ -59,12 +68,8 @@ public record Lease(
         NO_KEYS,
         NO_LOCKS,
         NO_SHARED_LOCKS,
-        NO_LOCKS);
-  }
-
-  /** A lease without labels whose TTL starts at {@code clusterTimeMillis}. */
-  public static Lease start(LeaseId id, long ttlMillis, LeaseKind kind, long clusterTimeMillis) {
-    return start(id, ttlMillis, kind, List.of(), clusterTimeMillis);
+        NO_LOCKS,
+        lost);
   }
 
   public Lease {
@@ -123,6 +128,21 @@ public record Lease(
     return with(deadlineMillis, keys, locks.remove(name), shared.remove(name), waitingFor);
   }
 
+  /** Returns this lease with {@code grant} appended to its lost grants. */
+  public Lease withLost(LostGrant grant) {
+    return new Lease(
+        id,
+        ttlMillis,
+        deadlineMillis,
+        kind,
+        labels,
+        keys,
+        locks,
+        shared,
+        waitingFor,
+        lost.with(grant));
+  }
+
   /** Returns this lease after it has joined the queue of a lock. */
   public Lease withWaiter(LockName name, TicketId ticket) {
     return with(deadlineMillis, keys, locks, shared, waitingFor.put(name, ticket));
@@ -136,6 +156,7 @@ public record Lease(
   long weightBytes() {
     return WEIGHT_BYTES
         + weightOf(labels)
+        + lost.weightBytes()
         + ATTACHED_WEIGHT_BYTES * keys.size()
         + ATTACHED_WEIGHT_BYTES * locks.size()
         + ATTACHED_WEIGHT_BYTES * waitingFor.size();
@@ -169,6 +190,12 @@ public record Lease(
     for (Label label : labels) {
       digest.add(label.name()).add(label.value());
     }
+    if (!lost.equals(LostGrants.UNKNOWN)) {
+      digest.add(lost.incomplete());
+      for (LostGrant grant : lost.grants()) {
+        digest.add(grant.kind().text()).add(grant.name()).add(grant.token());
+      }
+    }
     return digest.value();
   }
 
@@ -191,6 +218,7 @@ public record Lease(
         newKeys,
         newLocks,
         newShared,
-        newWaitingFor);
+        newWaitingFor,
+        lost);
   }
 }

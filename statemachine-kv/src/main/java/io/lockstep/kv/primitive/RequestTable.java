@@ -1,9 +1,9 @@
 package io.lockstep.kv.primitive;
 
+import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.raft.bytes.Bytes;
-import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,25 +18,10 @@ public final class RequestTable {
           OrderedMap.natural((index, name) -> 0),
           0);
 
-  /** An idempotency key without its fingerprint. */
-  private record Name(String scope, Bytes text) implements Comparable<Name> {
-    private static final Comparator<Name> ORDER =
-        Comparator.comparing(Name::text).thenComparing(Name::scope);
-
-    static Name of(StoredAnswer answer) {
-      return new Name(answer.key().scope(), answer.key().text());
-    }
-
-    @Override
-    public int compareTo(Name other) {
-      return ORDER.compare(this, other);
-    }
-  }
-
   /** Walks all answers, the oldest first. Owned by one thread. */
   public static final class Cursor {
     private final RequestTable table;
-    private final MapCursor<Long, Name> names;
+    private final MapCursor<Long, AnswerName> names;
 
     private Cursor(RequestTable table) {
       this.table = table;
@@ -45,17 +30,19 @@ public final class RequestTable {
 
     /** The next answer; null at the end. */
     public @Nullable StoredAnswer next() {
-      Name name = names.nextValue();
+      AnswerName name = names.nextValue();
       return name == null ? null : table.answers.require(name);
     }
   }
 
-  private final OrderedMap<Name, StoredAnswer> answers;
-  private final OrderedMap<Long, Name> byIndex;
+  private final OrderedMap<AnswerName, StoredAnswer> answers;
+  private final OrderedMap<Long, AnswerName> byIndex;
   private final long weightBytes;
 
   private RequestTable(
-      OrderedMap<Name, StoredAnswer> answers, OrderedMap<Long, Name> byIndex, long weightBytes) {
+      OrderedMap<AnswerName, StoredAnswer> answers,
+      OrderedMap<Long, AnswerName> byIndex,
+      long weightBytes) {
     this.answers = answers;
     this.byIndex = byIndex;
     this.weightBytes = weightBytes;
@@ -74,12 +61,22 @@ public final class RequestTable {
   }
 
   public @Nullable StoredAnswer get(String scope, Bytes text) {
-    return answers.get(new Name(scope, text));
+    return answers.get(AnswerName.of(scope, text));
+  }
+
+  /**
+   * The answer with the highest number in the session of {@code key}. Null if the key names no
+   * session, or if no answer of that session is stored.
+   */
+  public @Nullable StoredAnswer latestOfSession(RequestKey key) {
+    AnswerName name = AnswerName.of(key.scope(), key.text());
+    var latest = name.hasSession() ? answers.cursor(name.startOfSession()).next() : null;
+    return latest != null && latest.key().isInSessionOf(name) ? latest.value() : null;
   }
 
   /** The answer to the request in the log entry at {@code index}; null if none is stored. */
   public @Nullable StoredAnswer at(long index) {
-    Name name = byIndex.get(index);
+    AnswerName name = byIndex.get(index);
     return name == null ? null : answers.require(name);
   }
 
@@ -95,7 +92,7 @@ public final class RequestTable {
 
   /** Adds an answer, or replaces the one with the same key. */
   public RequestTable with(StoredAnswer answer) {
-    Name name = Name.of(answer);
+    AnswerName name = nameOf(answer);
     StoredAnswer before = answers.get(name);
     RequestTable others = before == null ? this : without(before);
     return new RequestTable(
@@ -106,8 +103,12 @@ public final class RequestTable {
 
   public RequestTable without(StoredAnswer answer) {
     return new RequestTable(
-        answers.remove(Name.of(answer)),
+        answers.remove(nameOf(answer)),
         byIndex.remove(answer.index()),
         weightBytes - answer.weightBytes());
+  }
+
+  private static AnswerName nameOf(StoredAnswer answer) {
+    return AnswerName.of(answer.key().scope(), answer.key().text());
   }
 }

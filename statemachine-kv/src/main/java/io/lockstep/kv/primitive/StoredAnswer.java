@@ -75,6 +75,12 @@ public record StoredAnswer(
     return new StoredAnswer(key, index, revision, clusterTimeMillis, result, lengthOf(result));
   }
 
+  /** Whether this answer has a higher number than {@code other}, a key of the same session. */
+  public boolean supersedes(RequestKey other) {
+    return AnswerName.of(key.scope(), key.text()).number()
+        > AnswerName.of(other.scope(), other.text()).number();
+  }
+
   long weightBytes() {
     return WEIGHT_BYTES
         + resultBytes

@@ -4,6 +4,7 @@ import io.lockstep.kv.command.Label;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.LostGrants;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
@@ -34,9 +35,10 @@ final class LeaseTableBuilder {
     private final OrderedMapBuilder<LockName, TicketId> locks;
     private final OrderedMapBuilder<LockName, SharedGrant> shared;
     private final OrderedMapBuilder<LockName, TicketId> waitingFor;
+    private LostGrants lost = LostGrants.UNKNOWN;
 
     Holdings(LeaseId id, long ttlMillis, long deadlineMillis, LeaseKind kind, List<Label> labels) {
-      empty = Lease.start(id, ttlMillis, kind, labels, deadlineMillis - ttlMillis);
+      empty = Lease.start(id, ttlMillis, kind, labels, lost, deadlineMillis - ttlMillis);
       keys = empty.keys().builder();
       locks = empty.locks().builder();
       shared = empty.shared().builder();
@@ -53,7 +55,8 @@ final class LeaseTableBuilder {
           keys.build(),
           locks.build(),
           shared.build(),
-          waitingFor.build());
+          waitingFor.build(),
+          lost);
     }
   }
 
@@ -62,6 +65,15 @@ final class LeaseTableBuilder {
       throw new Malformed("the leases are not in the order of their ids");
     }
     live.put(id, new Holdings(id, ttlMillis, deadlineMillis, kind, labels));
+  }
+
+  /** The ids of the live leases, in ascending order. */
+  Iterable<LeaseId> ids() {
+    return live.keySet();
+  }
+
+  void setLost(LeaseId lease, LostGrants lost) {
+    holdings(lease).lost = lost;
   }
 
   void addEnd(Ended end) {

@@ -5,6 +5,10 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.KeyMeta;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.LostGrant;
+import io.lockstep.kv.command.LostGrants;
+import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.Lease;
@@ -46,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  *       lease that was made for a grant ends too, unless keys are attached to it.
  *   <li>Every other lease gets its full TTL again, counted from the cluster time of the state.
  *       Cluster time advances only while the new cluster has a leader. The lease keeps its keys,
- *       worker ids and claims of once-per-period work.
+ *       worker ids and claims of once-per-period work. Its renewals report the grants that it has
+ *       lost.
  *   <li>Free worker ids that were leased before are put in quarantine, because the old cluster may
  *       have leased them since. Worker ids that were never leased are free at once, although the
  *       old cluster may have leased them since (see docs/limits.md).
@@ -203,7 +208,8 @@ public final class NewEpoch {
    */
   private Lease restarted(Lease lease) {
     LeaseKind kind = lease.isForOneGrant() ? LeaseKind.PLAIN : lease.kind();
-    Lease empty = Lease.start(lease.id(), lease.ttlMillis(), kind, lease.labels(), now);
+    Lease empty =
+        Lease.start(lease.id(), lease.ttlMillis(), kind, lease.labels(), lostGrants(lease), now);
     return new Lease(
         empty.id(),
         empty.ttlMillis(),
@@ -213,7 +219,28 @@ public final class NewEpoch {
         lease.keys(),
         empty.locks(),
         empty.shared(),
-        empty.waitingFor());
+        empty.waitingFor(),
+        empty.lost());
+  }
+
+  /** The lost grants of a lease, including those that the new epoch ends. */
+  private LostGrants lostGrants(Lease lease) {
+    LostGrants lost = lease.lost();
+    if (before.level() < Level.THIRD) {
+      return lost;
+    }
+    var locks = lease.locks().cursor();
+    for (var held = locks.next(); held != null; held = locks.next()) {
+      Grant grant = before.locks().require(held.key()).grants().require(held.value());
+      lost = lost.with(LostGrant.of(held.key(), grant.token()));
+    }
+    LatchOnceTable.Work work = before.latchesAndPeriods().workOf(lease.id());
+    if (work == null) {
+      return lost;
+    }
+    long token =
+        before.latchesAndPeriods().once(work.name()).running().require(work.period()).token();
+    return token > committed ? lost.with(new LostGrant(ObjectKind.ONCE, work.name(), token)) : lost;
   }
 
   private LockTable locks() {

@@ -113,7 +113,14 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               1,
               Level.SECOND,
               (state, out) -> AccessStateCodec.write(out, state.access()),
-              (in, state) -> state.access = AccessStateCodec.read(in)));
+              (in, state) -> state.access = AccessStateCodec.read(in)),
+          new Section(
+              13,
+              "lost grants",
+              1,
+              Level.THIRD,
+              LostGrantsSection::write,
+              LostGrantsSection::read));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {

@@ -124,6 +124,17 @@ class ResultCodecTest {
           new Failure.TooManyAccessNames(100),
           new Failure.LevelTooLow(2),
           new LeaseGranted(LEASE, 5_000, 4_000),
+          new Renewed(
+              List.of(
+                  new Alive(LEASE, 5, 4, new GrantReport(2, LostGrants.NONE)),
+                  new Alive(
+                      LEASE,
+                      5,
+                      4,
+                      new GrantReport(
+                          0,
+                          LostGrants.UNKNOWN.with(
+                              new LostGrant(ObjectKind.ONCE, Bytes.utf8("o"), 9)))))),
           new Renewed(List.of(new Alive(LEASE, 5, 4), new Refused(new LeaseEnded(LEASE, 3)))),
           new Renewed(
               List.of(
@@ -226,6 +237,7 @@ class ResultCodecTest {
           new QueueFull(10_000),
           new AnswersFull(200_000),
           new RequestMismatch(),
+          new Failure.RequestSuperseded(),
           new ValueTooLarge(1),
           new KeyLengthInvalid(1_024),
           new LeaseExists(new LeaseId(0, -7)),

@@ -38,13 +38,21 @@ import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Contract (Idempotent requests): the stored results. */
 public final class ModelAnswers {
+  private static final Pattern SESSION_KEY =
+      Pattern.compile("lockstep-session:(.+):(0|[1-9][0-9]{0,17})", Pattern.DOTALL);
+
   /** The result of a request's first attempt, with its idempotency key. */
   public record Answer(
       RequestKey key, long index, long revision, long time, Result result, int bytes) {}
@@ -69,13 +77,45 @@ public final class ModelAnswers {
           ? replay(known, model.index)
           : newResult(new RequestMismatch());
     }
+    Answer latest = model.level < 3 ? null : latestOfSession(key);
+    if (latest != null && numberOf(latest.key()) > numberOf(key)) {
+      return newResult(new Failure.RequestSuperseded());
+    }
+    all.remove(latest);
     if (!makeRoom(request.command())) {
+      if (latest != null) {
+        all.add(latest);
+        all.sort(Comparator.comparingLong(Answer::index));
+      }
       return newResult(new AnswersFull(Math.min(all.size(), model.limits.storedAnswersMax())));
     }
     Result result = model.execute(request);
     Result stored = toStore(result);
     all.add(new Answer(key, model.index, model.revision(), model.now, stored, length(stored)));
     return newResult(result);
+  }
+
+  private @Nullable Answer latestOfSession(RequestKey key) {
+    String session = sessionOf(key);
+    return all.stream()
+        .filter(answer -> session != null && answer.key().scope().equals(key.scope()))
+        .filter(answer -> Objects.equals(session, sessionOf(answer.key())))
+        .max(Comparator.comparingLong(answer -> numberOf(answer.key())))
+        .orElse(null);
+  }
+
+  private static @Nullable String sessionOf(RequestKey key) {
+    Matcher matcher = SESSION_KEY.matcher(textOf(key));
+    return matcher.matches() ? matcher.group(1) : null;
+  }
+
+  private static long numberOf(RequestKey key) {
+    String text = textOf(key);
+    return Long.parseLong(text.substring(text.lastIndexOf(':') + 1));
+  }
+
+  private static String textOf(RequestKey key) {
+    return new String(key.text().toArray(), StandardCharsets.ISO_8859_1);
   }
 
   /**
@@ -342,7 +382,11 @@ public final class ModelAnswers {
       case Alive alive ->
           model.leases.get(alive.lease()) == null
               ? new Refused(model.leases.missingLeaseFailure(alive.lease()))
-              : new Alive(alive.lease(), alive.ttlMillis(), model.leases.expiresIn(alive.lease()));
+              : new Alive(
+                  alive.lease(),
+                  alive.ttlMillis(),
+                  model.leases.expiresIn(alive.lease()),
+                  alive.grants() == null ? null : model.leases.report(alive.lease()));
     };
   }
 

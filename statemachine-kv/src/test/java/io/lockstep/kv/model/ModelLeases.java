@@ -15,11 +15,14 @@ import io.lockstep.kv.command.Failure.TtlOutOfRange;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.GrantReference.ByLease;
 import io.lockstep.kv.command.GrantReference.ByToken;
+import io.lockstep.kv.command.GrantReport;
 import io.lockstep.kv.command.KeyCondition.Always;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Label;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.LostGrant;
+import io.lockstep.kv.command.LostGrants;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Renewal.OfGrant;
 import io.lockstep.kv.command.Renewal.OfKey;
@@ -66,13 +69,23 @@ public final class ModelLeases {
     public final List<Label> labels;
     public long deadline;
 
-    Lease(LeaseId id, long ttl, boolean madeForKey, List<Label> labels, long now) {
+    /** All grants that it has lost from level 3 on. */
+    final List<LostGrant> lost = new ArrayList<>();
+
+    final int firstLevel;
+
+    Lease(LeaseId id, long ttl, boolean madeForKey, List<Label> labels, KvModel model) {
       this.id = id;
       this.ttl = ttl;
 
       this.madeForKey = madeForKey;
       this.labels = labels;
-      deadline = now + ttl;
+      deadline = model.now + ttl;
+      firstLevel = model.level;
+    }
+
+    List<LostGrant> latestLost() {
+      return lost.subList(Math.max(0, lost.size() - 32), lost.size());
     }
   }
 
@@ -93,7 +106,7 @@ public final class ModelLeases {
       return growth;
     }
     LeaseId id = new LeaseId(model.index, grant.nonce());
-    running.put(id, new Lease(id, grant.ttlMillis(), false, grant.labels(), model.now));
+    running.put(id, new Lease(id, grant.ttlMillis(), false, grant.labels(), model));
     return new LeaseGranted(id, grant.ttlMillis(), grant.ttlMillis());
   }
 
@@ -114,7 +127,7 @@ public final class ModelLeases {
   }
 
   void start(LeaseId id, long ttl) {
-    running.put(id, new Lease(id, ttl, false, List.of(), model.now));
+    running.put(id, new Lease(id, ttl, false, List.of(), model));
   }
 
   /** Starts the lease of a lock. */
@@ -125,7 +138,7 @@ public final class ModelLeases {
 
   /** Starts the lease of a key with a TTL. */
   void startForKey(LeaseId id, long ttl) {
-    running.put(id, new Lease(id, ttl, true, List.of(), model.now));
+    running.put(id, new Lease(id, ttl, true, List.of(), model));
   }
 
   /** Ends a lease that was granted for a key, if nothing is attached to it. */
@@ -171,7 +184,7 @@ public final class ModelLeases {
           switch (renewal) {
             case OfLease of ->
                 running.containsKey(of.lease())
-                    ? renewRunning(of.lease())
+                    ? renewById(of.lease())
                     : new Refused(missingLeaseFailure(of.lease()));
             case OfGrant of -> renewGrant(of.lock(), of.grant());
             case OfKey of -> renewKey(of.key());
@@ -185,6 +198,28 @@ public final class ModelLeases {
           });
     }
     return new Renewed(results);
+  }
+
+  private RenewalResult renewById(LeaseId id) {
+    RenewalResult renewed = renewRunning(id);
+    long ttl = running.get(id).ttl;
+    return model.level < 3 ? renewed : new Alive(id, ttl, ttl, report(id));
+  }
+
+  /** The grants of a lease. No random run reaches the size limit for the reports of one result. */
+  GrantReport report(LeaseId id) {
+    Lease lease = running.get(id);
+    long held =
+        model.locks.locksHeldBy(id).size() + (model.latchesAndPeriods.isClaim(id) ? 1L : 0L);
+    boolean incomplete = lease.firstLevel < 3 || lease.lost.size() > 32;
+    return new GrantReport(held, new LostGrants(lease.latestLost(), incomplete));
+  }
+
+  /** Records the end of a grant on its lease, if the grant was lost and the lease is alive. */
+  void grantEnded(LockName name, ModelLocks.Grant grant, GrantEnd end) {
+    if (model.level >= 3 && end != GrantEnd.RELEASED && isRunning(grant.lease())) {
+      running.get(grant.lease()).lost.add(LostGrant.of(name, grant.token()));
+    }
   }
 
   private RenewalResult renewRunning(LeaseId id) {
@@ -371,6 +406,8 @@ public final class ModelLeases {
               + model.locks.locksHeldBy(id).size()
               + model.waiters.locksAwaitedBy(id).size();
       sum += 400 + 40 * attached + weight(running.get(id).labels);
+      sum +=
+          running.get(id).latestLost().stream().mapToLong(lost -> 64 + lost.name().length()).sum();
     }
     return sum;
   }

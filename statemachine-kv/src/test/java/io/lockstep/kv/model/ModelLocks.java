@@ -426,8 +426,8 @@ public final class ModelLocks {
   private void removeFromAllLocks(Grant ended, GrantEnd end, String reason) {
     for (LockName name : ended.waiter().acquire.names()) {
       Lock lock = byName.get(name);
-      Grant ofLock = lock.find(grant -> grant.waiter() == ended.waiter());
-      removeGrant(lock, ofLock, end, reason);
+      removeGrant(lock, lock.find(grant -> grant.waiter() == ended.waiter()), end, reason);
+      model.leases.grantEnded(name, ended, end);
     }
   }
 

@@ -97,11 +97,18 @@ public final class CommandGenerator {
     if (random.nextInt(100) >= profile.keyedPercent()) {
       return new Request("anonymous", null, command);
     }
-    Bytes text = Bytes.utf8("request-" + (requestCount % 1_009));
+    Bytes text = Bytes.utf8(keyText());
     RequestKey key = new RequestKey("scope-" + random.nextInt(2), text, fingerprint());
     Request request = new Request("somebody", key, command);
     keyedRequests.add(request);
     return request;
+  }
+
+  /** Every third key belongs to a session. The numbers of a session mostly rise. */
+  private String keyText() {
+    return requestCount % 3 == 0
+        ? "lockstep-session:" + requestCount % 4 + ":" + (requestCount + requestCount * 7 % 23)
+        : "request-" + (requestCount % 1_009);
   }
 
   /** Remembers the leases, tokens and other values in a result, for use in later requests. */

@@ -80,9 +80,10 @@ final class IdGenerator {
     if (claimed > 0 && random.nextInt(2) == 0) {
       return new FinishOnce(name, invalid ? random.nextInt(1_000) : claimed);
     }
-    Bytes period = Bytes.utf8("p" + random.nextInt(3));
+    // Most claims name the same period and last long, so that many find their period finished.
+    Bytes period = Bytes.utf8("p" + Math.max(0, random.nextInt(-5, 3)));
     long ttl =
-        random.nextInt(10) == 0 ? random.nextLong(100_000_000) : random.nextInt(1_000, 9_000);
+        random.nextInt(10) == 0 ? random.nextLong(100_000_000) : random.nextInt(1_000, 60_000);
     return new ClaimOnce(name, period, ttl, random.nextLong());
   }
 

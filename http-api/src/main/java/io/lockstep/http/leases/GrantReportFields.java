@@ -1,0 +1,40 @@
+package io.lockstep.http.leases;
+
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.kv.apply.Authorization;
+import io.lockstep.kv.command.GrantReport;
+import io.lockstep.kv.command.LostGrant;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.Verb;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the fields of a lease renewal that report the grants of the lease. */
+final class GrantReportFields {
+  private GrantReportFields() {}
+
+  /**
+   * Writes the fields into an open object. Omits the lost grants that the client may not read.
+   *
+   * @param report null if the cluster's level has no reports
+   * @param reader null if the client may read everything
+   */
+  static void write(JsonWriter json, @Nullable GrantReport report, @Nullable Authorization reader) {
+    if (report == null) {
+      return;
+    }
+    boolean incomplete = report.lost().incomplete();
+    json.field("grants_held", report.held()).name("lost").beginArray();
+    for (LostGrant grant : report.lost().grants()) {
+      if (reader == null || reader.allows(new Need.OnName(grant.kind(), Verb.READ, grant.name()))) {
+        json.begin().field("kind", grant.kind().text()).key("name", grant.name());
+        json.field("token", grant.token()).end();
+      } else {
+        incomplete = true;
+      }
+    }
+    json.endArray();
+    if (incomplete) {
+      json.field("lost_incomplete", true);
+    }
+  }
+}
