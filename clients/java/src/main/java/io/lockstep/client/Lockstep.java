@@ -53,6 +53,34 @@ public interface Lockstep extends AutoCloseable {
   /** Returns the operations on leases. */
   Leases leases();
 
+  /** Returns the keys, counters and transactions. */
+  KeyValues kv();
+
+  /** Describes a watch of a key, or with {@link Watch.Builder#prefix} of a prefix. */
+  Watch.Builder watch(Bytes key);
+
+  /** Describes a watch of a key, or with {@link Watch.Builder#prefix} of a prefix. */
+  default Watch.Builder watch(String key) {
+    return watch(Bytes.of(key));
+  }
+
+  /** Loads the keys with a prefix into a local copy that updates itself until you close it. */
+  PrefixCache cache(Bytes prefix) throws InterruptedException;
+
+  /** Loads the keys with a prefix into a local copy that updates itself until you close it. */
+  default PrefixCache cache(String prefix) throws InterruptedException {
+    return cache(Bytes.of(prefix));
+  }
+
+  /** Returns the latch of this name. */
+  Latch latch(String name);
+
+  /** Returns the sequences and the pools of worker ids. */
+  Ids ids();
+
+  /** Reads the state of the cluster from one node. */
+  ClusterStatus status();
+
   /**
    * Closes the connections and ends all waits. Close your grants and leases first: the client does
    * not release open ones, because their work may still run. It reports them as lost, and they

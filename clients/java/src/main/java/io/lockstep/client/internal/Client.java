@@ -1,11 +1,19 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.Bytes;
+import io.lockstep.client.ClusterStatus;
+import io.lockstep.client.Consistency;
 import io.lockstep.client.Election;
 import io.lockstep.client.Grant.Kind;
+import io.lockstep.client.Ids;
+import io.lockstep.client.KeyValues;
+import io.lockstep.client.Latch;
 import io.lockstep.client.LockBuilder;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.Once;
+import io.lockstep.client.PrefixCache;
 import io.lockstep.client.SemaphoreBuilder;
+import io.lockstep.client.Watch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -16,11 +24,13 @@ public final class Client implements Lockstep {
   private final Api api;
   private final LeaseClient leases;
   private final GrantClient grants;
+  private final WatchClient watches;
 
   /** Creates a client that has not connected yet. */
   public Client(Settings settings) {
     this.api = new Api(settings);
     this.leases = new LeaseClient(api);
+    this.watches = new WatchClient(api);
     this.grants = new GrantClient(api, leases);
   }
 
@@ -66,7 +76,38 @@ public final class Client implements Lockstep {
   }
 
   @Override
+  public KeyValues kv() {
+    return new KeyClient(api, Consistency.linearizable());
+  }
+
+  @Override
+  public Watch.Builder watch(Bytes key) {
+    return watches.watch(key);
+  }
+
+  @Override
+  public PrefixCache cache(Bytes prefix) throws InterruptedException {
+    return watches.cache(prefix);
+  }
+
+  @Override
+  public Latch latch(String name) {
+    return new NamedLatch(api, name);
+  }
+
+  @Override
+  public Ids ids() {
+    return new IdClient(api, leases);
+  }
+
+  @Override
+  public ClusterStatus status() {
+    return new StatusResponse(api.call(Request.get("/v1/cluster")).json());
+  }
+
+  @Override
   public void close() {
+    watches.close();
     grants.close();
     api.close();
     leases.close();

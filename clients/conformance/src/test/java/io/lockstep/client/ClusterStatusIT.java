@@ -1,0 +1,33 @@
+package io.lockstep.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.junit.LockstepExtension;
+import io.lockstep.junit.LockstepNode;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(LockstepExtension.class)
+@Timeout(120)
+class ClusterStatusIT {
+  @Test
+  void singleNodeReportsItselfAsLeader(Lockstep ls, LockstepNode node) {
+    long revision = ls.kv().put("status/key", "x");
+
+    ClusterStatus status = ls.status();
+    assertEquals(Optional.of(status.node()), status.leader());
+    assertTrue(status.revision() >= revision);
+    assertTrue(status.level() >= 3);
+    assertEquals(List.of(), status.warnings());
+    assertEquals(
+        List.of(status.node()), status.members().stream().map(ClusterStatus.Member::id).toList());
+    ClusterStatus.Member member = status.members().getFirst();
+    assertEquals("voter", member.role());
+    assertEquals(Optional.of(node.endpoint()), member.endpoint());
+    assertTrue(member.isConnected() && member.version().isPresent() && member.lag().isPresent());
+  }
+}

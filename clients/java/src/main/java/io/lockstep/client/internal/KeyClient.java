@@ -1,0 +1,205 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Bytes;
+import io.lockstep.client.Condition;
+import io.lockstep.client.Consistency;
+import io.lockstep.client.KeyValue;
+import io.lockstep.client.KeyValues;
+import io.lockstep.client.Page;
+import io.lockstep.client.PutOption;
+import io.lockstep.client.Transaction;
+import io.lockstep.client.TransactionResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Sends the requests for keys, counters and transactions. */
+final class KeyClient implements KeyValues {
+  private static final String KEYS = "/v1/kv/";
+  private static final String NOT_FOUND = "key-not-found";
+  private static final int PAGE_KEYS_MAX = 10_000;
+
+  private final Api api;
+  private final RequestOption consistency;
+
+  KeyClient(Api api, Consistency consistency) {
+    this.api = api;
+    this.consistency = RequestOption.of(consistency);
+  }
+
+  @Override
+  public KeyValues withConsistency(Consistency other) {
+    return new KeyClient(api, other);
+  }
+
+  @Override
+  public List<KeyValue> list(Bytes prefix) {
+    List<KeyValue> items = new ArrayList<>();
+    Optional<Page> page = Optional.of(page(prefix, PAGE_KEYS_MAX));
+    for (; page.isPresent(); page = page.get().next()) {
+      items.addAll(page.get().items());
+    }
+    return List.copyOf(items);
+  }
+
+  @Override
+  public CompletableFuture<List<KeyValue>> listAsync(Bytes prefix) {
+    KeyPage.Range range = new KeyPage.Range(api, prefix, PAGE_KEYS_MAX);
+    return collect(range.first(consistency), new ArrayList<>());
+  }
+
+  @Override
+  public Page page(Bytes prefix, int limit) {
+    return new KeyPage.Range(api, prefix, limit).first(consistency).call(api);
+  }
+
+  @Override
+  public Optional<KeyValue> get(Bytes key) {
+    return getOperation(key).call(api);
+  }
+
+  @Override
+  public CompletableFuture<Optional<KeyValue>> getAsync(Bytes key) {
+    return getOperation(key).callAsync(api);
+  }
+
+  @Override
+  public long put(Bytes key, Bytes value, PutOption... options) {
+    return putOperation(key, value, options).call(api);
+  }
+
+  @Override
+  public CompletableFuture<Long> putAsync(Bytes key, Bytes value, PutOption... options) {
+    return putOperation(key, value, options).callAsync(api);
+  }
+
+  @Override
+  public boolean delete(Bytes key, Condition... conditions) {
+    return deleteOperation(key, conditions).call(api);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> deleteAsync(Bytes key, Condition... conditions) {
+    return deleteOperation(key, conditions).callAsync(api);
+  }
+
+  @Override
+  public long deletePrefix(Bytes prefix, Condition... conditions) {
+    return deletePrefixOperation(prefix, conditions).call(api);
+  }
+
+  @Override
+  public CompletableFuture<Long> deletePrefixAsync(Bytes prefix, Condition... conditions) {
+    return deletePrefixOperation(prefix, conditions).callAsync(api);
+  }
+
+  @Override
+  public long add(String key, long delta, Condition... conditions) {
+    return addOperation(key, delta, conditions).call(api);
+  }
+
+  @Override
+  public CompletableFuture<Long> addAsync(String key, long delta, Condition... conditions) {
+    return addOperation(key, delta, conditions).callAsync(api);
+  }
+
+  @Override
+  public boolean touch(Bytes key) {
+    return touchOperation(key).call(api);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> touchAsync(Bytes key) {
+    return touchOperation(key).callAsync(api);
+  }
+
+  @Override
+  public TransactionResult txn(Transaction transaction, Condition... guards) {
+    return txnOperation(transaction, guards).call(api);
+  }
+
+  @Override
+  public CompletableFuture<TransactionResult> txnAsync(
+      Transaction transaction, Condition... guards) {
+    return txnOperation(transaction, guards).callAsync(api);
+  }
+
+  private CompletableFuture<List<KeyValue>> collect(Operation<KeyPage> read, List<KeyValue> items) {
+    return read.callAsync(api)
+        .thenCompose(
+            page -> {
+              items.addAll(page.items());
+              return page.following()
+                  .map(next -> collect(next, items))
+                  .orElseGet(() -> CompletableFuture.completedFuture(List.copyOf(items)));
+            });
+  }
+
+  private Operation<Optional<KeyValue>> getOperation(Bytes key) {
+    return new Operation<>(
+        consistency.addTo(KeyJson.request(Request::get, KEYS, key)),
+        NOT_FOUND,
+        response ->
+            isSuccess(response)
+                ? Optional.of(KeyJson.keyValue(response.json()))
+                : Optional.empty());
+  }
+
+  private static Operation<Long> putOperation(Bytes key, Bytes value, PutOption[] options) {
+    Request request = KeyJson.request(Request::put, KEYS, key).body(value.toArray());
+    return new Operation<>(
+        RequestOption.addAll(request, options), response -> response.json().number("revision"));
+  }
+
+  private static Operation<Boolean> deleteOperation(Bytes key, Condition[] conditions) {
+    Request request = KeyJson.request(Request::delete, KEYS, key);
+    return new Operation<>(
+        RequestOption.addAll(request, conditions), NOT_FOUND, KeyClient::isSuccess);
+  }
+
+  private static Operation<Long> deletePrefixOperation(Bytes prefix, Condition[] conditions) {
+    Request request = KeyJson.request(Request::delete, KEYS, prefix).query("prefix", true);
+    return new Operation<>(
+        RequestOption.addAll(request, conditions), response -> response.json().number("deleted"));
+  }
+
+  private static Operation<Long> addOperation(String key, long delta, Condition[] conditions) {
+    Request request =
+        Request.post("/v1/counters/" + Request.escape(key) + ":add")
+            .body(Json.object().put("delta", Long.toString(delta)));
+    return new Operation<>(
+        RequestOption.addAll(request, conditions),
+        response -> Long.parseLong(response.json().text("value")));
+  }
+
+  private static Operation<Boolean> touchOperation(Bytes key) {
+    // The replay of a stored response would not restart the time.
+    Request request =
+        KeyJson.request(Request::post, "/v1/touch/", key).retry(Request.Retry.REPEATABLE);
+    return new Operation<>(request, NOT_FOUND, KeyClient::isSuccess);
+  }
+
+  private static Operation<TransactionResult> txnOperation(
+      Transaction transaction, Condition[] guards) {
+    Json body =
+        Json.object()
+            .put("if", TransactionPart.toJson(transaction.comparisons()))
+            .put("then", TransactionPart.toJson(transaction.thenSteps()));
+    // Without "else" the status names the branch, also if the cluster stored only the outcome.
+    if (!transaction.otherwiseSteps().isEmpty()) {
+      body.put("else", TransactionPart.toJson(transaction.otherwiseSteps()));
+    }
+    return new Operation<>(
+        RequestOption.addAll(Request.post("/v1/txn").body(body), guards),
+        "conditions-false",
+        response ->
+            isSuccess(response)
+                ? TransactionResponse.of(transaction, response)
+                : TransactionResponse.comparisonsFailed(response));
+  }
+
+  private static boolean isSuccess(Response response) {
+    return response.status() < 300;
+  }
+}

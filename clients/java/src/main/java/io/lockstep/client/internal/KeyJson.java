@@ -1,0 +1,62 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Bytes;
+import io.lockstep.client.KeyValue;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Converts keys and values to and from their forms in the HTTP API. */
+public final class KeyJson {
+  private KeyJson() {}
+
+  /** Returns a request for a key below a route. A key that is not UTF-8 goes into the query. */
+  public static Request request(Function<String, Request> method, String route, Bytes key) {
+    return key.isText()
+        ? method.apply(route + Request.escape(key.text()))
+        : method.apply(route).query("key_b64", key.toArray());
+  }
+
+  /** Reads a key or name from a field, or from the field with the suffix {@code _b64}. */
+  public static Bytes name(Json json, String field) {
+    return json.has(field)
+        ? Bytes.of(json.text(field))
+        : Bytes.of(Base64.getUrlDecoder().decode(json.text(field + "_b64")));
+  }
+
+  /** Reads a key with its value. */
+  public static KeyValue keyValue(Json json) {
+    return keyValue(name(json, "key"), json);
+  }
+
+  static KeyValue keyValue(Bytes key, Json json) {
+    return new KeyValue(
+        key,
+        json.has("value")
+            ? Bytes.of(json.text("value"))
+            : Bytes.of(Base64.getDecoder().decode(json.text("value_base64"))),
+        json.text("content_type", "text/plain; charset=utf-8"),
+        json.number("create_revision"),
+        json.number("mod_revision"),
+        json.number("version"),
+        json.has("lease") ? Optional.of(json.text("lease")) : Optional.empty());
+  }
+
+  /** Reads the field {@code items}. */
+  static List<KeyValue> items(Json json) {
+    return json.list("items").stream().map(KeyJson::keyValue).toList();
+  }
+
+  /** Returns an object whose only field has a key or prefix. */
+  static Json withName(String field, Bytes name) {
+    return name.isText()
+        ? Json.object().put(field, name.text())
+        : Json.object().put(field + "_b64", name.toArray());
+  }
+
+  /** Adds a value. Base64 bounds its size, whereas JSON needs six bytes for a control character. */
+  static Json withValue(Json json, Bytes value) {
+    return json.put("value_base64", value.toArray());
+  }
+}

@@ -1,0 +1,258 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Bytes;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the frames of one watch across connections and nodes. One thread reads, and any thread may
+ * close the watch. The field {@code event} of a frame is one of these:
+ *
+ * <ul>
+ *   <li>{@code change} and {@code progress}, as the node sent them
+ *   <li>{@code state}, with the {@code items} of the whole state and its {@code revision}
+ *   <li>{@code reset}, with a {@code reason}; a {@code state} follows
+ * </ul>
+ */
+public final class ResumingWatch implements AutoCloseable {
+  /** A node that is in contact with the majority sends a frame at least every 5 s. */
+  static final Duration SILENCE_MAX = Duration.ofSeconds(7);
+
+  /** The position of a watch that starts at the present revision. */
+  private static final long NOW = -1;
+
+  /** The position of a watch that needs the whole state. */
+  private static final long INITIAL = -2;
+
+  /**
+   * The objects to watch, and the start.
+   *
+   * @param kind {@code key}, {@code lock} or another kind of the HTTP API
+   * @param from the first revision; 0 for the next one. {@code initial} has priority
+   */
+  public record Target(String kind, Bytes name, boolean prefix, boolean initial, long from) {}
+
+  private final Api api;
+  private final Target target;
+  private volatile @Nullable ResponseStream stream;
+  private volatile boolean closed;
+
+  /** The revision up to which the reader has every change, or NOW or INITIAL. */
+  private long position;
+
+  private @Nullable String cluster;
+  private @Nullable String epoch;
+  private @Nullable String resetReason;
+  private Json stateItems = Json.array();
+
+  private ResumingWatch(Api api, Target target) {
+    this.api = api;
+    this.target = target;
+    this.position = target.initial() ? INITIAL : target.from() == 0 ? NOW : target.from() - 1;
+  }
+
+  /** Opens a watch. Only this first connection fails if the cluster is unreachable. */
+  public static ResumingWatch open(Api api, Target target) throws InterruptedException {
+    ResumingWatch watch = new ResumingWatch(api, target);
+    watch.connect(false);
+    return watch;
+  }
+
+  /** Waits for the next frame. Throws a LockstepException if the watch cannot continue. */
+  public Json next() throws InterruptedException {
+    while (true) {
+      if (closed || api.isClosed()) {
+        close();
+        throw closedError();
+      }
+      if (resetReason != null) {
+        Json reset = Json.object().put("event", "reset").put("reason", resetReason);
+        resetReason = null;
+        return reset;
+      }
+      ResponseStream current = stream;
+      if (current == null) {
+        reconnect();
+        continue;
+      }
+      Json frame = read(current);
+      if (frame != null) {
+        return frame;
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    ResponseStream current = stream;
+    if (current != null) {
+      current.close();
+    }
+  }
+
+  static LockstepException closedError() {
+    return new LockstepException(
+        "closed", Outcome.NOT_APPLIED, "The watch or its client is closed. Open a new one.");
+  }
+
+  private void reconnect() throws InterruptedException {
+    try {
+      connect(true);
+    } catch (LockstepException e) {
+      boolean temporary = e.code().equals("unreachable") || e.status() >= 500 || e.status() == 429;
+      if (!temporary) {
+        throw e;
+      }
+      pauseBriefly();
+    }
+  }
+
+  private void connect(boolean demandCluster) throws InterruptedException {
+    ResponseStream opened;
+    try {
+      opened = api.open(request(demandCluster));
+    } catch (ProblemException e) {
+      if (e.status() == 410 && position >= 0) {
+        reset(e.code());
+      } else if (demandCluster && e.code().equals("unknown-parameter")) {
+        // During an upgrade, an older member does not know the parameters cluster and epoch.
+        connect(false);
+      } else {
+        throw e;
+      }
+      return;
+    }
+    stream = opened;
+    stateItems = Json.array();
+    if (position < 0 || cluster == null) {
+      cluster = opened.header("Lockstep-Cluster").orElse(null);
+      epoch = opened.header("Lockstep-Epoch").orElse(null);
+    }
+    if (position == NOW) {
+      position = Long.parseLong(opened.header("Lockstep-Revision").orElseThrow(this::notLockstep));
+    }
+  }
+
+  private Request request(boolean demandCluster) {
+    Request request =
+        KeyJson.request(Request::get, "/v1/watch/", target.name())
+            .header("Accept", "application/x-ndjson")
+            .query("kind", target.kind())
+            .query("prefix", target.prefix());
+    if (position == INITIAL) {
+      request.query("initial", true);
+    } else if (position != NOW) {
+      request.query("from", position + 1);
+      if (demandCluster) {
+        request.query("cluster", cluster).query("epoch", epoch);
+      }
+    }
+    return request;
+  }
+
+  /** Reads one line. Returns null if it is not for the reader, or if the connection has ended. */
+  private @Nullable Json read(ResponseStream current) throws InterruptedException {
+    byte[] line;
+    try {
+      line = current.readLine(SILENCE_MAX);
+    } catch (IOException e) {
+      line = null;
+    }
+    if (line == null) {
+      leaveNode(current);
+      pauseBriefly();
+      return null;
+    }
+    Json frame;
+    try {
+      frame = Json.parse(line);
+    } catch (IllegalArgumentException e) {
+      throw notLockstep();
+    }
+    return handle(current, frame);
+  }
+
+  private @Nullable Json handle(ResponseStream current, Json frame) throws InterruptedException {
+    switch (frame.text("event")) {
+      case "change", "progress" -> {
+        if (position != INITIAL) {
+          position = Math.max(position, frame.number("revision"));
+          return frame;
+        }
+      }
+      case "state" -> frame.list("items").forEach(stateItems::add);
+      case "synced" -> {
+        position = frame.number("revision");
+        Json state = Json.object().put("event", "state").put("revision", position);
+        state.put("items", stateItems);
+        stateItems = Json.array();
+        return state;
+      }
+      case "gap" -> {
+        disconnect(current);
+        reset("compacted");
+      }
+      case "diverged" -> {
+        leaveNode(current);
+        reset("diverged");
+      }
+      case "goodbye" -> {
+        leaveNode(current);
+        api.pause(Duration.ofMillis(frame.number("retry_ms", 0)));
+      }
+      case "denied" -> throw denied(frame);
+      default -> {
+        // A newer node may send frames that this client does not need.
+      }
+    }
+    return null;
+  }
+
+  /** Starts again with the whole state. A reader that already waits for it needs no notice. */
+  private void reset(String reason) {
+    if (position != INITIAL) {
+      resetReason = reason;
+      position = INITIAL;
+    }
+  }
+
+  private void leaveNode(ResponseStream current) {
+    disconnect(current);
+    if (!closed) {
+      api.failOver(current.endpoint());
+    }
+  }
+
+  private void disconnect(ResponseStream current) {
+    current.close();
+    stream = null;
+  }
+
+  /** Keeps the watch from spinning, and spreads the clients of a failed node over time. */
+  private void pauseBriefly() throws InterruptedException {
+    if (!closed) {
+      api.pause(Duration.ofMillis(ThreadLocalRandom.current().nextLong(50, 250)));
+    }
+  }
+
+  private static LockstepException denied(Json frame) {
+    String code = frame.text("code");
+    String message =
+        "The watch has ended: " + frame.text("detail", "the client has lost its access") + ".";
+    return new LockstepException(
+        code, Outcome.NOT_APPLIED, code.equals("forbidden") ? 403 : 401, message, null);
+  }
+
+  private LockstepException notLockstep() {
+    close();
+    return new LockstepException(
+        "bad-response",
+        Outcome.NOT_APPLIED,
+        "The response is not a watch. Check that the endpoint is a Lockstep node.");
+  }
+}

@@ -1,0 +1,75 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Bytes;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
+import io.lockstep.client.PrefixCache;
+import io.lockstep.client.Watch;
+import io.lockstep.client.internal.ResumingWatch.Target;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Opens the watches and caches of one client, and ends them with it. */
+final class WatchClient implements AutoCloseable {
+  private final Api api;
+  private final Set<WatchThread> running = ConcurrentHashMap.newKeySet();
+
+  WatchClient(Api api) {
+    this.api = api;
+  }
+
+  Watch.Builder watch(Bytes key) {
+    return new Builder(this, new Target("key", key, false, false, 0));
+  }
+
+  PrefixCache cache(Bytes prefix) throws InterruptedException {
+    ResumingWatch frames = ResumingWatch.open(api, new Target("key", prefix, true, true, 0));
+    WatchedPrefix cache = new WatchedPrefix(frames, running, api.settings().clock());
+    cache.load(api.settings().timeout());
+    return cache;
+  }
+
+  private Watch open(Target target) {
+    try {
+      return new QueuedWatch(ResumingWatch.open(api, target), running);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LockstepException(
+          "interrupted", Outcome.NOT_APPLIED, 0, "The call was interrupted.", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    running.forEach(WatchThread::stop);
+  }
+
+  private record Builder(WatchClient client, Target target) implements Watch.Builder {
+    @Override
+    public Watch.Builder prefix() {
+      return with(true, target.initial(), target.from());
+    }
+
+    @Override
+    public Watch.Builder initial() {
+      return with(target.prefix(), true, 0);
+    }
+
+    @Override
+    public Watch.Builder from(long revision) {
+      if (revision < 1) {
+        throw new IllegalArgumentException("A revision is at least 1, not " + revision + ".");
+      }
+      return with(target.prefix(), false, revision);
+    }
+
+    @Override
+    public Watch open() {
+      return client.open(target);
+    }
+
+    private Builder with(boolean prefix, boolean initial, long from) {
+      return new Builder(client, new Target(target.kind(), target.name(), prefix, initial, from));
+    }
+  }
+}
