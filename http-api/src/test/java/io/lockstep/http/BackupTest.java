@@ -70,6 +70,16 @@ class BackupTest {
   }
 
   @Test
+  void staleBackupHasTheStateOfTheNode() throws Exception {
+    try (HttpTestNode node = HttpTestNode.lone(OPTIONS)) {
+      node.client().put("/v1/kv/a", "x");
+      Response backup = node.client().get("/v1/backup?consistency=stale");
+      assertEquals("stale", backup.header("Lockstep-Consistency"));
+      assertEquals("x", read(backup.body()).keys().get(Bytes.utf8("a")).value().utf8());
+    }
+  }
+
+  @Test
   void truncatedOrAlteredBackupIsUnreadable() throws Exception {
     try (HttpTestNode node = HttpTestNode.lone(OPTIONS)) {
       node.client().put("/v1/kv/a", "x".repeat(5_000));

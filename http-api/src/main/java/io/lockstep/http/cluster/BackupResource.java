@@ -1,5 +1,6 @@
 package io.lockstep.http.cluster;
 
+import io.lockstep.http.request.Consistency;
 import io.lockstep.http.server.AcceptHeader;
 import io.lockstep.http.server.AllowedMethods;
 import io.lockstep.http.server.ClusterDirectory;
@@ -37,17 +38,19 @@ public final class BackupResource implements Resource {
     }
     AcceptHeader.only(exchange, BINARY);
     exchange.refuseBody();
+    Consistency consistency = Consistency.of(exchange.query());
     exchange.query().finish();
     if (exchange.method().equals("HEAD")) {
-      reads.current(
+      reads.read(
           exchange,
+          consistency,
           Need.on(ObjectKind.BACKUP, Verb.READ),
           (x, view) -> {
             BackupFormat format = prepare(x, view.revision());
             x.send(200, view.revision(), format.contentType(), null);
           });
     } else {
-      backups.serve(exchange, reads, revision -> prepare(exchange, revision));
+      backups.serve(exchange, reads, consistency, revision -> prepare(exchange, revision));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.lockstep.http.cluster;
 
+import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
@@ -43,16 +44,26 @@ public final class Backups {
   }
 
   /**
-   * Responds with the whole state. It includes every write that any node acknowledged before the
-   * request.
+   * Responds with the whole state, which is at least as new as {@code consistency} demands.
    *
    * @param formats returns the format for a backup of the given revision
    */
-  public void serve(Exchange exchange, Reads reads, LongFunction<BackupFormat> formats) {
-    reads.current(
+  public void serve(
+      Exchange exchange, Reads reads, Consistency consistency, LongFunction<BackupFormat> formats) {
+    reads.read(
         exchange,
+        consistency,
         Need.on(ObjectKind.BACKUP, Verb.READ),
         (x, view) -> {
+          if (view.appliedIndex() == 0) {
+            throw new ProblemException(
+                Problem.of(
+                        ProblemCode.NO_LEADER,
+                        "this node has no state yet, because it has reached no leader since"
+                            + " its start: use another node, or run 'lockstep recover' on its data"
+                            + " directory")
+                    .retryAfter(Problems.jittered()));
+          }
           if (open.incrementAndGet() > OPEN_MAX) {
             open.decrementAndGet();
             throw new ProblemException(

@@ -2,6 +2,7 @@ package io.lockstep.http.etcd;
 
 import io.lockstep.http.cluster.BackupFormat;
 import io.lockstep.http.cluster.Backups;
+import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.service.Coordinator;
@@ -96,7 +97,11 @@ final class MaintenanceCalls {
    * form a Lockstep backup for {@code lockstep restore}, not a bbolt file.
    */
   static void snapshot(EtcdCall call, Backups backups) {
-    backups.serve(call.exchange(), call.reads(), revision -> new SnapshotFormat(call, revision));
+    backups.serve(
+        call.exchange(),
+        call.reads(),
+        new Consistency.Linearizable(),
+        revision -> new SnapshotFormat(call, revision));
   }
 
   private record SnapshotFormat(EtcdCall call, long revision) implements BackupFormat {
