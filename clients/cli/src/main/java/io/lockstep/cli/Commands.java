@@ -1,5 +1,13 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.admin.AuthCommands;
+import io.lockstep.cli.admin.BackupCommands;
+import io.lockstep.cli.admin.MemberAddCommand;
+import io.lockstep.cli.admin.MemberCommands;
+import io.lockstep.cli.admin.RoleCommands;
+import io.lockstep.cli.admin.StatusCommand;
+import io.lockstep.cli.admin.TokenCommands;
+import io.lockstep.cli.admin.UserCommands;
 import io.lockstep.cli.common.BaseCommand;
 import io.lockstep.cli.common.Durations;
 import java.time.Duration;
@@ -21,9 +29,37 @@ final class Commands {
           // Keys and other objects
 
           // Administration
+          command("status", StatusCommand.class),
+          group("member", "Add, remove and promote members."),
+          command("member add", MemberAddCommand.class),
+          command("member remove", MemberCommands.Remove.class),
+          command("member promote", MemberCommands.Promote.class),
+          command("transfer", MemberCommands.Transfer.class),
+          command("upgrade", MemberCommands.Upgrade.class),
+          group("backup", "Save and check backups."),
+          command("backup save", BackupCommands.Save.class),
+          command("backup verify", BackupCommands.Verify.class),
+          group("user", "Manage users."),
+          command("user list", UserCommands.ListAll.class),
+          command("user get", UserCommands.Get.class),
+          command("user put", UserCommands.Put.class),
+          command("user delete", UserCommands.Delete.class),
+          group("role", "Manage roles and their permissions."),
+          command("role list", RoleCommands.ListAll.class),
+          command("role get", RoleCommands.Get.class),
+          command("role put", RoleCommands.Put.class),
+          command("role delete", RoleCommands.Delete.class),
+          group("token", "Manage the tokens of users."),
+          command("token create", TokenCommands.Create.class),
+          command("token list", TokenCommands.ListAll.class),
+          command("token revoke", TokenCommands.Revoke.class),
+          group("auth", "Show and set the mode of permissions."),
+          command("auth status", AuthCommands.Status.class),
+          command("auth mode", AuthCommands.SetMode.class),
 
           // The command line itself
-          command("completion", CompletionCommand.class));
+          command("completion", CompletionCommand.class),
+          command("manual", ManualCommand.class));
 
   private Commands() {}
 
@@ -60,7 +96,6 @@ final class Commands {
     return new Entry(name, type, "");
   }
 
-  @SuppressWarnings("UnusedMethod") // the table has no group yet
   private static Entry group(String name, String summary) {
     return new Entry(name, null, summary);
   }

@@ -4,7 +4,9 @@ import io.lockstep.cli.Commands.Entry;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Spelling;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -34,13 +36,19 @@ final class UsageErrors {
   static CommandException of(Entry command, ParameterException failure) {
     String name = "lockstep " + command.name();
     String seeHelp = "see '" + name + " --help'";
-    if (failure instanceof UnmatchedArgumentException e && !e.getUnmatched().isEmpty()) {
-      String word = e.getUnmatched().get(0);
+    // A mistyped option explains more than the required option that is then missing.
+    List<String> unmatched =
+        failure instanceof UnmatchedArgumentException e
+            ? e.getUnmatched()
+            : failure.getCommandLine().getUnmatchedArguments();
+    if (!unmatched.isEmpty()) {
+      String word = unmatched.get(0);
       if (word.startsWith("-")) {
         // The value after the equals sign may be a secret.
         String option = word.split("=", 2)[0];
         Optional<String> nearest =
-            Spelling.nearest(option, e.getCommandLine().getCommandSpec().optionsMap().keySet());
+            Spelling.nearest(
+                option, failure.getCommandLine().getCommandSpec().optionsMap().keySet());
         String remedy =
             nearest
                 .filter(found -> option.length() > 2)
@@ -54,7 +62,21 @@ final class UsageErrors {
               .orElse(seeHelp);
       return CommandException.usage(name + " does not expect '" + word + "': " + remedy);
     }
-    String cause = String.valueOf(failure.getMessage()).replaceFirst("^Error: ", "");
+    ArgSpec argument = failure.getArgSpec();
+    if (argument != null && argument.type().isEnum() && failure.getValue() != null) {
+      String values = String.join(" or ", argument.completionCandidates()).toLowerCase(Locale.ROOT);
+      return CommandException.usage(
+          "'"
+              + failure.getValue()
+              + "' is not a valid "
+              + argument.paramLabel()
+              + ": give "
+              + values);
+    }
+    String cause =
+        String.valueOf(failure.getMessage())
+            .replaceFirst("^Error: ", "")
+            .replaceFirst("is not (an int|a long)$", "is not an integer, or is too large");
     return CommandException.usage(
         Character.toLowerCase(cause.charAt(0)) + cause.substring(1) + "; " + seeHelp);
   }

@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.time.Duration;
 
 /** Waits for conditions. The bound is generous, so that a slow machine only takes longer. */
-final class Await {
+public final class Await {
   static final Duration BOUND = Duration.ofSeconds(60);
 
   /** A condition that may ask another process. */
-  interface Condition {
+  public interface Condition {
     boolean holds() throws IOException, InterruptedException;
   }
 
   private Await() {}
 
-  static void until(String expectation, Condition condition)
+  public static void until(String expectation, Condition condition)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (!condition.holds()) {

@@ -3,6 +3,7 @@ package io.lockstep.cli.common;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.internal.Api;
 import io.lockstep.client.internal.Client;
+import io.lockstep.client.internal.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
@@ -10,6 +11,7 @@ import picocli.CommandLine.Mixin;
 public abstract class ClusterCommand extends BaseCommand {
   @Mixin final CommonOptions common = new CommonOptions();
 
+  private @Nullable Settings settings;
   private @Nullable Client client;
 
   /** The client. The first call creates it, and the end of the command closes it. */
@@ -22,9 +24,17 @@ public abstract class ClusterCommand extends BaseCommand {
     return client().api();
   }
 
+  /** The settings from the options, the environment and the file. */
+  protected final Settings settings() {
+    if (settings == null) {
+      settings = common.settings(invocation());
+    }
+    return settings;
+  }
+
   private Client client() {
     if (client == null) {
-      client = new Client(common.settings(invocation()));
+      client = new Client(settings());
     }
     return client;
   }

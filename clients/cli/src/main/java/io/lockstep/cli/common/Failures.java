@@ -51,7 +51,6 @@ public final class Failures {
 
   private static String remedy(String code) {
     return switch (code) {
-      case "unreachable" -> "Set the endpoints with --endpoints or LOCKSTEP_ENDPOINTS";
       case "unauthenticated" -> "Give a token with --auth-token-file or LOCKSTEP_AUTH_TOKEN";
       case "certificate-required" -> "Give the folder of 'lockstep certs user' with --certs";
       case "https-required" -> "Begin the endpoints with https://";

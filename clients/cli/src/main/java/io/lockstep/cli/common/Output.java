@@ -63,6 +63,15 @@ public final class Output {
     }
   }
 
+  /** Writes the result of a command: as JSON if the user has asked for it, else as a table. */
+  public void result(Json value, Table table) {
+    if (json) {
+      json(value);
+    } else {
+      print(table);
+    }
+  }
+
   /** Writes exact bytes. The caller must not send a user's bytes to a terminal. */
   public void bytes(byte[] bytes) {
     try {

@@ -1,0 +1,88 @@
+package io.lockstep.cli.admin;
+
+import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Failures;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.Request;
+import io.lockstep.client.internal.Request.Retry;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** A command that can reach a node at its endpoint or at its socket for administrators. */
+abstract class AdminCommand extends ClusterCommand {
+  @Option(
+      names = "--socket",
+      paramLabel = "FILE",
+      order = 900,
+      description =
+          "The admin.sock in a node's data directory. It replaces the endpoints"
+              + " and needs no credentials.")
+  @Nullable Path socket;
+
+  final Json get(String target) {
+    return send("GET", target, null, Request.get(target));
+  }
+
+  /** A PUT replaces its object, so the client may repeat it. */
+  final Json put(String target, Json body) {
+    return send("PUT", target, body, Request.put(target).retry(Retry.REPEATABLE));
+  }
+
+  /** The operations for administrators have no idempotency key, so the caller gives the rule. */
+  final Json post(String target, @Nullable Json body, Retry retry) {
+    return send("POST", target, body, Request.post(target).retry(retry));
+  }
+
+  /** A repeated DELETE would report its own success as an unknown name. */
+  final Json delete(String target) {
+    return send("DELETE", target, null, Request.delete(target).retry(Retry.AT_MOST_ONCE));
+  }
+
+  private Json send(String method, String target, @Nullable Json body, Request request) {
+    if (socket != null) {
+      return new AdminSocket(socket, settings().timeout()).send(method, target, body);
+    }
+    try {
+      return api().call(body == null ? request : request.body(body)).json();
+    } catch (LockstepException e) {
+      if (!e.code().equals("unauthenticated")) {
+        throw e;
+      }
+      throw new CommandException(
+          ExitStatus.NO_PERMISSION,
+          Failures.of(e).getMessage()
+              + ". On the host of a node, --socket DATA/admin.sock needs no token");
+    }
+  }
+
+  /** The path of one object of a collection. */
+  static String path(String collection, String name) {
+    return collection + "/" + Request.escape(required(name));
+  }
+
+  static String required(String name) {
+    if (name.isBlank()) {
+      throw CommandException.usage("an argument is empty: give a name or an id");
+    }
+    return name;
+  }
+
+  /** The items of an array field, separated by commas. */
+  static String joined(Json object, String field) {
+    return String.join(",", object.list(field).stream().map(Json::asText).toList());
+  }
+
+  /** The items of a list that is separated by commas. */
+  static List<String> split(String list) {
+    return Arrays.stream(list.split(",", -1))
+        .map(String::strip)
+        .filter(item -> !item.isEmpty())
+        .toList();
+  }
+}

@@ -1,0 +1,81 @@
+package io.lockstep.cli.admin;
+
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Table;
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.Request.Retry;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The commands for the mode of permissions. */
+public final class AuthCommands {
+  private static final String AUTH = "/v1/auth";
+
+  private AuthCommands() {}
+
+  /** {@code auth status}. */
+  @Command(
+      description = {
+        "Show your user and the mode of permissions.",
+        "Administrators also see the requests to this node that had no permission."
+      })
+  public static final class Status extends AdminCommand {
+    @Override
+    protected int run() {
+      Json auth = get(AUTH);
+      if (output().isJson()) {
+        output().json(auth);
+        return ExitStatus.OK;
+      }
+      output().line("User  " + auth.text("user"));
+      output().line("Mode  " + auth.text("mode"));
+      if (!auth.list("would_refuse").isEmpty()) {
+        output().line("");
+        output().print(withoutPermission(auth.list("would_refuse")));
+      }
+      return ExitStatus.OK;
+    }
+
+    private static Table withoutPermission(List<Json> requests) {
+      Table table = new Table("USER", "ADDRESS", "REQUESTS", "ROUTE", "NEEDS", "NAMES");
+      for (Json request : requests) {
+        Json needs = request.get("needs");
+        table.row(
+            request.text("user"),
+            request.text("address"),
+            request.number("count"),
+            request.text("route"),
+            needs.text("on") + ":" + needs.text("may"),
+            Permissions.names(needs));
+      }
+      return table;
+    }
+  }
+
+  /** {@code auth mode}. */
+  @Command(description = "Set the mode of permissions.")
+  public static final class SetMode extends AdminCommand {
+    enum Mode {
+      OFF,
+      OBSERVE,
+      ENFORCE
+    }
+
+    @Parameters(
+        paramLabel = "MODE",
+        description =
+            "off allows every request. observe allows them too, but lists those"
+                + " without permission. enforce refuses those.")
+    Mode mode = Mode.OFF;
+
+    @Override
+    protected int run() {
+      Json body = Json.object().put("mode", mode.name().toLowerCase(Locale.ROOT));
+      Json result = post(AUTH, body, Retry.REPEATABLE);
+      output().result(result, "The mode of permissions is " + result.text("mode") + ".");
+      return ExitStatus.OK;
+    }
+  }
+}

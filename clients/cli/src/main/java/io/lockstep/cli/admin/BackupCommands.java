@@ -1,0 +1,169 @@
+package io.lockstep.cli.admin;
+
+import io.lockstep.cli.common.BaseCommand;
+import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.Durations;
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Output;
+import io.lockstep.cli.common.PrivateFile;
+import io.lockstep.cli.common.Progress;
+import io.lockstep.cli.common.Text;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.Request;
+import io.lockstep.client.internal.ResponseStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands for backups. */
+public final class BackupCommands {
+  private static final Path STANDARD_STREAM = Path.of("-");
+
+  private BackupCommands() {}
+
+  private static void run(BackupCheck check, Output output) throws IOException {
+    Progress progress =
+        output.progress(() -> "read " + Text.size(check.position()) + " of the backup");
+    try (progress) {
+      check.run();
+    }
+  }
+
+  /** {@code backup save}. */
+  @Command(
+      description = {
+        "Save the state of the cluster to a file for 'lockstep restore'.",
+        "The file has mode 600. It appears, or replaces an older one, only"
+            + " when it is complete and checked."
+      })
+  public static final class Save extends ClusterCommand {
+    @Parameters(paramLabel = "FILE", description = "The file, or - for the standard output.")
+    Path file = STANDARD_STREAM;
+
+    @Option(
+        names = "--stale",
+        description =
+            "Take the state of the first node that responds, also without a"
+                + " leader. It may lack acknowledged writes.")
+    boolean stale;
+
+    @Override
+    protected int run() throws IOException, InterruptedException {
+      if (file.equals(STANDARD_STREAM)) {
+        if (output().isTerminal()) {
+          throw CommandException.usage("a backup is binary: give a file, or redirect the output");
+        }
+        download(invocation().out());
+        return ExitStatus.OK;
+      }
+      try (PrivateFile out = PrivateFile.create(file)) {
+        Json saved = download(out.stream()).put("file", file.toString());
+        out.commit();
+        output()
+            .result(
+                saved,
+                "Saved revision "
+                    + saved.number("revision")
+                    + " to "
+                    + file
+                    + " ("
+                    + Text.size(saved.number("bytes"))
+                    + ").");
+      }
+      return ExitStatus.OK;
+    }
+
+    private Json download(OutputStream out) throws IOException, InterruptedException {
+      try (ResponseStream response = open()) {
+        String node = response.header("Lockstep-Node").orElse(response.endpoint());
+        BackupCheck check =
+            new BackupCheck(
+                new BackupDownload(response, settings().timeout()), out, "the response of " + node);
+        BackupCommands.run(check, output());
+        if (stale) {
+          String age = response.header("Lockstep-Staleness-Ms").orElse("");
+          output()
+              .warn(
+                  "the backup has the state of "
+                      + node
+                      + ", which "
+                      + (age.matches("\\d{1,18}")
+                          ? "may lack the writes of the last "
+                              + Durations.format(Duration.ofMillis(Long.parseLong(age) + 1))
+                          : "has had no leader since its start. 'lockstep recover' also reads its"
+                              + " log, and may find later writes"));
+        }
+        return Json.object()
+            .put("node", node)
+            .put("revision", Long.parseLong(response.header("Lockstep-Revision").orElse("0")))
+            .put("bytes", check.position());
+      }
+    }
+
+    private ResponseStream open() throws InterruptedException {
+      try {
+        return api().open(Request.get("/v1/backup").query("consistency", stale ? "stale" : null));
+      } catch (LockstepException e) {
+        if (stale || !List.of("no-leader", "not-confirmed").contains(e.code())) {
+          throw e;
+        }
+        throw new CommandException(
+            ExitStatus.UNREACHABLE,
+            "no leader has confirmed the state: start a majority of the voters, or"
+                + " save one node's state with --stale");
+      }
+    }
+  }
+
+  /** {@code backup verify}. */
+  @Command(
+      description = {
+        "Check that a backup is complete and unchanged.",
+        "The command compares checksums and needs no cluster. The file may be compressed with gzip."
+      })
+  public static final class Verify extends BaseCommand {
+    @Parameters(paramLabel = "FILE", description = "The file, or - for the standard input.")
+    Path file = STANDARD_STREAM;
+
+    @Override
+    protected int run() throws IOException {
+      boolean piped = file.equals(STANDARD_STREAM);
+      String name = piped ? "the standard input" : file.toString();
+      if (!piped && Files.isDirectory(file)) {
+        throw CommandException.usage(file + " is a directory: give the file of a backup");
+      }
+      try (InputStream in = decompressed(piped ? invocation().in() : Files.newInputStream(file))) {
+        BackupCheck check = new BackupCheck(in, OutputStream.nullOutputStream(), name);
+        BackupCommands.run(check, output());
+        output().line("The backup is intact (" + Text.size(check.position()) + ").");
+      } catch (ZipException | EOFException e) {
+        throw CommandException.refused(
+            name + " is a damaged or incomplete gzip file: copy it again");
+      }
+      return ExitStatus.OK;
+    }
+
+    private static InputStream decompressed(InputStream raw) throws IOException {
+      PushbackInputStream in = new PushbackInputStream(raw, 2);
+      byte[] start = in.readNBytes(2);
+      in.unread(start);
+      return Arrays.equals(start, new byte[] {0x1f, (byte) 0x8b})
+          ? new GZIPInputStream(in, 1 << 16)
+          : in;
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.lockstep.cli.admin;
+
+import io.lockstep.cli.common.Durations;
+import io.lockstep.client.internal.Json;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Describes the problems in a response of {@code GET /v1/cluster}, the most urgent first. */
+final class ClusterWarnings {
+  private static final long STALENESS_MILLIS_MAX = 5_000;
+  private static final long QUOTA_PERCENT_MAX = 80;
+
+  private ClusterWarnings() {}
+
+  static List<String> of(Json cluster) {
+    List<String> warnings = new ArrayList<>();
+    String node = cluster.text("node");
+    if (!cluster.has("leader")) {
+      warnings.add(
+          node
+              + " knows no leader, so it cannot serve writes. A majority of the voters"
+              + " must run and reach each other.");
+    }
+    Json state = cluster.get("state");
+    if (state.text("agreement", "").equals("diverged")) {
+      warnings.add("The state of " + node + " differs from that of the other members. Replace it.");
+    }
+    addVoters(cluster, warnings);
+    cluster.list("members").forEach(member -> addMember(cluster, member, warnings));
+    long quota = state.number("quota_bytes", 0);
+    long percent = quota == 0 ? 0 : state.number("used_bytes") * 100 / quota;
+    if (percent >= QUOTA_PERCENT_MAX) {
+      warnings.add(
+          "The state uses "
+              + percent
+              + " % of its quota. Delete data, or raise the limit quota_bytes.");
+    }
+    cluster.list("warnings").forEach(warning -> warnings.add(warning.asText()));
+    addVersions(cluster, warnings);
+    return warnings;
+  }
+
+  private static void addVoters(Json cluster, List<String> warnings) {
+    List<Json> voters = cluster.list("members").stream().filter(m -> m.flag("voter")).toList();
+    long connected = voters.stream().filter(voter -> voter.flag("connected")).count();
+    if (connected < voters.size() && connected == voters.size() / 2 + 1) {
+      warnings.add(
+          "Only "
+              + connected
+              + " of "
+              + voters.size()
+              + " voters are connected. The cluster stops if another one fails.");
+    }
+    if (cluster.flag("change_in_flight")) {
+      warnings.add("A change of the members is not finished. Wait for it before the next one.");
+    } else if (!voters.isEmpty() && voters.size() % 2 == 0) {
+      warnings.add(
+          "The cluster has "
+              + voters.size()
+              + " voters, which survive no more failures than "
+              + (voters.size() - 1)
+              + ". Add or remove one.");
+    }
+  }
+
+  private static void addMember(Json cluster, Json member, List<String> warnings) {
+    String id = member.text("id");
+    long staleness = member.number("staleness_ms", 0);
+    if (!member.flag("connected")) {
+      warnings.add(
+          id
+              + " is not connected to "
+              + cluster.text("node")
+              + ". Start it, or check the network.");
+    } else if (cluster.has("leader") && staleness > STALENESS_MILLIS_MAX) {
+      warnings.add(
+          id
+              + " is up to "
+              + Durations.format(Duration.ofMillis(staleness))
+              + " behind the leader. Check its disk, its load and its log.");
+    }
+    if (member.flag("disk_short")) {
+      warnings.add("The disk of " + id + " is nearly full. Free some space on it.");
+    }
+  }
+
+  private static void addVersions(Json cluster, List<String> warnings) {
+    List<String> versions =
+        cluster.list("members").stream()
+            .filter(m -> m.has("version"))
+            .map(m -> m.text("version"))
+            .distinct()
+            .toList();
+    if (versions.size() > 1) {
+      warnings.add(
+          "The members run different versions: "
+              + String.join(", ", versions)
+              + ". Finish the upgrade.");
+    }
+    long possible = cluster.number("level_possible", 0);
+    if (possible > cluster.number("level", 1)) {
+      warnings.add(
+          "All members support level "
+              + possible
+              + ". Run 'lockstep upgrade' when you will not go back to an earlier version.");
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.lockstep.cli.admin;
+
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.Request.Retry;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that change the members, the leader and the level of the cluster. */
+public final class MemberCommands {
+  private static final String MEMBERS = "/v1/cluster/members";
+
+  private MemberCommands() {}
+
+  /** {@code member remove}. */
+  @Command(
+      description = {
+        "Remove a member for good.",
+        "The cluster refuses if too few of the remaining voters are connected."
+      })
+  public static final class Remove extends AdminCommand {
+    @Parameters(paramLabel = "ID", description = "The id of the member.")
+    String id = "";
+
+    @Override
+    protected int run() {
+      Json removed = delete(path(MEMBERS, id));
+      output()
+          .result(
+              removed, "Removed " + id + ". Stop its node: its data directory cannot join again.");
+      return ExitStatus.OK;
+    }
+  }
+
+  /** {@code member promote}. */
+  @Command(description = "Make an observer or a learner a voter.")
+  public static final class Promote extends AdminCommand {
+    @Parameters(paramLabel = "ID", description = "The id of the member.")
+    String id = "";
+
+    @Override
+    protected int run() {
+      Json promoted = post(path(MEMBERS, id) + ":promote", null, Retry.AT_MOST_ONCE);
+      output().result(promoted, id + " is a voter.");
+      return ExitStatus.OK;
+    }
+  }
+
+  /** {@code transfer}. */
+  @Command(description = "Make another voter the leader of the cluster.")
+  public static final class Transfer extends AdminCommand {
+    @Parameters(
+        paramLabel = "ID",
+        arity = "0..1",
+        description = "The new leader. Default: the voter that has most of the log.")
+    @Nullable String id;
+
+    @Override
+    protected int run() {
+      Retry retry = id == null ? Retry.AT_MOST_ONCE : Retry.REPEATABLE;
+      Json result = post("/v1/cluster:transfer-leadership", Json.object().put("to", id), retry);
+      output().result(result, result.text("leader") + " is the leader.");
+      return ExitStatus.OK;
+    }
+  }
+
+  /** {@code upgrade}. */
+  @Command(
+      description = {
+        "Raise the level of the cluster after all members run a new version.",
+        "You cannot undo this: earlier versions then refuse the cluster's data."
+      })
+  public static final class Upgrade extends AdminCommand {
+    @Option(
+        names = "--level",
+        paramLabel = "N",
+        description = "The new level. Default: the highest that all members support.")
+    @Nullable Integer level;
+
+    @Override
+    protected int run() {
+      Json result =
+          post("/v1/cluster:upgrade", Json.object().put("level", level), Retry.REPEATABLE);
+      output().result(result, "The cluster is at level " + result.number("level") + ".");
+      return ExitStatus.OK;
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.lockstep.cli.admin;
+
+import io.lockstep.cli.common.Color;
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Table;
+import io.lockstep.cli.common.Text;
+import io.lockstep.client.internal.Json;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** Shows the cluster as one node sees it. */
+@Command(
+    description = {
+      "Show the members, the leader and the problems of the cluster.",
+      "The first node that responds gives its view. The exit status is 69 if it knows no leader."
+    })
+public final class StatusCommand extends AdminCommand {
+  @Override
+  protected int run() {
+    Json cluster = get("/v1/cluster");
+    List<String> warnings = ClusterWarnings.of(cluster);
+    if (output().isJson()) {
+      output().json(cluster.put("warnings", warnings));
+    } else {
+      printSummary(cluster);
+      output().line("");
+      output().print(members(cluster));
+      output().line("");
+      warnings.forEach(warning -> output().line(Color.YELLOW, "Warning: " + warning));
+      if (warnings.isEmpty()) {
+        output().line(Color.GREEN, "No warnings.");
+      }
+    }
+    return cluster.has("leader") ? ExitStatus.OK : ExitStatus.UNREACHABLE;
+  }
+
+  private void printSummary(Json cluster) {
+    Json state = cluster.get("state");
+    long quota = state.number("quota_bytes", 0);
+    output()
+        .line(
+            "Cluster  "
+                + cluster.text("cluster_id", "unknown")
+                + " at level "
+                + cluster.number("level", 1)
+                + ", as "
+                + cluster.text("node")
+                + " sees it");
+    output()
+        .line("Leader   " + cluster.text("leader", "none") + " in term " + cluster.number("term"));
+    output()
+        .line(
+            "State    "
+                + String.join(
+                    ", ",
+                    "revision " + cluster.number("revision"),
+                    Text.count(state.number("keys"), "key"),
+                    Text.count(state.number("leases"), "lease"),
+                    Text.count(state.number("locks_held"), "held lock"),
+                    Text.size(state.number("used_bytes")))
+                + (quota == 0 ? "" : " of " + Text.size(quota)));
+  }
+
+  private static Table members(Json cluster) {
+    Table table =
+        new Table(
+            "MEMBER",
+            "ROLE",
+            "CONNECTED",
+            "LAG",
+            "VERSION",
+            "DISK FREE",
+            "CERT EXPIRES",
+            "ENDPOINT");
+    for (Json member : cluster.list("members")) {
+      // The last report of a disconnected member would show a lag that it no longer has.
+      boolean connected = member.flag("connected");
+      table.row(
+          member.text("id"),
+          member.flag("leader") ? "leader" : member.text("role"),
+          connected ? "yes" : "no",
+          connected && member.has("lag") ? member.number("lag") : null,
+          member.text("version", ""),
+          member.has("disk_free_bytes") ? Text.size(member.number("disk_free_bytes")) : null,
+          member.text("certificate_expires", "").replaceFirst("T.*", ""),
+          member.text("client", ""));
+    }
+    return table;
+  }
+}

@@ -1,0 +1,105 @@
+package io.lockstep.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.cli.Commands.Entry;
+import io.lockstep.cli.common.Invocation;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests everything that a run does before or without a request. */
+class MainTest {
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+  /** The endpoint is not valid, so no run can send a request. */
+  private int run(String... arguments) {
+    out.reset();
+    err.reset();
+    Map<String, String> environment = Map.of("LOCKSTEP_ENDPOINTS", "ftp://none");
+    return Main.run(
+        new Invocation(environment, InputStream.nullInputStream(), out, err, false, false),
+        arguments);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          stauts                       | did you mean 'lockstep status'?
+          member                       | give one of add, remove, promote
+          member rmove n1              | did you mean 'lockstep member remove'?
+          member --timeout 1s remove   | options follow the command
+          member remove                | missing required parameter: 'ID'
+          member remove n1 n2          | does not expect 'n2'
+          status --endpoint=secret     | has no option --endpoint: did you mean --endpoints?
+          status --timeout 5           | '5' is not a duration
+          status --timeout 1ms         | between 100 ms and 24 h
+          status -o yaml               | give table or json
+          status                       | 'ftp://none' is not valid
+          upgrade --level three        | 'three' is not an integer
+          user put a --rols=root       | did you mean --roles?
+          role put a --allow key:read: | has an empty name
+          token create a --roles=,     | --roles is empty
+          backup verify /no/such/file  | /no/such/file does not exist
+          """)
+  void wrongArgumentsGiveOneLineWithTheRemedy(String arguments, String expected) {
+    assertEquals(2, run(arguments.split(" ")));
+    String message = err.toString(UTF_8);
+    assertTrue(message.startsWith("lockstep: ") && message.contains(expected), message);
+    assertEquals(1, message.lines().count());
+    assertEquals(0, out.size());
+  }
+
+  @Test
+  void everyCommandHasHelp() {
+    for (Entry entry : Commands.TABLE) {
+      assertEquals(0, run((entry.name() + " --help").split(" ")), entry.name());
+      String help = out.toString(UTF_8);
+      assertTrue(help.startsWith("Usage: lockstep " + entry.name()), help);
+      assertEquals(0, run(("help " + entry.name()).split(" ")));
+      assertEquals(help, out.toString(UTF_8));
+    }
+  }
+
+  @Test
+  void manualHasEveryCommand() {
+    assertEquals(0, run("manual"));
+    for (Entry entry : Commands.TABLE) {
+      assertTrue(out.toString(UTF_8).contains("\n.SS lockstep " + entry.name()), entry.name());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          mem                     | member
+          member ''               | add remove promote
+          backup save --st        | --stale
+          status -o ''            | table json
+          auth mode e             | enforce
+          auth mode --socket ''   |
+          member remove n1 -- --t |
+          """)
+  void bashCompletesTheLastWord(String words, String expected) throws Exception {
+    assertEquals(0, run("completion", "bash"));
+    String call = "COMP_WORDS=(lockstep " + words + "); COMP_CWORD=$((${#COMP_WORDS[@]} - 1))";
+    Process bash = new ProcessBuilder("bash").redirectErrorStream(true).start();
+    try (OutputStream script = bash.getOutputStream()) {
+      out.writeTo(script);
+      script.write((call + "; _lockstep; echo -n \"${COMPREPLY[*]}\"").getBytes(UTF_8));
+    }
+    assertEquals(
+        expected == null ? "" : expected, new String(bash.getInputStream().readAllBytes(), UTF_8));
+  }
+}

@@ -1,0 +1,66 @@
+package io.lockstep.cli.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.client.internal.Json;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ClusterWarningsTest {
+  private final Json cluster =
+      Json.object()
+          .put("node", "n1")
+          .put("leader", "n1")
+          .put("level", 3)
+          .put("level_possible", 3)
+          .put("state", Json.object().put("used_bytes", 79).put("quota_bytes", 100))
+          .put("members", List.of(voter("n1"), voter("n2"), voter("n3")));
+  private final Json third = cluster.list("members").get(2);
+
+  private static Json voter(String id) {
+    return Json.object()
+        .put("id", id)
+        .put("voter", true)
+        .put("connected", true)
+        .put("version", "0.2.0");
+  }
+
+  private void assertWarnings(String... starts) {
+    List<String> warnings = ClusterWarnings.of(cluster);
+    assertEquals(starts.length, warnings.size(), warnings.toString());
+    for (int i = 0; i < starts.length; i++) {
+      assertTrue(warnings.get(i).startsWith(starts[i]), warnings.toString());
+    }
+  }
+
+  @Test
+  void healthyClusterHasNone() {
+    assertWarnings();
+  }
+
+  @Test
+  void disconnectedVoterLeavesNoMargin() {
+    third.put("connected", false).put("staleness_ms", 60_000);
+    assertWarnings("Only 2 of 3 voters", "n3 is not connected");
+  }
+
+  @Test
+  void problemsOfOneMemberNameIt() {
+    third.put("staleness_ms", 61_000).put("disk_short", true).put("version", "0.3.0");
+    assertWarnings("n3 is up to 1m1s behind", "The disk of n3", "The members run different");
+  }
+
+  @Test
+  void problemsOfTheClusterComeInOrderOfUrgency() {
+    cluster.get("state").put("used_bytes", 80).put("agreement", "diverged");
+    cluster.put("level", 2).put("warnings", List.of("from the node"));
+    cluster.get("members").add(voter("n4"));
+    assertWarnings(
+        "The state of n1 differs",
+        "The cluster has 4 voters",
+        "The state uses 80 %",
+        "from the node",
+        "All members support level 3");
+  }
+}

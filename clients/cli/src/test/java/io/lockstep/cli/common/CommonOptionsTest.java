@@ -1,0 +1,109 @@
+package io.lockstep.cli.common;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.client.internal.Settings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class CommonOptionsTest {
+  @TempDir Path home;
+
+  private final Map<String, String> environment = new HashMap<>();
+
+  private Settings settings(String... arguments) {
+    environment.put("HOME", home.toString());
+    OutputStream none = OutputStream.nullOutputStream();
+    return CommandLine.populateCommand(new CommonOptions(), arguments)
+        .settings(
+            new Invocation(environment, InputStream.nullInputStream(), none, none, false, false));
+  }
+
+  private Path write(String name, String text) throws IOException {
+    return Files.writeString(
+        Files.createDirectories(home.resolve(".config/lockstep")).resolve(name), text);
+  }
+
+  @Test
+  void optionBeatsVariableAndVariableBeatsFile() throws Exception {
+    write(
+        "client.properties", "endpoints=file:1\nauth-token-file=token\ntimeout=3s\ncerts=~/alice");
+    write("token", "from-file\n");
+    Settings fromFile = settings();
+    assertEquals(List.of("https://file:1"), fromFile.endpoints());
+    assertEquals("from-file", fromFile.token());
+    assertEquals(Duration.ofSeconds(3), fromFile.timeout());
+    assertEquals(home.resolve("alice"), fromFile.certificates());
+
+    environment.putAll(
+        Map.of(
+            "LOCKSTEP_ENDPOINTS",
+            "http://variable:1",
+            "LOCKSTEP_AUTH_TOKEN",
+            "from-variable",
+            "LOCKSTEP_TIMEOUT",
+            "4s",
+            "LOCKSTEP_CERTS",
+            "/variable"));
+    Settings fromVariables = settings();
+    assertEquals(List.of("http://variable:1"), fromVariables.endpoints());
+    assertEquals("from-variable", fromVariables.token());
+    assertEquals(Duration.ofSeconds(4), fromVariables.timeout());
+    assertEquals(Path.of("/variable"), fromVariables.certificates());
+
+    Path response = write("response", "{\"id\":\"1\",\"token\":\"from-option\"}");
+    Settings fromOptions =
+        settings(
+            "--endpoints=a:1,b:2",
+            "--auth-token-file=" + response,
+            "--timeout=PT5S",
+            "--certs=/option");
+    assertEquals(List.of("https://a:1", "https://b:2"), fromOptions.endpoints());
+    assertEquals("from-option", fromOptions.token());
+    assertEquals(Duration.ofSeconds(5), fromOptions.timeout());
+    assertEquals(Path.of("/option"), fromOptions.certificates());
+  }
+
+  @Test
+  void fileFromWindowsGivesTheSameSettings() throws Exception {
+    String text = "# cluster\r\n Endpoints = a:1, b:2 \r\n\r\n";
+    Path file = write("client.properties", "\uFEFF" + text);
+    assertEquals(List.of("http://a:1", "http://b:2"), settings().endpoints());
+    Files.writeString(file, text, UTF_16);
+    assertEquals(List.of("http://a:1", "http://b:2"), settings().endpoints());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "endpoint=a:1, did you mean endpoints?",
+    "endpoints, has no '='",
+    "timeout=5, client.properties: '5' is not a duration",
+    "auth-token-file=missing, missing does not exist"
+  })
+  void wrongLineIsNamed(String line, String expected) throws Exception {
+    write("client.properties", line);
+    String message = assertThrows(CommandException.class, this::settings).getMessage();
+    assertTrue(message.contains(expected), message);
+  }
+
+  @Test
+  void namedFileMustExist() {
+    environment.put("LOCKSTEP_CLIENT_CONFIG", home.resolve("missing").toString());
+    assertEquals(2, assertThrows(CommandException.class, this::settings).status());
+  }
+}
