@@ -10,6 +10,10 @@ import io.lockstep.cli.admin.TokenCommands;
 import io.lockstep.cli.admin.UserCommands;
 import io.lockstep.cli.common.BaseCommand;
 import io.lockstep.cli.common.Durations;
+import io.lockstep.cli.run.ElectCommand;
+import io.lockstep.cli.run.LockCommand;
+import io.lockstep.cli.run.OnceCommand;
+import io.lockstep.cli.run.SemaphoreCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +29,10 @@ final class Commands {
   static final List<Entry> TABLE =
       List.of(
           // Run a command under a grant
+          command("lock", LockCommand.class),
+          command("elect", ElectCommand.class),
+          command("semaphore", SemaphoreCommand.class),
+          command("once", OnceCommand.class),
 
           // Keys and other objects
 

@@ -33,6 +33,7 @@ public final class Defaults implements IDefaultValueProvider {
           "LOCKSTEP_ENDPOINTS",
           "LOCKSTEP_LOCK_NAME",
           "LOCKSTEP_LOCK_TOKEN",
+          "LOCKSTEP_RUN",
           "LOCKSTEP_TIMEOUT",
           "LOCKSTEP_HEAP",
           "LOCKSTEP_HOME",

@@ -1,0 +1,34 @@
+package io.lockstep.cli.run;
+
+import io.lockstep.client.Grant;
+import io.lockstep.client.LockBuilder;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code lockstep lock}. */
+@Command(
+    description = {"Run a command while holding a lock.", RunCommand.STOPPING},
+    footer = "Example: lockstep lock backup --wait 30s -- ./backup.sh --full")
+public final class LockCommand extends RunCommand<Grant> {
+
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      description = "How long to wait for the lock (default 0s).")
+  Duration wait = Duration.ZERO;
+
+  @Option(names = "--shared", description = "Share the lock with other holders that give --shared.")
+  boolean shared;
+
+  @Override
+  String subject() {
+    return "the lock '" + name + "'";
+  }
+
+  @Override
+  Grant acquire() throws InterruptedException {
+    LockBuilder lock = lockstep().lock(name).ttl(ttl);
+    return (shared ? lock.shared() : lock).acquire(wait);
+  }
+}

@@ -1,0 +1,53 @@
+package io.lockstep.cli.run;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Catches signals until it is closed. It calls {@code sun.misc.Signal} by reflection, because the
+ * compiler has a warning about that class that cannot be suppressed.
+ */
+final class Signals implements AutoCloseable {
+  private final Map<Object, Object> previousHandlers = new LinkedHashMap<>();
+  private final Method handle;
+
+  Signals(Consumer<Event.Signal> listener, String... names) {
+    try {
+      Class<?> signalType = Class.forName("sun.misc.Signal");
+      Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
+      handle = signalType.getMethod("handle", signalType, handlerType);
+      for (String name : names) {
+        Object signal = signalType.getConstructor(String.class).newInstance(name);
+        var event = new Event.Signal(name, (int) signalType.getMethod("getNumber").invoke(signal));
+        InvocationHandler call =
+            (proxy, method, arguments) -> {
+              listener.accept(event);
+              return null;
+            };
+        Object handler =
+            Proxy.newProxyInstance(
+                Signals.class.getClassLoader(), new Class<?>[] {handlerType}, call);
+        previousHandlers.put(signal, handle.invoke(null, signal, handler));
+      }
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          "cannot catch signals: use a Java runtime with the module jdk.unsupported, without -Xrs",
+          e);
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      for (Map.Entry<Object, Object> previous : previousHandlers.entrySet()) {
+        handle.invoke(null, previous.getKey(), previous.getValue());
+      }
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot restore the handlers of signals", e);
+    }
+  }
+}
