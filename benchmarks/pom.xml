@@ -14,6 +14,11 @@
   <name>Lockstep benchmarks</name>
   <description>Load, measured histories and side-by-side runs.</description>
 
+  <properties>
+    <!-- The generated classes of SOFAJRaft are too old for protobuf 4. -->
+    <protobuf.version>3.25.8</protobuf.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lockstep</groupId>
