@@ -26,7 +26,10 @@ final class ReferencePage {
           "If-None-Match",
           "if_revision",
           "return",
-          "If-Lock");
+          "If-Lock",
+          "If-Leader",
+          "If-Permit",
+          "If-Claim");
 
   /** Statuses that the table of common responses explains. */
   private static final List<String> COMMON_STATUSES =

@@ -9,6 +9,7 @@ import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Waiting;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.List;
 
 /** Makes a single node return the responses that depend on its state. */
 final class StateScript {
@@ -130,7 +131,9 @@ final class StateScript {
     request(412, "PUT", target + "if_revision=1", "x");
     request(412, "PUT", target + "if_revision=1&return=current", "x");
     request(412, "PUT", target, "x", "If-None-Match: *");
-    request(412, "PUT", target, "x", "If-Lock: backup;token=7");
+    for (String guard : List.of("If-Lock", "If-Leader", "If-Permit", "If-Claim")) {
+      request(412, "PUT", target, "x", guard + ": backup;token=7");
+    }
     request(422, "PUT", target + "ttl=1ms", "x");
     request(412, "DELETE", target + "if_revision=1", "");
     request(200, "DELETE", target, "");

@@ -170,7 +170,15 @@ class StrictnessTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"If-Lock: a;token=1", "If-Match: *", "If-None-Match: *"})
+  @ValueSource(
+      strings = {
+        "If-Lock: a;token=1",
+        "If-Leader: a;token=1",
+        "If-Permit: a;token=1",
+        "If-Claim: a;token=1",
+        "If-Match: *",
+        "If-None-Match: *"
+      })
   void conditionThatTheRequestDoesNotSupportIsRefused(String header) throws Exception {
     for (String target :
         List.of(
@@ -187,7 +195,7 @@ class StrictnessTest {
       String detail = row.check(http()).json().get("detail").asText();
       assertTrue(detail.contains("is not supported here"), detail);
     }
-    if (!header.startsWith("If-Lock")) {
+    if (!header.contains("token=")) {
       refused("POST", "/v1/touch/a", 400, "bad-header").headers(header).check(http());
     }
     Response gateway = http().post("/v3/kv/put", "{\"key\":\"YQ==\"}", header);

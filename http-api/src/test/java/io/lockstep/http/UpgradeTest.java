@@ -10,6 +10,7 @@ import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.Waiting;
+import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
 import io.lockstep.raft.NodeId;
 import java.io.IOException;
@@ -68,6 +69,8 @@ class UpgradeTest {
 
     NETWORK.reconnect(disconnected);
     awaitReports();
+    assertEquals(200, awaitLeaderAndUpgrade(http, "{\"level\":2}").status());
+    assertOnlyPlainGuardsWork(http);
     Response raised = awaitLeaderAndUpgrade(http, "");
     assertEquals("{\"level\":3}", raised.json().toString());
     Waiting.until(
@@ -78,6 +81,17 @@ class UpgradeTest {
     Response unknown = http.post(UPGRADE, "{\"level\":4}");
     assertEquals(409, unknown.status(), unknown::text);
     assertEquals("[\"n1\",\"n2\",\"n3\"]", unknown.json().path("members").toString());
+  }
+
+  private static void assertOnlyPlainGuardsWork(RawHttpClient http) throws IOException {
+    assertEquals(412, http.put("/v1/kv/a", "x", "If-Lock: a;token=1").status());
+    for (Response refused :
+        List.of(
+            http.put("/v1/kv/a", "x", "If-Leader: a;token=1"),
+            http.put("/v1/kv/a", "x", "If-Lock: a;token=1;lease=" + new LeaseId(1, 1)),
+            http.post("/v1/txn", "{\"if\":[{\"once\":\"a\",\"token\":1}],\"then\":[]}"))) {
+      assertEquals("level-too-low", refused.json().path("code").asText(), refused::text);
+    }
   }
 
   /**

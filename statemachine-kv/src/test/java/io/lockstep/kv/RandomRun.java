@@ -100,6 +100,10 @@ final class RandomRun {
   }
 
   private Entry entry() {
+    // Begin shortly before the newest level, so that only a few requests are refused as too new.
+    if (index + ENTRIES / 20 >= raiseLevelAt + entriesAtSecondLevel) {
+      generator.withAllGuards();
+    }
     boolean toNewest = index == raiseLevelAt + entriesAtSecondLevel;
     if (index == raiseLevelAt || toNewest) {
       Request raise =

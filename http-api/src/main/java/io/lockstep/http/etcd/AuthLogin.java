@@ -93,7 +93,7 @@ final class AuthLogin {
 
   private void answer(BearerToken token, SubmissionResult result) {
     switch (result) {
-      case SubmissionResult.Done(AppliedResult applied, Timing _) -> {
+      case SubmissionResult.Done(AppliedResult applied, Timing _, _) -> {
         if (applied.result() instanceof Failure failure) {
           retry.onError(EtcdError.of(failure), () -> call.readPublic(this::issue));
         } else {

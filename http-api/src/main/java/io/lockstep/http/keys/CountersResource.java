@@ -1,7 +1,7 @@
 package io.lockstep.http.keys;
 
 import io.lockstep.http.request.Conditions;
-import io.lockstep.http.request.HeaderNames;
+import io.lockstep.http.request.GuardHeaders;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Query;
@@ -54,7 +54,7 @@ public final class CountersResource implements Resource {
             exchange.list(HttpHeaders.IF_MATCH), exchange.list(HttpHeaders.IF_NONE_MATCH), query);
     boolean returnCurrent = KvPut.returnCurrent(query);
     query.finish();
-    List<LockGuard> guards = Conditions.guards(exchange.headers(HeaderNames.IF_LOCK));
+    List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
     exchange.body(
         body -> {
           JsonBody json = JsonBody.parse(body);

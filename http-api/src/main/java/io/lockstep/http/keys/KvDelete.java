@@ -1,7 +1,7 @@
 package io.lockstep.http.keys;
 
 import io.lockstep.http.request.Conditions;
-import io.lockstep.http.request.HeaderNames;
+import io.lockstep.http.request.GuardHeaders;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Query;
@@ -34,7 +34,7 @@ final class KvDelete {
     boolean prefix = query.flag("prefix");
     exchange.route(prefix ? "DELETE /v1/kv?prefix" : "DELETE /v1/kv");
     AcceptHeader.json(exchange);
-    List<LockGuard> guards = Conditions.guards(exchange.headers(HeaderNames.IF_LOCK));
+    List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
     Command command =
         prefix ? deletePrefix(exchange, key, guards) : deleteKey(exchange, key, guards);
     mutations.submit(exchange, command, Bytes.EMPTY, KvDelete::render);

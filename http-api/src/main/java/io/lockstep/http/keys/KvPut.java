@@ -1,7 +1,7 @@
 package io.lockstep.http.keys;
 
 import io.lockstep.http.request.Conditions;
-import io.lockstep.http.request.HeaderNames;
+import io.lockstep.http.request.GuardHeaders;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
 import io.lockstep.http.request.ProblemCode;
@@ -59,7 +59,7 @@ final class KvPut {
     boolean returnCurrent = returnCurrent(query);
     query.finish();
     AcceptHeader.json(exchange);
-    List<LockGuard> guards = Conditions.guards(exchange.headers(HeaderNames.IF_LOCK));
+    List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
     String declared = contentType(exchange.single(HttpHeaders.CONTENT_TYPE));
     int valueBytesMax = (int) coordinator.view().limits().valueBytesMax();
     exchange.body(

@@ -1,7 +1,6 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.Conditions;
-import io.lockstep.http.request.HeaderNames;
+import io.lockstep.http.request.GuardHeaders;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.server.AcceptHeader;
@@ -22,8 +21,8 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 
 /**
- * {@code POST /v1/touch/{key}}: renews the lease of a key, if the locks in {@code If-Lock} are
- * held. The key does not change, so watches report nothing.
+ * {@code POST /v1/touch/{key}}: renews the lease of a key, if its guards, such as {@code If-Lock},
+ * hold. The key does not change, so watches report nothing.
  */
 public final class TouchResource implements Resource {
   /** The part of a path before the key. */
@@ -54,7 +53,7 @@ public final class TouchResource implements Resource {
     Bytes key = Keys.of(exchange, PREFIX);
     Keys.require(key);
     exchange.query().finish();
-    List<LockGuard> guards = Conditions.guards(exchange.headers(HeaderNames.IF_LOCK));
+    List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
     exchange.body(
         body -> {
           JsonBody json = JsonBody.parse(body);

@@ -1,5 +1,6 @@
 package io.lockstep.http.keys;
 
+import io.lockstep.http.request.GuardHeaders;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
@@ -7,6 +8,7 @@ import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.server.Keys;
 import io.lockstep.http.server.TimeToLive;
 import io.lockstep.kv.command.Compare;
+import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
@@ -67,17 +69,34 @@ final class TxnBody {
     return new Compare.FenceAt(fence, json.number("token", 0, 0), operator(json));
   }
 
+  /** The kind of the grant that a condition names; null for other conditions. */
+  private static @Nullable GuardKind guardKind(JsonBody json) {
+    for (GuardKind kind : GuardHeaders.KINDS) {
+      if (json.has(kind.object().text())) {
+        return kind;
+      }
+    }
+    return null;
+  }
+
+  private static Compare compareGrant(JsonBody json, GuardKind kind) {
+    String field = kind.object().text();
+    String text = json.text(field);
+    long token = json.number("token", 1, 0);
+    if (text == null || token == 0) {
+      throw json.refuse("token", "is required in a condition with \"" + field + "\"");
+    }
+    Bytes name = Bytes.utf8(text);
+    Keys.requireName(name);
+    return new Compare.LockHeld(
+        new LockGuard(kind, name, token, json.has("lease") ? lease(json) : null));
+  }
+
   private static Compare compare(JsonBody json) {
     Compare compare;
-    if (json.has("lock")) {
-      String name = json.text("lock");
-      long token = json.number("token", 1, 0);
-      if (name == null || token == 0) {
-        throw json.refuse("token", "is required to compare a lock");
-      }
-      Bytes lock = Bytes.utf8(name);
-      Keys.requireName(lock);
-      compare = new Compare.LockHeld(new LockGuard(lock, token));
+    GuardKind guarded = guardKind(json);
+    if (guarded != null) {
+      compare = compareGrant(json, guarded);
     } else if (json.has("fence")) {
       compare = compareFence(json);
     } else if (json.has("alive")) {
@@ -95,7 +114,9 @@ final class TxnBody {
     Bytes prefix = json.bytes("prefix", "prefix_b64");
     if ((key == null) == (prefix == null)) {
       throw json.refuse(
-          "key", "is missing or conflicts: send exactly one of key, prefix, lock, fence, alive");
+          "key",
+          "is missing or conflicts: send exactly one of key, prefix, lock, election, semaphore,"
+              + " once, fence, alive");
     }
     if (key != null) {
       Keys.require(key);

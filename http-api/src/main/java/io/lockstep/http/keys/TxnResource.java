@@ -1,7 +1,6 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.Conditions;
-import io.lockstep.http.request.HeaderNames;
+import io.lockstep.http.request.GuardHeaders;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemCode;
@@ -51,7 +50,7 @@ public final class TxnResource implements Resource {
       throw new ProblemException(
           ProblemCode.BAD_HEADER, "If-Match and If-None-Match apply to one key: use \"if\" here");
     }
-    List<LockGuard> guards = Conditions.guards(exchange.headers(HeaderNames.IF_LOCK));
+    List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
     exchange.body(
         body -> {
           JsonBody json = JsonBody.parse(body);

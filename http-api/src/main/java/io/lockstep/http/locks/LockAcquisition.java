@@ -7,7 +7,6 @@ import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.server.AnswerTask;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.Keys;
-import io.lockstep.http.server.Mutations;
 import io.lockstep.http.server.RequestKeys;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.service.LockWait;
@@ -18,7 +17,6 @@ import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
-import io.lockstep.kv.command.Permits;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
@@ -194,12 +192,7 @@ final class LockAcquisition {
     }
 
     private void finish(SubmissionResult result, GrantSigner.@Nullable SignedGrants signed) {
-      Permits permits = options.request().permits();
-      Mutations.finish(
-          exchange(),
-          result,
-          null,
-          (x, applied, success) -> TicketRequests.answer(x, permits, signed, applied, success));
+      TicketRequests.answer(exchange(), options.request().permits(), signed, result);
     }
   }
 
@@ -281,7 +274,8 @@ final class LockAcquisition {
         return new SubmissionResult.Done(
             new AppliedResult(
                 polled.index(), polled.revision(), queued.applied().replayed(), polled.result()),
-            done.timing());
+            done.timing(),
+            done.countedFromNanos());
       }
     }
   }

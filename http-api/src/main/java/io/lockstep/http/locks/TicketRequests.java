@@ -141,14 +141,28 @@ final class TicketRequests {
       Exchange exchange,
       Permits permits,
       GrantSigner.@Nullable SignedGrants signed,
-      AppliedResult applied,
-      Result.Success result) {
-    JsonWriter json = exchange.json();
-    int status = write(exchange, json, permits, result);
-    if (result instanceof Result.LockGranted granted) {
-      GrantSigner.SignedGrants.write(json, signed, names(granted));
+      SubmissionResult result) {
+    Mutations.finish(
+        exchange,
+        result,
+        null,
+        (x, applied, success) -> {
+          JsonWriter json = x.json();
+          int status = write(x, json, permits, success);
+          if (success instanceof Result.LockGranted granted) {
+            writeWaited(x, json, result);
+            GrantSigner.SignedGrants.write(json, signed, names(granted));
+          }
+          x.answer(status, applied.revision(), json.field("revision", applied.revision()).end());
+        });
+  }
+
+  /** Writes {@code waited_ms} if the grant in {@code result} came after a wait. */
+  static void writeWaited(Exchange exchange, JsonWriter json, SubmissionResult result) {
+    if (result instanceof SubmissionResult.Done done) {
+      done.countedFromNanos()
+          .ifPresent(from -> json.field("waited_ms", exchange.millisUntil(from)));
     }
-    exchange.answer(status, applied.revision(), json.field("revision", applied.revision()).end());
   }
 
   /**
@@ -247,11 +261,7 @@ final class TicketRequests {
     }
 
     private void finish(SubmissionResult result, GrantSigner.@Nullable SignedGrants grant) {
-      Mutations.finish(
-          exchange(),
-          result,
-          null,
-          (x, applied, success) -> TicketRequests.answer(x, Permits.NONE, grant, applied, success));
+      TicketRequests.answer(exchange(), Permits.NONE, grant, result);
     }
   }
 }

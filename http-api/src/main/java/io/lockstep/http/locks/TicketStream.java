@@ -95,6 +95,9 @@ final class TicketStream {
             success instanceof Result.LockGranted ? LockFields.heldState(name.kind()) : "queued";
         JsonWriter json = exchange.json().plain("event: ").plain(event).plain("\ndata: ");
         TicketRequests.write(exchange, json, Permits.NONE, success);
+        if (success instanceof Result.LockGranted) {
+          TicketRequests.writeWaited(exchange, json, done);
+        }
         out.write(json.field("revision", applied.revision()).end().plain("\n\n"));
         if (success instanceof Result.LockGranted) {
           out.end();

@@ -1,15 +1,10 @@
 package io.lockstep.http.request;
 
 import io.lockstep.kv.command.KeyCondition;
-import io.lockstep.kv.command.LockGuard;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the conditions of requests from headers and parameters. */
 public final class Conditions {
-  private static final int GUARDS_MAX = 16;
-
   private Conditions() {}
 
   /**
@@ -63,42 +58,6 @@ public final class Conditions {
       throw bad("If-Match", "must be * or entity tags such as \"41\", each in double quotes");
     }
     return tags;
-  }
-
-  /**
-   * The guards from all {@code If-Lock} headers. A guard has the form {@code name;token=47}, and
-   * requires that the lock is held with this token. One header may contain several guards,
-   * separated by commas.
-   */
-  public static List<LockGuard> guards(List<String> headers) {
-    List<LockGuard> guards = new ArrayList<>();
-    for (String header : headers) {
-      for (String part : header.split(",", -1)) {
-        guards.add(guard(part.trim()));
-      }
-    }
-    if (guards.size() > GUARDS_MAX) {
-      throw new ProblemException(
-          Problem.of(ProblemCode.BAD_HEADER, "If-Lock names more than " + GUARDS_MAX + " locks")
-              .with("header", "If-Lock")
-              .with("limit", GUARDS_MAX));
-    }
-    return guards;
-  }
-
-  private static LockGuard guard(String text) {
-    int semicolon = text.indexOf(';');
-    String parameter = semicolon < 0 ? "" : text.substring(semicolon + 1).trim();
-    long token =
-        parameter.startsWith("token=") ? Digits.parse(parameter, 6, parameter.length()) : -1;
-    if (semicolon < 1 || token < 1) {
-      throw bad("If-Lock", "must be name;token=47, with the name percent-encoded");
-    }
-    try {
-      return new LockGuard(PercentDecoding.bytes(text, 0, semicolon), token);
-    } catch (ProblemException e) {
-      throw bad("If-Lock", "must have a percent-encoded name");
-    }
   }
 
   private static ProblemException bad(String header, String error) {

@@ -19,7 +19,6 @@ public final class HeaderNames {
   public static final CharSequence IDEMPOTENCY_KEY = HttpHeaders.createOptimized("Idempotency-Key");
   public static final CharSequence IDEMPOTENCY_REPLAYED =
       HttpHeaders.createOptimized("Idempotency-Replayed");
-  public static final CharSequence IF_LOCK = HttpHeaders.createOptimized("If-Lock");
   public static final CharSequence LAST_EVENT_ID = HttpHeaders.createOptimized("Last-Event-ID");
   public static final CharSequence SEC_FETCH_SITE = HttpHeaders.createOptimized("Sec-Fetch-Site");
   public static final CharSequence NOSNIFF_NAME =

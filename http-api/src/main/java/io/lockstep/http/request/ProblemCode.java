@@ -177,8 +177,8 @@ public enum ProblemCode {
   STALE_TOKEN(
       412,
       "Stale token",
-      "The lock in If-Lock is not held with the given token; or, with status 409, the fence has"
-          + " accepted a newer token."),
+      "The grant in If-Lock, If-Leader, If-Permit or If-Claim is not held with the given token; or,"
+          + " with status 409, the fence has accepted a newer token."),
   BODY_TOO_LARGE(413, "Body too large", "The request's body is over the limit."),
   VALUE_TOO_LARGE(413, "Value too large", "The value is over the limit."),
   TARGET_TOO_LONG(414, "Request target too long", "The request line is over the limit."),

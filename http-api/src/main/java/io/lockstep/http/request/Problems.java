@@ -257,12 +257,23 @@ public final class Problems {
   }
 
   private static Problem ofStale(Failure.StaleToken stale) {
-    Problem problem =
-        Problem.of(
-            ProblemCode.STALE_TOKEN,
-            "the lock in If-Lock is not held with this token: stop writing, and acquire it again");
+    String detail =
+        switch (stale.kind()) {
+          case LOCK ->
+              "the lock in If-Lock is not held with this token: stop writing, and acquire it again";
+          case ELECTION ->
+              "the election in If-Leader has no leader with this token:"
+                  + " stop writing, and campaign again";
+          case SEMAPHORE ->
+              "the permits in If-Permit are not held with this token:"
+                  + " stop writing, and acquire them again";
+          case ONCE ->
+              "the claim in If-Claim is not held with this token:"
+                  + " stop writing, and claim the period again";
+        };
+    Problem problem = Problem.of(ProblemCode.STALE_TOKEN, detail);
     if (Utf8.valid(stale.name())) {
-      problem = problem.with("lock", stale.name().utf8());
+      problem = problem.with(stale.kind().object().text(), stale.name().utf8());
     }
     problem = problem.with("given", stale.given());
     JsonWriter current = new JsonWriter(32).begin().field("token", stale.current()).end();

@@ -200,6 +200,11 @@ public final class Exchange {
     return record.startedNanos() + TimeUnit.MILLISECONDS.toNanos(millis + waitMillis);
   }
 
+  /** The time from the arrival of the request until {@code nanos}, rounded down; at least 0. */
+  public long millisUntil(long nanos) {
+    return Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos - record.startedNanos()));
+  }
+
   /**
    * Marks this request as waiting for other clients. It is then never logged as slow, and it ends
    * if the client loses a permission.

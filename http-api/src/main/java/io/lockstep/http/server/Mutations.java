@@ -62,7 +62,7 @@ public final class Mutations {
       @Nullable KeyCondition condition,
       Rendering rendering) {
     switch (answer) {
-      case SubmissionResult.Done(AppliedResult applied, Timing timing) -> {
+      case SubmissionResult.Done(AppliedResult applied, Timing timing, _) -> {
         exchange.with(HeaderNames.SERVER_TIMING, ServerTiming.of(timing));
         exchange.errorRevision(applied.revision());
         exchange.record().applied(applied);

@@ -1,5 +1,6 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.request.GuardHeaders;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.IdempotencyKey;
 import io.lockstep.http.request.JsonBody;
@@ -48,7 +49,7 @@ public final class RequestKeys {
                 exchange.target().rawQuery(),
                 exchange.list(HttpHeaders.IF_MATCH),
                 exchange.list(HttpHeaders.IF_NONE_MATCH),
-                String.join(",", exchange.headers(HeaderNames.IF_LOCK)),
+                GuardHeaders.text(exchange::headers),
                 exchange.single(HttpHeaders.CONTENT_TYPE)),
             sent);
     // Members that support only the first level would not compare the second digest.
@@ -66,7 +67,7 @@ public final class RequestKeys {
             exchange.query().normalized(),
             exchange.list(HttpHeaders.IF_MATCH),
             exchange.list(HttpHeaders.IF_NONE_MATCH),
-            String.join(",", exchange.headers(HeaderNames.IF_LOCK))),
+            GuardHeaders.text(exchange::headers)),
         body);
   }
 

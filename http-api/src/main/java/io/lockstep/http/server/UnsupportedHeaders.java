@@ -1,9 +1,11 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.request.GuardHeaders;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
+import io.lockstep.kv.command.GuardKind;
 import io.vertx.core.http.HttpHeaders;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each component says why the header does not apply and what to use instead; null if the
  * resource supports the header.
  *
- * @param guards for {@code If-Lock}
+ * @param guards for {@code If-Lock} and the other {@link GuardHeaders}
  * @param conditions for {@code If-Match} and {@code If-None-Match}
  * @param idempotencyKey for {@code Idempotency-Key}
  */
@@ -41,7 +43,9 @@ public record UnsupportedHeaders(
   /** Throws {@link ProblemException} if a write has an unsupported header. */
   public void check(Exchange exchange) {
     if (guards != null) {
-      refuse(exchange, HeaderNames.IF_LOCK, guards);
+      for (GuardKind kind : GuardHeaders.KINDS) {
+        refuse(exchange, GuardHeaders.name(kind), guards);
+      }
     }
     if (conditions != null) {
       refuse(exchange, HttpHeaders.IF_MATCH, conditions);

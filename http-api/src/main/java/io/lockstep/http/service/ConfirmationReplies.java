@@ -138,12 +138,13 @@ final class ConfirmationReplies {
     }
     inFlight++;
     wait.reportInFlight = true;
+    wait.reportedNanos = parts.clock().nanoTime();
     Server self = new Server(parts.self(), parts.startNumber());
     Command command = new Command.ConfirmWaiter(wait.acquire.name(), ticket, self, connected);
     wait.report =
         router.submitAlways(
             new Request(principal, null, command),
-            parts.clock().nanoTime() + nanos,
+            wait.reportedNanos + nanos,
             result -> parts.service().execute(() -> reported(wait, connected, result)));
   }
 

@@ -2,6 +2,7 @@ package io.lockstep.http.service;
 
 import io.lockstep.kv.KvView;
 import io.lockstep.raft.RaftStatus;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,6 +34,19 @@ public record LocalState(KvView view, long ageNanos) {
     }
     long age = Math.max(0, nowNanos - confirmed);
     return new LocalState(view.at(before.confirmedClusterTimeMillis() + millisRoundedUp(age)), age);
+  }
+
+  /**
+   * The time on this node's clock from which the remaining times in {@code view} may be counted;
+   * empty if no leader has confirmed the state yet. The node may have applied the view's last entry
+   * much later than this time.
+   */
+  static OptionalLong countedFromNanos(RaftStatus status, KvView view) {
+    if (status.confirmedAtNanos() == RaftStatus.NEVER) {
+      return OptionalLong.empty();
+    }
+    long sinceConfirmed = view.clusterTimeMillis() - status.confirmedClusterTimeMillis();
+    return OptionalLong.of(status.confirmedAtNanos() + sinceConfirmed * NANOS_PER_MILLI);
   }
 
   /** Whether the age is known. */

@@ -60,6 +60,9 @@ public final class LockWait {
   /** The report in flight; null if there is none or it was refused at once. */
   @Nullable Submission report;
 
+  /** When the last report was submitted. Its entry cannot be older. */
+  long reportedNanos;
+
   private boolean checkPending;
   private long checkAtNanos;
 

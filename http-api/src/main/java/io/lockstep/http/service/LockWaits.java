@@ -15,6 +15,7 @@ import io.lockstep.raft.node.Timing;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -212,7 +213,11 @@ final class LockWaits implements Sweeper.Task {
     }
     Result state = view.ticket(ticket);
     if (state instanceof Result.LockGranted) {
-      granted(wait, ticket, new AppliedResult(view.appliedIndex(), view.revision(), false, state));
+      granted(
+          wait,
+          ticket,
+          new AppliedResult(view.appliedIndex(), view.revision(), false, state),
+          LocalState.countedFromNanos(parts.raft().status(), view));
     } else if (state instanceof Result.LockQueued) {
       if (!wait.isAnswered() && view.needsConfirmation(ticket)) {
         replies.confirm(wait, ticket);
@@ -234,15 +239,16 @@ final class LockWaits implements Sweeper.Task {
     }
     wait.queuedIndex = Math.max(wait.queuedIndex, applied.index());
     if (applied.result() instanceof Result.LockGranted) {
-      granted(wait, ticket, applied);
+      granted(wait, ticket, applied, OptionalLong.of(wait.reportedNanos));
     } else {
       check(wait, parts.views().get());
     }
   }
 
-  private void granted(LockWait wait, TicketId ticket, AppliedResult applied) {
+  private void granted(
+      LockWait wait, TicketId ticket, AppliedResult applied, OptionalLong countedFromNanos) {
     waiting.remove(wait.futureLease(ticket), wait);
-    if (answer(wait, applied.index(), applied.revision(), applied.result())) {
+    if (answer(wait, applied, countedFromNanos)) {
       finish(wait);
     } else {
       giveUp(wait, ticket);
@@ -250,10 +256,12 @@ final class LockWaits implements Sweeper.Task {
   }
 
   /** Returns false if the client was answered before or has disconnected. */
-  private static boolean answer(LockWait wait, long index, long revision, Result result) {
+  private static boolean answer(LockWait wait, AppliedResult last, OptionalLong countedFromNanos) {
     Timing timing = wait.timing;
-    AppliedResult applied = new AppliedResult(index, revision, wait.replayed, result);
-    return timing != null && wait.answer(new SubmissionResult.Done(applied, timing));
+    AppliedResult applied =
+        new AppliedResult(last.index(), last.revision(), wait.replayed, last.result());
+    return timing != null
+        && wait.answer(new SubmissionResult.Done(applied, timing, countedFromNanos));
   }
 
   /** Answers that the request was not granted in time, or that its lease has ended. */
@@ -261,7 +269,11 @@ final class LockWaits implements Sweeper.Task {
     Timing timing = wait.timing;
     if (wait.acquire.leaseSource() instanceof LeaseSource.ExistingLease(LeaseId lease)
         && view.lease(lease, 0) == null) {
-      answer(wait, view.appliedIndex(), view.revision(), view.missingLeaseFailure(lease));
+      Failure ended = view.missingLeaseFailure(lease);
+      answer(
+          wait,
+          new AppliedResult(view.appliedIndex(), view.revision(), false, ended),
+          OptionalLong.empty());
     } else if (timing != null) {
       Failure.LastBusyLock blocking = view.blockingHolder(wait.acquire);
       wait.answer(
@@ -320,10 +332,10 @@ final class LockWaits implements Sweeper.Task {
     router.submitAlways(
         request,
         now + CANCEL_NANOS_MAX,
-        result -> parts.service().execute(() -> cancelCompleted(wait, result)));
+        result -> parts.service().execute(() -> cancelCompleted(wait, now, result)));
   }
 
-  private void cancelCompleted(LockWait wait, SubmissionResult answer) {
+  private void cancelCompleted(LockWait wait, long submittedNanos, SubmissionResult answer) {
     TicketId ticket = cancelling.get(wait);
     if (!(answer instanceof SubmissionResult.Done done) || ticket == null) {
       wait.cancelInFlight = false;
@@ -333,7 +345,7 @@ final class LockWaits implements Sweeper.Task {
     AppliedResult applied = done.applied();
     Result result = applied.result();
     boolean granted = wait.keepGrant && result instanceof Result.LockGranted;
-    if (granted && !answer(wait, applied.index(), applied.revision(), result) && !wait.hasKey) {
+    if (granted && !answer(wait, applied, OptionalLong.of(submittedNanos)) && !wait.hasKey) {
       // The client has disconnected meanwhile: release the grant.
       cancel(wait, ticket);
       return;

@@ -5,6 +5,7 @@ import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.raft.node.Timing;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The outcome of a submitted request. */
@@ -14,8 +15,16 @@ public sealed interface SubmissionResult {
    *
    * @param timing the timing of the request's own entry, measured by the leader. It does not
    *     include a later wait, for example for a lock
+   * @param countedFromNanos only after a wait: the remaining times in the result are valid if they
+   *     are counted from this time on the clock of this node
    */
-  record Done(AppliedResult applied, Timing timing) implements SubmissionResult {}
+  record Done(AppliedResult applied, Timing timing, OptionalLong countedFromNanos)
+      implements SubmissionResult {
+    /** The result of the request's own entry. Its times count from the arrival of the request. */
+    public Done(AppliedResult applied, Timing timing) {
+      this(applied, timing, OptionalLong.empty());
+    }
+  }
 
   /** The request was not applied and never will be. */
   record NotApplied(RequestRefusal refusal) implements SubmissionResult {}

@@ -14,6 +14,7 @@ import io.lockstep.kv.command.TicketId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.node.Timing;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -132,7 +133,7 @@ final class TicketWaits implements Sweeper.Task {
 
   /** Extracts the ticket's result from the result of a renew command that polled one ticket. */
   private static SubmissionResult ticketResult(SubmissionResult result) {
-    if (result instanceof SubmissionResult.Done(AppliedResult applied, Timing timing)
+    if (result instanceof SubmissionResult.Done(AppliedResult applied, Timing timing, _)
         && applied.result() instanceof Renewed renewed) {
       Result state =
           switch (renewed.results().getFirst()) {
@@ -181,16 +182,19 @@ final class TicketWaits implements Sweeper.Task {
     if (waiting.mayServe() && view.appliedIndex() >= wait.polledIndex) {
       Result state = view.ticket(wait.ticket);
       if (!(state instanceof LockQueued)) {
-        finish(wait, view.appliedIndex(), view.revision(), state);
+        OptionalLong from = LocalState.countedFromNanos(parts.raft().status(), view);
+        finish(wait, view.appliedIndex(), view.revision(), state, from);
       }
     }
   }
 
-  private void finish(TicketWait wait, long index, long revision, Result state) {
+  private void finish(
+      TicketWait wait, long index, long revision, Result state, OptionalLong countedFromNanos) {
     Timing timing = wait.timing;
     if (timing != null) {
       wait.answer(
-          new SubmissionResult.Done(new AppliedResult(index, revision, false, state), timing));
+          new SubmissionResult.Done(
+              new AppliedResult(index, revision, false, state), timing, countedFromNanos));
     }
     remove(wait);
   }
@@ -250,8 +254,9 @@ final class TicketWaits implements Sweeper.Task {
     private void answer() {
       RaftStatus status = parts.raft().status();
       KvView view = parts.views().get();
-      LocalState local = LocalState.of(status, view, parts.clock().nanoTime());
-      finish(wait, view.appliedIndex(), view.revision(), local.view().ticket(wait.ticket));
+      long now = parts.clock().nanoTime();
+      Result state = LocalState.of(status, view, now).view().ticket(wait.ticket);
+      finish(wait, view.appliedIndex(), view.revision(), state, OptionalLong.of(now));
     }
 
     @Override
@@ -265,10 +270,10 @@ final class TicketWaits implements Sweeper.Task {
     router.submitAlways(
         pollRequest(wait),
         nowNanos + POLL_NANOS_MAX,
-        result -> parts.service().execute(() -> pollCompleted(wait, result)));
+        result -> parts.service().execute(() -> pollCompleted(wait, nowNanos, result)));
   }
 
-  private void pollCompleted(TicketWait wait, SubmissionResult result) {
+  private void pollCompleted(TicketWait wait, long submittedNanos, SubmissionResult result) {
     wait.pollInFlight = false;
     SubmissionResult ticketResult = ticketResult(result);
     if (wait.isAnswered()) {
@@ -278,7 +283,12 @@ final class TicketWaits implements Sweeper.Task {
       wait.pollAgainNanos = parts.clock().nanoTime() + POLL_AGAIN_NANOS_MIN;
     } else if (!storeIfQueued(wait, done)) {
       AppliedResult applied = done.applied();
-      finish(wait, applied.index(), applied.revision(), applied.result());
+      finish(
+          wait,
+          applied.index(),
+          applied.revision(),
+          applied.result(),
+          OptionalLong.of(submittedNanos));
     }
   }
 

@@ -29,7 +29,8 @@ final class FieldFuzzing {
 
   private static final List<String> HEADERS =
       List.of(
-          ("Idempotency-Key If-Match If-None-Match If-Lock Content-Type Accept Request-Timeout"
+          ("Idempotency-Key If-Match If-None-Match If-Lock If-Leader If-Permit If-Claim"
+                  + " Content-Type Accept Request-Timeout"
                   + " Last-Event-ID X-Request-Id Range Origin Authorization")
               .split(" "));
 

@@ -41,7 +41,7 @@ final class GeneratedHistory {
   }
 
   private State run(int seed, int level, Profile profile) {
-    CommandGenerator commands = new CommandGenerator(seed, profile);
+    CommandGenerator commands = new CommandGenerator(seed, profile).withAllGuards();
     AccessGenerator access = new AccessGenerator(new SplittableRandom(seed));
     MemberGenerator members = new MemberGenerator(new SplittableRandom(seed));
     State present = State.EMPTY;

@@ -9,6 +9,7 @@ import io.lockstep.http.request.Base64Text;
 import io.lockstep.http.request.Conditions;
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.Durations;
+import io.lockstep.http.request.GuardHeaders;
 import io.lockstep.http.request.IdempotencyKey;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.PageCursor;
@@ -117,7 +118,8 @@ final class ParserFuzzing {
     Query none = Query.parse(null);
     delete(parse(input, () -> Conditions.of(value, null, none)), List.of());
     delete(parse(input, () -> Conditions.of(null, value, none)), List.of());
-    delete(new KeyCondition.Always(), parse(input, () -> Conditions.guards(List.of(value))));
+    delete(
+        new KeyCondition.Always(), parse(input, () -> GuardHeaders.parse(name -> List.of(value))));
     parse(input, () -> Conditions.matchesIfMatch(value, 41));
     parse(input, () -> Conditions.matchesIfNoneMatch(value, 41));
     parse(input, () -> IdempotencyKey.parse(value));

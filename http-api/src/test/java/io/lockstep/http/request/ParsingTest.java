@@ -238,15 +238,19 @@ class ParsingTest {
     assertFalse(Conditions.matchesIfMatch("\"1\", W/\"41\"", 41));
   }
 
+  private static List<LockGuard> ifLock(List<String> values) {
+    return GuardHeaders.parse(name -> name.toString().equals("If-Lock") ? values : List.of());
+  }
+
   @Test
   void guardsContainPercentEncodedLockNames() {
     assertEquals(
         List.of(new LockGuard(Bytes.utf8("a;b,c=%"), 47), new LockGuard(Bytes.utf8("plain"), 2)),
-        Conditions.guards(List.of("a%3Bb%2Cc%3D%25;token=47 , plain; token=2")));
-    assertEquals(2, Conditions.guards(List.of("a;token=1", "b;token=2")).size());
-    assertEquals(List.of(), Conditions.guards(List.of()));
+        ifLock(List.of("a%3Bb%2Cc%3D%25;token=47 , plain; token=2")));
+    assertEquals(2, ifLock(List.of("a;token=1", "b;token=2")).size());
+    assertEquals(List.of(), ifLock(List.of()));
     for (String bad : new String[] {"", "a", ";token=1", "a;token=", "a;token=-1", "a;t=1,"}) {
-      assertRejected(ProblemCode.BAD_HEADER, () -> Conditions.guards(List.of(bad)));
+      assertRejected(ProblemCode.BAD_HEADER, () -> ifLock(List.of(bad)));
     }
   }
 

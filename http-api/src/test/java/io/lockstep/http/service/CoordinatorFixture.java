@@ -37,6 +37,7 @@ import io.lockstep.raft.spi.SnapshotSource;
 import io.lockstep.raft.spi.Transport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +103,10 @@ final class CoordinatorFixture {
 
     Timing timing() {
       return done().timing();
+    }
+
+    OptionalLong countedFromNanos() {
+      return done().countedFromNanos();
     }
 
     private SubmissionResult.Done done() {
@@ -181,13 +186,22 @@ final class CoordinatorFixture {
 
   /** Applies all pending proposals as one batch. */
   void commit() {
+    commit(states::publish);
+  }
+
+  /** Returns the results before the state shows them, as it can happen on a follower. */
+  void commitWithoutPublishing() {
+    commit(() -> {});
+  }
+
+  private void commit(Runnable publish) {
     List<Proposed> batch = List.copyOf(proposed);
     proposed.clear();
     List<AppliedResult> results = new ArrayList<>();
     for (Proposed one : batch) {
       results.add(apply(EntryKind.COMMAND, one.payload()));
     }
-    states.publish();
+    publish.run();
     for (int i = 0; i < batch.size(); i++) {
       batch.get(i).completion().applied(results.get(i).index(), results.get(i), timing);
     }

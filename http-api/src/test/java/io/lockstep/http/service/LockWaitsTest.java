@@ -28,6 +28,7 @@ import io.lockstep.raft.Outcome;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.Timing;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -121,6 +122,39 @@ class LockWaitsTest {
     assertEquals("first", passed.held().holder().owner());
     assertEquals(0, lock().queueLength());
     assertFinished();
+  }
+
+  @Test
+  void grantThatIsAppliedLateCountsFromItsClusterTime() {
+    Client client = enqueue(30_000, false);
+    node.confirmedAtNanos = node.time.in(0);
+    node.confirmedClusterTimeMillis = node.clusterTimeMillis;
+    long granted = node.time.in(2_000);
+    node.clusterTimeMillis += 2_000;
+    node.time.advance(5_000);
+    release();
+    assertEquals(OptionalLong.of(granted), client.answers().countedFromNanos());
+  }
+
+  @Test
+  void grantInAnUnconfirmedStateCountsFromTheRequest() {
+    Client client = enqueue(30_000, false);
+    node.time.advance(5_000);
+    release();
+    assertEquals(OptionalLong.empty(), client.answers().countedFromNanos());
+  }
+
+  @Test
+  void grantDuringTheTimeoutCountsFromTheCancellation() {
+    Client client = enqueue(2_000, false);
+    long deadline = node.time.in(2_000);
+    node.time.advance(2_050);
+    long cancelling = node.time.in(0);
+    release();
+    node.time.advance(1_000);
+    node.commit();
+    long from = client.answers().countedFromNanos().orElseThrow();
+    assertTrue(from >= deadline && from <= cancelling);
   }
 
   @Test

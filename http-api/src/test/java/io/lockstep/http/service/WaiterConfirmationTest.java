@@ -22,6 +22,7 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -79,6 +80,17 @@ class WaiterConfirmationTest {
         .filter(ConfirmWaiter.class::isInstance)
         .map(command -> ((ConfirmWaiter) command).connected())
         .toList();
+  }
+
+  @Test
+  void grantCountsFromTheConfirmationAndNotFromItsResult() {
+    Client client = enqueue(30_000, false);
+    node.time.advance(5_000);
+    release();
+    long confirming = node.time.in(0);
+    node.time.advance(500);
+    node.commitWithoutPublishing();
+    assertEquals(OptionalLong.of(confirming), client.answers().countedFromNanos());
   }
 
   @Test

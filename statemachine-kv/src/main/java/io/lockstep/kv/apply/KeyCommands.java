@@ -12,7 +12,6 @@ import io.lockstep.kv.command.Failure.KeyNotFound;
 import io.lockstep.kv.command.Failure.MalformedCommand;
 import io.lockstep.kv.command.Failure.NoLeaseToKeep;
 import io.lockstep.kv.command.Failure.NotANumber;
-import io.lockstep.kv.command.Failure.StaleToken;
 import io.lockstep.kv.command.Failure.TooManyKeysInRange;
 import io.lockstep.kv.command.Failure.TooManyKeysOnLease;
 import io.lockstep.kv.command.Failure.ValueTooLarge;
@@ -31,8 +30,6 @@ import io.lockstep.kv.command.LeaseBinding.KeepLease;
 import io.lockstep.kv.command.LeaseBinding.OwnTtl;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;
-import io.lockstep.kv.command.LockGuard;
-import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Added;
 import io.lockstep.kv.command.Result.KeyPut;
@@ -40,8 +37,6 @@ import io.lockstep.kv.command.Result.KeysDeleted;
 import io.lockstep.kv.command.Result.TtlKeyPut;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
-import io.lockstep.kv.lock.Grant;
-import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.watch.Event.KeyChange;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.bytes.Bytes;
@@ -89,7 +84,7 @@ final class KeyCommands {
       return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
     }
     KeyRecord previous = draft.keys.get(delete.key());
-    Failure refusal = guardRefusal(draft, delete.guards());
+    Failure refusal = Guards.refusal(draft, delete.guards());
     if (refusal == null) {
       refusal = conditionRefusal(delete.condition(), previous, delete.returnCurrent());
     }
@@ -107,7 +102,7 @@ final class KeyCommands {
     if (delete.prefix().length() > Limits.KEY_BYTES_MAX) {
       return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
     }
-    Failure refusal = guardRefusal(draft, delete.guards());
+    Failure refusal = Guards.refusal(draft, delete.guards());
     if (refusal != null) {
       return refusal;
     }
@@ -134,7 +129,7 @@ final class KeyCommands {
       return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
     }
     KeyRecord previous = draft.keys.get(add.key());
-    Failure refusal = guardRefusal(draft, add.guards());
+    Failure refusal = Guards.refusal(draft, add.guards());
     if (refusal == null) {
       refusal = conditionRefusal(add.condition(), previous, add.returnCurrent());
     }
@@ -207,7 +202,7 @@ final class KeyCommands {
     if (put.value().length() > draft.limits.valueBytesMax()) {
       return new ValueTooLarge(draft.limits.valueBytesMax());
     }
-    Failure refusal = guardRefusal(draft, put.guards());
+    Failure refusal = Guards.refusal(draft, put.guards());
     if (refusal == null) {
       refusal = conditionRefusal(put.condition(), previous, put.returnCurrent());
     }
@@ -266,17 +261,6 @@ final class KeyCommands {
         ? new KeyMeta(revision, revision, 1, lease)
         : new KeyMeta(
             previous.meta().createRevision(), revision, previous.meta().version() + 1, lease);
-  }
-
-  static @Nullable Failure guardRefusal(Draft draft, List<LockGuard> guards) {
-    for (LockGuard guard : guards) {
-      Lock lock = draft.locks.get(LockName.lock(guard.name()));
-      if (!draft.rules.holds(guard, lock)) {
-        Grant latest = lock == null ? null : lock.grants().latest();
-        return new StaleToken(guard.name(), guard.token(), latest == null ? 0 : latest.token());
-      }
-    }
-    return null;
   }
 
   private static @Nullable Failure conditionRefusal(

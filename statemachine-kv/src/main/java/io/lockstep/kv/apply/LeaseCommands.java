@@ -77,7 +77,7 @@ final class LeaseCommands {
   }
 
   static Result renew(Draft draft, Renew renew) {
-    Failure refusal = KeyCommands.guardRefusal(draft, renew.guards());
+    Failure refusal = Guards.refusal(draft, renew.guards());
     if (refusal != null) {
       return refusal;
     }

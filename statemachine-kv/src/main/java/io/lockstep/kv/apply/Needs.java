@@ -240,7 +240,7 @@ public final class Needs {
   }
 
   private void guard(LockGuard guard) {
-    name(ObjectKind.LOCK, Verb.READ, guard.name());
+    name(guard.kind().object(), Verb.READ, guard.name());
   }
 
   private void lock(Verb verb, LockName name) {

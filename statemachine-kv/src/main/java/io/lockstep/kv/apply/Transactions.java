@@ -16,7 +16,6 @@ import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.LockGuard;
-import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.RecordsFound;
@@ -36,9 +35,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Executes one transaction. First checks that no key is written twice, then checks the lock guards
- * ({@code If-Lock}), then evaluates the conditions, and finally executes the operations. If a step
- * fails, the transaction changes nothing and returns that failure.
+ * Executes one transaction. First checks that no key is written twice, then checks the guards (such
+ * as {@code If-Lock}), then evaluates the conditions, and finally executes the operations. If a
+ * step fails, the transaction changes nothing and returns that failure.
  */
 final class Transactions {
   private final Draft draft;
@@ -58,7 +57,7 @@ final class Transactions {
     if (duplicate != null) {
       return new DuplicateKey(duplicate);
     }
-    Failure refusal = KeyCommands.guardRefusal(draft, command.guards());
+    Failure refusal = Guards.refusal(draft, command.guards());
     if (refusal != null) {
       return refusal;
     }
@@ -76,7 +75,7 @@ final class Transactions {
     return new Facts() {
       @Override
       public boolean holds(LockGuard guard) {
-        return draft.rules.holds(guard, draft.locks.get(LockName.lock(guard.name())));
+        return Guards.holds(draft, guard);
       }
 
       @Override

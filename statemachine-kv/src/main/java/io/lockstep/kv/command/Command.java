@@ -28,7 +28,7 @@ public sealed interface Command {
       KeyCondition condition,
       List<LockGuard> guards,
       boolean returnCurrent)
-      implements Command {
+      implements Command, Guarded {
     public Put {
       guards = List.copyOf(guards);
     }
@@ -36,7 +36,7 @@ public sealed interface Command {
 
   /** Deletes a key. */
   record Delete(Bytes key, KeyCondition condition, List<LockGuard> guards, boolean returnCurrent)
-      implements Command {
+      implements Command, Guarded {
     public Delete {
       guards = List.copyOf(guards);
     }
@@ -49,7 +49,8 @@ public sealed interface Command {
    * @param limit the maximum number of keys to delete, or 0 for all. With 0, the command is refused
    *     if the number of matching keys exceeds {@link Limits#keysOfRangeDeleteMax}
    */
-  record DeletePrefix(Bytes prefix, long limit, List<LockGuard> guards) implements Command {
+  record DeletePrefix(Bytes prefix, long limit, List<LockGuard> guards)
+      implements Command, Guarded {
     public DeletePrefix {
       guards = List.copyOf(guards);
     }
@@ -63,14 +64,14 @@ public sealed interface Command {
    */
   record Add(
       Bytes key, long delta, KeyCondition condition, List<LockGuard> guards, boolean returnCurrent)
-      implements Command {
+      implements Command, Guarded {
     public Add {
       guards = List.copyOf(guards);
     }
   }
 
   /** Executes one branch of a transaction: all of it at one revision, or nothing. */
-  record Txn(Transaction transaction, List<LockGuard> guards) implements Command {
+  record Txn(Transaction transaction, List<LockGuard> guards) implements Command, Guarded {
     public Txn {
       guards = List.copyOf(guards);
     }
@@ -103,7 +104,7 @@ public sealed interface Command {
    * Renews leases: each deadline becomes the entry's cluster time plus the lease's TTL. Returns one
    * result for each renewal, in order. If a guard does not hold, no lease is renewed.
    */
-  record Renew(List<Renewal> renewals, List<LockGuard> guards) implements Command {
+  record Renew(List<Renewal> renewals, List<LockGuard> guards) implements Command, Guarded {
     public Renew {
       renewals = List.copyOf(renewals);
       guards = List.copyOf(guards);

@@ -54,7 +54,6 @@ import java.util.List;
  * executed, so that the client gets a failure that names the limit. Never renumber a tag.
  */
 final class CommandCodec {
-  static final int GUARDS_MAX = 32;
   static final int RENEWALS_MAX = 10_000;
   static final int VALUE_BYTES_MAX = 64 << 20;
 
@@ -74,7 +73,7 @@ final class CommandCodec {
       case Delete delete -> writeDelete(out.u8(2), delete);
       case DeletePrefix delete -> {
         out.u8(3).bytes(delete.prefix()).varint(delete.limit());
-        writeGuards(out, delete.guards());
+        GuardCodec.write(out, delete.guards());
       }
       case LeaseGrant(long ttlMillis, long nonce, List<Label> labels) -> {
         out.u8(labels.isEmpty() ? 4 : 15).varint(ttlMillis).i64(nonce);
@@ -85,7 +84,7 @@ final class CommandCodec {
       case Renew renew -> {
         writeRenewals(out.u8(renew.guards().isEmpty() ? 5 : RENEW_GUARDED), renew);
         if (!renew.guards().isEmpty()) {
-          writeGuards(out, renew.guards());
+          GuardCodec.write(out, renew.guards());
         }
       }
       case LeaseRevoke revoke -> FieldCodec.write(out.u8(6), revoke.lease());
@@ -119,7 +118,7 @@ final class CommandCodec {
       case OfLatchesAndPeriods latchesAndPeriods -> LatchOnceCodec.write(out, latchesAndPeriods);
       case Txn(Transaction transaction, List<LockGuard> guards) -> {
         TxnCodec.write(out.u8(14), transaction);
-        writeGuards(out, guards);
+        GuardCodec.write(out, guards);
       }
       case NamedLeaseGrant(long ttlMillis, long name) -> out.u8(48).varint(ttlMillis).i64(name);
     }
@@ -129,8 +128,8 @@ final class CommandCodec {
     int tag = in.u8();
     return switch (tag) {
       case 1 -> readPut(in);
-      case 2 -> new Delete(in.bytes(), readCondition(in), readGuards(in), in.bool());
-      case 3 -> new DeletePrefix(in.bytes(), in.varint(), readGuards(in));
+      case 2 -> new Delete(in.bytes(), readCondition(in), GuardCodec.readList(in), in.bool());
+      case 3 -> new DeletePrefix(in.bytes(), in.varint(), GuardCodec.readList(in));
       case 4 -> new LeaseGrant(FieldCodec.millis(in), in.i64());
       case 5 -> new Renew(readRenewals(in));
       case 6 -> new LeaseRevoke(FieldCodec.leaseId(in));
@@ -139,9 +138,10 @@ final class CommandCodec {
       case 10 -> new ServerAlive(FieldCodec.server(in));
       case 11 -> new Compact(in.varint());
       case 12 -> new SetLimits(LimitsCodec.read(in));
-      case 13 -> new Add(in.bytes(), in.i64(), readCondition(in), readGuards(in), in.bool());
+      case 13 ->
+          new Add(in.bytes(), in.i64(), readCondition(in), GuardCodec.readList(in), in.bool());
       case 15 -> readLabelledGrant(in);
-      case 14 -> new Txn(TxnCodec.read(in), readGuards(in));
+      case 14 -> new Txn(TxnCodec.read(in), GuardCodec.readList(in));
       case LockCodec.RELEASE -> LockCodec.readRelease(in);
       case LockCodec.CANCEL_ALL -> LockCodec.readCancelAll(in);
       case LockCodec.CANCEL_REQUEST -> LockCodec.readCancelRequest(in);
@@ -188,7 +188,7 @@ final class CommandCodec {
     out.bytes(put.key()).bytes(put.value()).text(put.contentType());
     write(out, put.lease());
     writeCondition(out, put.condition());
-    writeGuards(out, put.guards());
+    GuardCodec.write(out, put.guards());
     out.bool(put.returnCurrent());
   }
 
@@ -223,7 +223,7 @@ final class CommandCodec {
   private static void writeAdd(ByteWriter out, Add add) {
     out.bytes(add.key()).i64(add.delta());
     writeCondition(out, add.condition());
-    writeGuards(out, add.guards());
+    GuardCodec.write(out, add.guards());
     out.bool(add.returnCurrent());
   }
 
@@ -232,13 +232,14 @@ final class CommandCodec {
     Bytes value = FieldCodec.bytes(in, VALUE_BYTES_MAX);
     String contentType = FieldCodec.text(in);
     LeaseBinding lease = readBinding(in);
-    return new Put(key, value, contentType, lease, readCondition(in), readGuards(in), in.bool());
+    return new Put(
+        key, value, contentType, lease, readCondition(in), GuardCodec.readList(in), in.bool());
   }
 
   private static void writeDelete(ByteWriter out, Delete delete) {
     out.bytes(delete.key());
     writeCondition(out, delete.condition());
-    writeGuards(out, delete.guards());
+    GuardCodec.write(out, delete.guards());
     out.bool(delete.returnCurrent());
   }
 
@@ -260,25 +261,6 @@ final class CommandCodec {
       case 3 -> new RevisionIs(in.varint());
       default -> throw new Malformed("unknown condition " + tag);
     };
-  }
-
-  private static void writeGuards(ByteWriter out, List<LockGuard> guards) {
-    out.varint(guards.size());
-    for (LockGuard guard : guards) {
-      out.bytes(guard.name()).varint(guard.token());
-    }
-  }
-
-  private static List<LockGuard> readGuards(ByteReader in) {
-    int count = FieldCodec.count(in, GUARDS_MAX);
-    if (count == 0) {
-      return List.of();
-    }
-    List<LockGuard> guards = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      guards.add(new LockGuard(in.bytes(), in.varint()));
-    }
-    return guards;
   }
 
   /** Returns the oldest request format that can encode these renewals. */
@@ -328,7 +310,7 @@ final class CommandCodec {
   }
 
   private static Renew readGuardedRenew(ByteReader in) {
-    Renew renew = new Renew(readRenewals(in), readGuards(in));
+    Renew renew = new Renew(readRenewals(in), GuardCodec.readList(in));
     if (renew.guards().isEmpty()) {
       throw new Malformed("the list of guards is empty");
     }

@@ -4,6 +4,7 @@ import static io.lockstep.kv.command.CommandTraits.Growth.BOUNDED;
 import static io.lockstep.kv.command.CommandTraits.Growth.GROWS;
 import static io.lockstep.kv.command.Level.FIRST;
 import static io.lockstep.kv.command.Level.SECOND;
+import static io.lockstep.kv.command.Level.THIRD;
 import static io.lockstep.kv.command.RequestPriority.ACQUIRE;
 import static io.lockstep.kv.command.RequestPriority.IDS;
 import static io.lockstep.kv.command.RequestPriority.REMOVE;
@@ -66,8 +67,16 @@ public record CommandTraits(int format, int level, RequestPriority priority, Gro
     BOUNDED
   }
 
-  /** The table. The first matching row applies, so variants precede their command. */
+  /** The row of a command. Its guards can raise its format and its level. */
   public static CommandTraits of(Command command) {
+    CommandTraits traits = table(command);
+    return GuardCodec.needsFullForm(command)
+        ? row(13, THIRD, traits.priority, traits.growth)
+        : traits;
+  }
+
+  /** The table. The first matching row applies, so variants precede their command. */
+  private static CommandTraits table(Command command) {
     return switch (command) {
       case Put c when c.lease() instanceof OwnTtl -> row(2, FIRST, WRITE, GROWS);
       case Put _ -> row(1, FIRST, WRITE, GROWS);

@@ -13,7 +13,7 @@ public sealed interface Compare {
   /** Holds if the range contains a key. If {@code exists} is false, holds if the range is empty. */
   record Existence(KeyRange range, boolean exists) implements Compare {}
 
-  /** The lock is held under the guard's token. */
+  /** The lock, election, semaphore or period is held under the guard's token. */
   record LockHeld(LockGuard guard) implements Compare {}
 
   /**

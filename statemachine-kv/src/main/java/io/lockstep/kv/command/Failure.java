@@ -126,11 +126,17 @@ public sealed interface Failure extends Result {
   record TicketNotFound(TicketId ticket) implements OfLock {}
 
   /**
-   * A guard does not hold: the lock {@code name} is not held under the token {@code given}.
+   * A guard does not hold: {@code name} is not held under the token {@code given}, or not by the
+   * guard's lease.
    *
-   * @param current the latest token of the lock; 0 if it is free
+   * @param current the greatest token of the present holders; 0 if there is none
    */
-  record StaleToken(Bytes name, long given, long current) implements Failure {}
+  record StaleToken(GuardKind kind, Bytes name, long given, long current) implements Failure {
+    /** The failure of a guard on a lock. */
+    public StaleToken(Bytes name, long given, long current) {
+      this(GuardKind.LOCK, name, given, current);
+    }
+  }
 
   /** The state would exceed its quota. */
   record QuotaExceeded(long usedBytes, long quotaBytes) implements Failure {}

@@ -67,8 +67,7 @@ final class FailureCodec {
       }
       case TtlOutOfRange(long min, long max) -> out.u8(36).varint(min).varint(max);
       case Failure.OfLock lock -> writeOfLock(out, lock);
-      case StaleToken(Bytes name, long given, long current) ->
-          out.u8(42).bytes(name).varint(given).varint(current);
+      case StaleToken stale -> writeStale(out, stale);
       case QuotaExceeded(long used, long quota) -> out.u8(43).varint(used).varint(quota);
       case TooManyKeysOnLease(long limit) -> out.u8(44).varint(limit);
       case TooManyKeysInRange(long count, long limit) -> out.u8(45).varint(count).varint(limit);
@@ -102,6 +101,20 @@ final class FailureCodec {
       case Failure.OfPrimitives ids -> IdResultCodec.write(out, ids);
       case TxnTooLarge(TxnBound bound, long limit) -> out.u8(57).u8(bound.code()).varint(limit);
     }
+  }
+
+  private static void writeStale(ByteWriter out, StaleToken stale) {
+    if (stale.kind() == GuardKind.LOCK) {
+      out.u8(42);
+    } else {
+      GuardCodec.write(out.u8(62), stale.kind());
+    }
+    out.bytes(stale.name()).varint(stale.given()).varint(stale.current());
+  }
+
+  private static StaleToken readStale(int tag, ByteReader in) {
+    GuardKind kind = tag == 42 ? GuardKind.LOCK : GuardCodec.readKindOtherThanLock(in);
+    return new StaleToken(kind, in.bytes(), in.varint(), in.varint());
   }
 
   private static void writeOfLock(ByteWriter out, Failure.OfLock failure) {
@@ -151,7 +164,7 @@ final class FailureCodec {
       case 39 -> new GrantLost(in.varint());
       case 40 -> new TicketEnded(FieldCodec.ticketId(in));
       case 41 -> new TicketNotFound(FieldCodec.ticketId(in));
-      case 42 -> new StaleToken(in.bytes(), in.varint(), in.varint());
+      case 42, 62 -> readStale(tag, in);
       case 43 -> new QuotaExceeded(in.varint(), in.varint());
       case 44 -> new TooManyKeysOnLease(in.varint());
       case 45 -> new TooManyKeysInRange(in.varint(), in.varint());

@@ -49,7 +49,7 @@ public record Transaction(
   }
 
   /** The operations of both branches. */
-  private Stream<Operation> operations() {
+  Stream<Operation> operations() {
     return otherwise == null ? then.stream() : Stream.concat(then.stream(), otherwise.stream());
   }
 

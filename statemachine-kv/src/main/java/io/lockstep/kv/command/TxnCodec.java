@@ -61,7 +61,8 @@ final class TxnCodec {
         write(out.u8(1), range);
         out.bool(exists);
       }
-      case Compare.LockHeld(LockGuard guard) -> out.u8(2).bytes(guard.name()).varint(guard.token());
+      case Compare.LockHeld(LockGuard guard) ->
+          GuardCodec.write(out.u8(guard.isPlain() ? 2 : 5), guard, !guard.isPlain());
       case Compare.FenceAt(Bytes fence, long token, Operator operator) ->
           out.u8(4).bytes(fence).varint(token).u8(operator.code());
       case Compare.LeaseAlive(LeaseId lease, boolean alive) -> {
@@ -76,9 +77,10 @@ final class TxnCodec {
     return switch (tag) {
       case 0 -> new Compare.Keys(range(), operand(), operator());
       case 1 -> new Compare.Existence(range(), in.bool());
-      case 2 -> new Compare.LockHeld(new LockGuard(in.bytes(), in.varint()));
+      case 2 -> new Compare.LockHeld(GuardCodec.readPlain(in));
       case 3 -> new Compare.LeaseAlive(FieldCodec.leaseId(in), in.bool());
       case 4 -> new Compare.FenceAt(in.bytes(), in.varint(), operator());
+      case 5 -> new Compare.LockHeld(GuardCodec.readNotPlain(in));
       default -> throw new Malformed("unknown transaction condition " + tag);
     };
   }

@@ -30,7 +30,7 @@ public final class TxnEvaluator {
 
   /** Gives conditions access to the state other than keys: locks, leases and fences. */
   public interface Facts {
-    /** Whether the lock of {@code guard} is held with the guard's token. */
+    /** Whether the object of {@code guard} is held with the guard's token. */
     boolean holds(LockGuard guard);
 
     /** Whether the lease is alive. */

@@ -20,7 +20,7 @@ class CommandTraitsTest {
 
   private static List<Command> commands() {
     List<Command> commands = new ArrayList<>();
-    CommandGenerator generator = new CommandGenerator(1, Profile.EVERYTHING);
+    CommandGenerator generator = new CommandGenerator(1, Profile.EVERYTHING).withAllGuards();
     for (int i = 0; i < 20_000; i++) {
       commands.add(generator.next().command());
     }

@@ -23,7 +23,7 @@ class RequestCodecTest {
 
   @Test
   void decodedRequestEqualsTheOriginal() {
-    CommandGenerator generator = new CommandGenerator(3, Profile.EVERYTHING);
+    CommandGenerator generator = new CommandGenerator(3, Profile.EVERYTHING).withAllGuards();
     for (int i = 0; i < REQUESTS; i++) {
       Request request = generator.next();
       assertEquals(request, RequestCodec.decode(RequestCodec.encode(request)));
@@ -32,7 +32,7 @@ class RequestCodecTest {
 
   @Test
   void requestOfAWrongLengthIsMalformed() {
-    CommandGenerator generator = new CommandGenerator(4, Profile.EVERYTHING);
+    CommandGenerator generator = new CommandGenerator(4, Profile.EVERYTHING).withAllGuards();
     for (int i = 0; i < 300; i++) {
       byte[] whole = RequestCodec.encode(generator.next()).toArray();
       for (int length = 0; length < whole.length; length++) {
@@ -47,7 +47,7 @@ class RequestCodecTest {
   /** Damaged bytes are refused, or they are the encoding of another request. */
   @Test
   void damagedRequestIsRefusedOrCanonical() {
-    CommandGenerator generator = new CommandGenerator(5, Profile.EVERYTHING);
+    CommandGenerator generator = new CommandGenerator(5, Profile.EVERYTHING).withAllGuards();
     SplittableRandom random = new SplittableRandom(5);
     int refused = 0;
     for (int i = 0; i < REQUESTS; i++) {
@@ -82,7 +82,7 @@ class RequestCodecTest {
   /** This ensures that a node of an earlier version accepts and refuses the same commands. */
   @Test
   void commandIsEncodedInTheFirstFormatThatSupportsIt() {
-    CommandGenerator generator = new CommandGenerator(8, Profile.EVERYTHING);
+    CommandGenerator generator = new CommandGenerator(8, Profile.EVERYTHING).withAllGuards();
     int format2 = 0;
     int format3 = 0;
     int format6 = 0;
@@ -112,7 +112,7 @@ class RequestCodecTest {
 
   @Test
   void requestWithAWallClockTimeIsDecoded() {
-    CommandGenerator generator = new CommandGenerator(9, Profile.EVERYTHING);
+    CommandGenerator generator = new CommandGenerator(9, Profile.EVERYTHING).withAllGuards();
     for (int i = 0; i < 100; i++) {
       Request timed = generator.next().proposedAt(1 + i * 1_000_000_000L);
       byte[] bytes = RequestCodec.encode(timed).toArray();

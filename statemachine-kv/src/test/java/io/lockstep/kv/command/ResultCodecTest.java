@@ -231,6 +231,7 @@ class ResultCodecTest {
           new TicketEnded(TICKET),
           new TicketNotFound(TICKET),
           new StaleToken(NAME, 46, 47),
+          new StaleToken(GuardKind.ONCE, NAME, 46, 47),
           new QuotaExceeded(10, 9),
           new TooManyKeysOnLease(10_000),
           new TooManyKeysInRange(20_000, 10_000),

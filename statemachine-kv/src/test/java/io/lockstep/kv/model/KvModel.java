@@ -25,6 +25,7 @@ import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Failure.MalformedCommand;
 import io.lockstep.kv.command.Failure.QuotaExceeded;
 import io.lockstep.kv.command.Limit;
@@ -59,6 +60,7 @@ public final class KvModel {
 
   public final ModelHistory history = new ModelHistory(this);
   public final ModelKeys keys = new ModelKeys(this);
+  final ModelGuards guards = new ModelGuards(this);
   private final ModelTxns txns = new ModelTxns(this);
   public final ModelLeases leases = new ModelLeases(this);
   public final ModelLocks locks = new ModelLocks(this);
@@ -117,6 +119,9 @@ public final class KvModel {
   }
 
   private Result execute(Command command) {
+    if (guards.isLevelTooLow(command)) {
+      return new LevelTooLow(3);
+    }
     return switch (command) {
       case Put put -> keys.put(put);
       case Delete delete -> keys.delete(delete);

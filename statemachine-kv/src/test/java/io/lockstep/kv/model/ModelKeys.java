@@ -12,7 +12,6 @@ import io.lockstep.kv.command.Failure.KeyNotFound;
 import io.lockstep.kv.command.Failure.MalformedCommand;
 import io.lockstep.kv.command.Failure.NoLeaseToKeep;
 import io.lockstep.kv.command.Failure.NotANumber;
-import io.lockstep.kv.command.Failure.StaleToken;
 import io.lockstep.kv.command.Failure.TooManyKeysInRange;
 import io.lockstep.kv.command.Failure.TooManyKeysOnLease;
 import io.lockstep.kv.command.Failure.ValueTooLarge;
@@ -29,7 +28,6 @@ import io.lockstep.kv.command.LeaseBinding.KeepLease;
 import io.lockstep.kv.command.LeaseBinding.OwnTtl;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockGuard;
-import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Added;
 import io.lockstep.kv.command.Result.KeyPut;
@@ -229,11 +227,9 @@ public final class ModelKeys {
       @Nullable KeyRecord record,
       boolean withValue) {
     for (LockGuard guard : guards) {
-      ModelLocks.Lock lock = model.locks.byName.get(LockName.lock(guard.name()));
-      if (lock == null || lock.find(grant -> grant.token() == guard.token()) == null) {
-        ModelLocks.Grant latest = lock == null ? null : lock.latest();
-        long current = latest == null ? 0 : latest.token();
-        return new StaleToken(guard.name(), guard.token(), current);
+      Failure stale = model.guards.failure(guard);
+      if (stale != null) {
+        return stale;
       }
     }
     boolean holds =

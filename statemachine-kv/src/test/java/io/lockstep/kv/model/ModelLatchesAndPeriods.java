@@ -141,6 +141,13 @@ public final class ModelLatchesAndPeriods {
     return ofName.isEmpty() ? new NameNotFound() : new Done();
   }
 
+  List<ModelGuards.Holder> claims(Bytes name) {
+    return periods.stream()
+        .filter(period -> !period.done && period.name.equals(name))
+        .map(period -> new ModelGuards.Holder(period.token, period.lease))
+        .toList();
+  }
+
   /** Whether a lease holds a claim. If so, the end of the lease causes an event. */
   boolean isClaim(LeaseId lease) {
     return nameClaimedBy(lease).isPresent();

@@ -18,7 +18,6 @@ import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockGuard;
-import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Operand;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Operator;
@@ -263,10 +262,7 @@ final class ModelTxns {
       }
       case Compare.Existence existence ->
           within(before, existence.range()).isEmpty() != existence.exists();
-      case Compare.LockHeld(LockGuard guard) -> {
-        ModelLocks.Lock lock = model.locks.byName.get(LockName.lock(guard.name()));
-        yield lock != null && lock.find(grant -> grant.token() == guard.token()) != null;
-      }
+      case Compare.LockHeld(LockGuard guard) -> model.guards.failure(guard) == null;
       case Compare.FenceAt(Bytes fence, long token, Operator operator) -> {
         int side = Long.compare(model.ids.fences.getOrDefault(fence, 0L), token);
         yield switch (operator) {

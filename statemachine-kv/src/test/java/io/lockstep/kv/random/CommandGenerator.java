@@ -63,6 +63,8 @@ public final class CommandGenerator {
   private final TxnGenerator txns;
   private final IdGenerator ids;
   private final LockGenerator locks;
+  private final GuardGenerator guardsOfAllKinds;
+  private boolean allGuards;
   private long requestCount;
 
   public CommandGenerator(long seed, Profile profile) {
@@ -74,7 +76,14 @@ public final class CommandGenerator {
     keyedRequests = new Remembered<>(random);
     locks = new LockGenerator(random, profile, new LockNames());
     txns = new TxnGenerator(random, new Names());
+    guardsOfAllKinds = new GuardGenerator(new SplittableRandom(~seed));
     revisions.add(1L);
+  }
+
+  /** Also generates the guards of the third level, which earlier releases cannot read. */
+  public CommandGenerator withAllGuards() {
+    allGuards = true;
+    return this;
   }
 
   /**
@@ -116,6 +125,7 @@ public final class CommandGenerator {
     learn(applied.result());
     locks.learn(applied);
     ids.learn(applied.result());
+    guardsOfAllKinds.learn(applied.result());
     if (revisions.all().getLast() != applied.revision()) {
       revisions.add(applied.revision());
     }
@@ -305,6 +315,10 @@ public final class CommandGenerator {
       guards.add(new LockGuard(grant.name().text(), grant.token() + (invalid() ? 1 : 0)));
       grant = locks.recentGrant();
     }
+    // Most guards fail, so add no guard to the other writes once there are grants.
+    if (allGuards && (grant == null || !guards.isEmpty()) && guardsOfAllKinds.oneIn(3)) {
+      guards.addFirst(guardsOfAllKinds.next());
+    }
     return guards;
   }
 
@@ -380,6 +394,9 @@ public final class CommandGenerator {
 
     @Override
     public LockGuard guard() {
+      if (allGuards && guardsOfAllKinds.oneIn(2)) {
+        return guardsOfAllKinds.next();
+      }
       LockGranted grant = locks.recentGrant();
       return grant == null
           ? new LockGuard(lock(), 1)

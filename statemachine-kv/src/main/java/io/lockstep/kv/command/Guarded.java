@@ -1,0 +1,8 @@
+package io.lockstep.kv.command;
+
+import java.util.List;
+
+/** A command that is applied only if all its guards hold. */
+interface Guarded {
+  List<LockGuard> guards();
+}
