@@ -106,13 +106,12 @@ final class Call {
 
   private <T> T run(Reader<T> reader) throws InterruptedException {
     List<String> endpoints = api.settings().endpoints();
-    long start = clock.nanos();
     long total = timeout + request.wait.toNanos();
-    long end = start + (request.retry == Retry.KEYED ? Math.min(total, MINUTE) : total);
+    long end = clock.nanos() + (request.retry == Retry.KEYED ? Math.min(total, MINUTE) : total);
     int first = api.currentEndpoint();
     for (int attempts = 1; ; attempts++) {
       String endpoint = endpoints.get((first + attempts - 1) % endpoints.size());
-      T result = attempt(endpoint, start + total - clock.nanos(), reader);
+      T result = attempt(endpoint, end - clock.nanos(), reader);
       if (result != null) {
         return result;
       }
@@ -146,9 +145,9 @@ final class Call {
     }
     long share = request.attemptTimeout == null ? timeout / 3 : request.attemptTimeout.toNanos();
     long limit = Math.max(ATTEMPT_MIN, Math.min(Math.min(share, left), MINUTE));
-    // The node gives up a little earlier, so that its reason still reaches the client.
-    headers.put("Request-Timeout", Math.max(ATTEMPT_MIN, limit / 10 * 9) / MILLISECOND + "ms");
-    Duration withWait = request.wait.plusNanos(limit);
+    headers.put("Request-Timeout", limit / MILLISECOND + "ms");
+    // The client gives up a little later than the node, so that the node's reason still arrives.
+    Duration withWait = request.wait.plusNanos(limit + ATTEMPT_MIN);
     long deadline = System.nanoTime() + withWait.toNanos();
     long sentAt = clock.nanos();
     try {

@@ -92,29 +92,29 @@ final class LeaseTimer {
     change(() -> listeners.renewed.add(listener));
   }
 
-  /** The next step of the renewal thread for a lease. */
-  enum Step {
-    WAIT,
-    RENEW,
-    FORGET
+  /** Brings the state up to this time. Returns false if the lease has ended. */
+  boolean tick(long now) {
+    return readAt(now, this::isLive);
   }
 
-  /** After RENEW, the caller must report the result: renewed, failed or lose. */
-  Step tick(long now) {
-    lock.lock();
-    try {
-      advance(now);
-      if (!isLive()) {
-        return Step.FORGET;
-      }
-      if (renewing || now - renewAt < 0) {
-        return Step.WAIT;
-      }
-      renewing = true;
-      return Step.RENEW;
-    } finally {
-      lock.unlock();
-    }
+  boolean isDue(long now) {
+    return readAt(now, () -> isLive() && !renewing && now - renewAt >= 0);
+  }
+
+  /**
+   * Returns whether the caller must now renew the lease and report the result.
+   *
+   * @param early also renew a lease that is due soon, so that it can share a request
+   */
+  boolean beginRenewal(long now, boolean early) {
+    return readAt(
+        now,
+        () -> {
+          long lead = early && renewalFailure == null ? expiry.ttl() / 6 : 0;
+          boolean begins = isLive() && !renewing && now + lead - renewAt >= 0;
+          renewing |= begins;
+          return begins;
+        });
   }
 
   void renewed(Expiry next) {
@@ -200,15 +200,19 @@ final class LeaseTimer {
     }
   }
 
-  /** Brings the state up to date, and then evaluates the function under the lock. */
-  private <T> T read(Supplier<T> function) {
+  private <T> T readAt(long now, Supplier<T> function) {
     lock.lock();
     try {
-      advance(clock.nanos());
+      advance(now);
       return function.get();
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Brings the state up to date, and then evaluates the function under the lock. */
+  private <T> T read(Supplier<T> function) {
+    return readAt(clock.nanos(), function);
   }
 
   private void change(Runnable action) {

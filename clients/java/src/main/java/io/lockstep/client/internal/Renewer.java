@@ -5,7 +5,6 @@ import io.lockstep.client.LockstepException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,17 +71,18 @@ final class Renewer {
 
   private void tick() {
     long now = clock.nanos();
+    entries.keySet().removeIf(timer -> !timer.tick(now));
+    if (entries.keySet().stream().noneMatch(timer -> timer.isDue(now))) {
+      return;
+    }
+    boolean bulk = now - bulkAllowedAt >= 0;
     List<Entry> due = new ArrayList<>();
-    for (Iterator<Entry> all = entries.values().iterator(); all.hasNext(); ) {
-      Entry entry = all.next();
-      LeaseTimer.Step step = entry.timer.tick(now);
-      if (step == LeaseTimer.Step.RENEW) {
+    for (Entry entry : entries.values()) {
+      if (entry.timer.beginRenewal(now, bulk)) {
         due.add(entry);
-      } else if (step == LeaseTimer.Step.FORGET) {
-        all.remove();
       }
     }
-    if (due.size() == 1 || now - bulkAllowedAt < 0) {
+    if (due.size() == 1 || !bulk) {
       due.forEach(this::renewSingly);
       return;
     }

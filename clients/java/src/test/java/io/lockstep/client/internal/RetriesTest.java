@@ -1,0 +1,189 @@
+package io.lockstep.client.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
+import io.lockstep.client.internal.ScriptedNode.Reply;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class RetriesTest {
+  private static final Reply NO_LEADER = Reply.problem(503, "no-leader", "not_applied");
+
+  private final ScriptedNode first = new ScriptedNode();
+  private final ScriptedNode second = new ScriptedNode();
+  private final AtomicLong now = new AtomicLong();
+  private final Api api =
+      new Api(
+          Settings.builder()
+              .endpoints(List.of(first.endpoint(), second.endpoint()))
+              .timeout(Duration.ofMinutes(10))
+              .clock(now::get)
+              .build(Map.of()));
+
+  @AfterEach
+  void stop() {
+    api.close();
+    first.close();
+    second.close();
+  }
+
+  private static Request write() {
+    return Request.put("/v1/kv/a").body(Request.utf8("v"));
+  }
+
+  private Reply after(int seconds, Reply reply) {
+    now.addAndGet(SECONDS.toNanos(seconds));
+    return reply;
+  }
+
+  private LockstepException failure(Request request) {
+    return assertThrows(LockstepException.class, () -> api.call(request));
+  }
+
+  @Test
+  void lostResponseIsRetriedWithTheSameKeyOnTheNextNodeAndTheClientStaysThere() {
+    first.script = _ -> after(2, Reply.DROP);
+
+    assertEquals(SECONDS.toNanos(2), api.call(write()).sentAt());
+    api.call(write());
+
+    assertEquals(1, first.seen.size());
+    String key = first.seen.getFirst().key();
+    assertTrue(key.matches("lockstep-session:[0-9a-f]{32}:1"), key);
+    assertEquals(key, second.seen.getFirst().key());
+    assertEquals("v", second.seen.getFirst().body());
+    assertEquals(key.replaceFirst("1$", "2"), second.seen.getLast().key());
+  }
+
+  @Test
+  void concurrentWritesUseDifferentSessions() {
+    CountDownLatch arrived = new CountDownLatch(2);
+    first.script =
+        _ -> {
+          arrived.countDown();
+          arrived.await();
+          return Reply.ok("{}");
+        };
+
+    CompletableFuture.allOf(api.callAsync(write()), api.callAsync(write())).join();
+
+    assertEquals(2, first.seen.stream().map(s -> s.key().split(":", 3)[1]).distinct().count());
+  }
+
+  @Test
+  void refusalsAfterALostResponseEndWithAnUnknownOutcomeAfterAMinute() {
+    first.script = _ -> after(20, first.seen.size() == 1 ? Reply.DROP : NO_LEADER);
+    second.script = _ -> after(20, NO_LEADER);
+
+    LockstepException failure = failure(write());
+
+    assertEquals("no-leader", failure.code());
+    assertEquals(Outcome.UNKNOWN, failure.outcome());
+    assertEquals(SECONDS.toNanos(60), now.get());
+  }
+
+  @Test
+  void refusalsAloneEndWithNotApplied() {
+    first.script = _ -> after(30, NO_LEADER);
+    second.script = first.script;
+
+    assertEquals(Outcome.NOT_APPLIED, failure(write()).outcome());
+  }
+
+  @Test
+  void onlyAStoredRefusalSettlesTheOutcomeOfALostResponse() {
+    first.script = _ -> Reply.DROP;
+    second.script = _ -> Reply.problem(412, "key-exists", "not_applied");
+    assertEquals(Outcome.NOT_APPLIED, failure(write()).outcome());
+
+    api.failOver(second.endpoint());
+    second.script = _ -> Reply.problem(403, "forbidden", "not_applied");
+    assertEquals(Outcome.UNKNOWN, failure(write()).outcome());
+  }
+
+  @Test
+  void requestThatMustNotRepeatStopsAfterALostResponse() {
+    first.script = _ -> Reply.DROP;
+
+    assertEquals(Outcome.UNKNOWN, failure(write().retry(Request.Retry.AT_MOST_ONCE)).outcome());
+    assertEquals(List.of(), second.seen);
+  }
+
+  @Test
+  void stalledBodyTimesOutAndTheNextNodeResponds() {
+    first.script = _ -> new Reply(200, "{", false);
+
+    Response response = api.call(Request.get("/v1/kv/a").attemptTimeout(Duration.ofMillis(300)));
+
+    assertEquals(second.endpoint(), response.endpoint());
+  }
+
+  @Test
+  void unreachableClusterNamesEachEndpoint() {
+    first.script = _ -> Reply.DROP;
+    second.script = _ -> after(600, Reply.DROP);
+
+    LockstepException failure = failure(Request.get("/v1/kv/a"));
+
+    assertEquals("unreachable", failure.code());
+    assertEquals(Outcome.NOT_APPLIED, failure.outcome());
+    assertTrue(failure.getMessage().contains(first.endpoint() + " ("), failure.getMessage());
+    assertTrue(failure.getMessage().contains(second.endpoint() + " ("), failure.getMessage());
+  }
+
+  @Test
+  void responseOfAnotherServiceIsABadResponse() {
+    first.script = _ -> new Reply(404, "<html>", true);
+
+    assertEquals("bad-response", failure(Request.get("/v1/kv/a")).code());
+  }
+
+  @Test
+  void interruptDuringAWriteKeepsTheFlagAndReportsAnUnknownOutcome() {
+    Thread caller = Thread.currentThread();
+    first.script =
+        _ -> {
+          caller.interrupt();
+          return new Reply(200, "{", false);
+        };
+
+    LockstepException failure = failure(write());
+
+    assertTrue(Thread.interrupted());
+    assertEquals("interrupted", failure.code());
+    assertEquals(Outcome.UNKNOWN, failure.outcome());
+  }
+
+  @Test
+  void streamReturnsOnlyCompleteLinesAndFailsWhenSilent() throws Exception {
+    first.script = _ -> new Reply(200, "one\ntw", false);
+
+    try (ResponseStream stream = api.open(Request.get("/v1/watch/a"))) {
+      assertEquals("one", new String(stream.readLine(Duration.ofMinutes(1)), UTF_8));
+      assertThrows(IOException.class, () -> stream.readLine(Duration.ofMillis(50)));
+    }
+  }
+
+  @Test
+  void closedClientSendsNothing() {
+    api.close();
+
+    assertEquals("closed", failure(write()).code());
+    assertEquals(List.of(), first.seen);
+  }
+}

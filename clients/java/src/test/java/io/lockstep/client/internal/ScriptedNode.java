@@ -1,0 +1,97 @@
+package io.lockstep.client.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** An HTTP server that records requests and responds as a test tells it to. */
+final class ScriptedNode implements AutoCloseable {
+  /** The line has the method and the target, such as {@code GET /v1/kv/a}. */
+  record Seen(String line, Headers headers, String body) {
+    String key() {
+      return headers.getFirst("Idempotency-Key");
+    }
+  }
+
+  /** An incomplete reply announces more bytes than it sends, and keeps its connection open. */
+  record Reply(int status, String body, boolean complete) {
+    static final Reply DROP = new Reply(0, "", true);
+
+    static Reply ok(String body) {
+      return new Reply(200, body.replace('\'', '"'), true);
+    }
+
+    static Reply problem(int status, String code, String outcome) {
+      return new Reply(
+          status, Json.object().put("code", code).put("outcome", outcome).toString(), true);
+    }
+  }
+
+  @FunctionalInterface
+  interface Script {
+    Reply respond(Seen request) throws InterruptedException;
+  }
+
+  final List<Seen> seen = new CopyOnWriteArrayList<>();
+  volatile Script script = request -> Reply.ok("{}");
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final HttpServer server;
+
+  ScriptedNode() {
+    try {
+      server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0, "/", this::handle);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    server.setExecutor(threads);
+    server.start();
+  }
+
+  String endpoint() {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  List<String> lines() {
+    return seen.stream().map(Seen::line).toList();
+  }
+
+  private void handle(HttpExchange exchange) throws IOException {
+    Seen request =
+        new Seen(
+            exchange.getRequestMethod() + " " + exchange.getRequestURI(),
+            exchange.getRequestHeaders(),
+            new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+    Script present = script;
+    seen.add(request);
+    Reply reply;
+    try {
+      reply = present.respond(request);
+    } catch (InterruptedException e) {
+      reply = Reply.DROP;
+    }
+    if (reply.status != 0) {
+      byte[] body = reply.body.getBytes(UTF_8);
+      exchange.sendResponseHeaders(reply.status, body.length + (reply.complete ? 0 : 1));
+      exchange.getResponseBody().write(body);
+      exchange.getResponseBody().flush();
+    }
+    if (reply.complete) {
+      exchange.close();
+    }
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    server.stop(0);
+  }
+}
