@@ -116,7 +116,7 @@ class GrantStatesTest {
           return granted("l");
         };
 
-    assertEquals(Duration.ofSeconds(120), client.lock("a").tryAcquire().orElseThrow().remaining());
+    assertEquals(Duration.ofMinutes(2), client.lock("a").tryAcquire().orElseThrow().remaining());
     assertEquals(List.of(ACQUIRE, RENEW), node.lines());
   }
 

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,7 +49,9 @@ final class ScriptedNode implements AutoCloseable {
 
   ScriptedNode() {
     try {
-      server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0, "/", this::handle);
+      server =
+          HttpServer.create(
+              new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/", this::handle);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
