@@ -178,7 +178,7 @@
               <outputDirectory>${project.build.directory}/notice</outputDirectory>
               <fileTemplate>${project.basedir}/../packaging/third-party.ftl</fileTemplate>
               <includedScopes>compile,runtime,provided</includedScopes>
-              <excludedGroups>^io\.lockstep$</excludedGroups>
+              <excludedGroups>io\.lockstep</excludedGroups>
               <failOnMissing>true</failOnMissing>
               <force>true</force>
               <licenseMerges>
@@ -254,6 +254,18 @@
                   <type>link</type>
                   <linkName>/usr/bin/lockstep</linkName>
                   <linkTarget>/opt/lockstep/bin/lockstep</linkTarget>
+                  <symlink>true</symlink>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/share/man/man1/lockstep.1</linkName>
+                  <linkTarget>/opt/lockstep/share/man/man1/lockstep.1</linkTarget>
+                  <symlink>true</symlink>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/share/bash-completion/completions/lockstep</linkName>
+                  <linkTarget>/opt/lockstep/share/bash-completion/completions/lockstep</linkTarget>
                   <symlink>true</symlink>
                 </data>
               </dataSet>

@@ -13,9 +13,22 @@
       <outputDirectory>bin</outputDirectory>
       <includes>
         <include>lockstep</include>
+        <include>lockstep-cli</include>
         <include>lockstep-up</include>
       </includes>
       <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../clients/cli/target/lib</directory>
+      <outputDirectory>lib/cli</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../clients/cli/target/share</directory>
+      <outputDirectory>share</outputDirectory>
+      <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>

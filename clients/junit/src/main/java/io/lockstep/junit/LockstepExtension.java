@@ -22,8 +22,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * {@link LockstepNode#start}.
  *
  * <p>Each {@code Lockstep} parameter is a new client. The extension closes it after the test, or
- * after the class if a {@code BeforeAll} method or a constructor received it. That releases its
- * grants.
+ * after the class if a {@code BeforeAll} method or a constructor received it.
  */
 public final class LockstepExtension implements ParameterResolver {
   private static final Namespace NAMESPACE = Namespace.create(LockstepExtension.class);
