@@ -70,6 +70,15 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- `lockstep-bench libraries` measures the locks of these two clients, and those of Curator. -->
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+    </dependency>
     <!-- A Raft library without a server around it: `lockstep-bench compare` measures its puts. -->
     <dependency>
       <groupId>com.alipay.sofa</groupId>
@@ -90,6 +99,11 @@
         </exclusion>
         <exclusion>
           <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <!-- jetcd brings a newer one. -->
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
           <artifactId>*</artifactId>
         </exclusion>
         <exclusion>

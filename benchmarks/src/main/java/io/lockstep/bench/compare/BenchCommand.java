@@ -6,7 +6,12 @@ import picocli.CommandLine.Command;
 /** The benchmarks that start their own clusters. */
 @Command(
     name = "lockstep-bench",
-    subcommands = {CompareCommand.class, OverheadCommand.class, GrowthCommand.class})
+    subcommands = {
+      CompareCommand.class,
+      LibrariesCommand.class,
+      OverheadCommand.class,
+      GrowthCommand.class
+    })
 public final class BenchCommand {
   private BenchCommand() {}
 

@@ -91,6 +91,10 @@ final class LockstepCluster implements Cluster {
     return command;
   }
 
+  int clientPort(int node) {
+    return port + node;
+  }
+
   private String peerAddress(int node) {
     return "127.0.0.1:" + (port + PEER_PORT_OFFSET + node);
   }

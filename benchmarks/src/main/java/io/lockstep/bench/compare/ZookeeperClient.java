@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -148,27 +147,12 @@ final class ZookeeperClient implements ClusterClient {
       curator = used;
     }
     InterProcessMutex mutex = new InterProcessMutex(used, "/locks/" + name);
-    return inThread(
+    return BlockingWork.start(
+        loop,
         () -> {
           mutex.acquire();
           mutex.release();
-          return null;
         });
-  }
-
-  /** Runs work that blocks in a thread of its own, because Curator's locks belong to a thread. */
-  private Future<Void> inThread(Callable<@Nullable Void> work) {
-    Promise<Void> done = Promise.promise();
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            work.call();
-            loop.runOnContext(ignored -> done.tryComplete());
-          } catch (Exception e) {
-            loop.runOnContext(ignored -> done.tryFail(e));
-          }
-        });
-    return done.future();
   }
 
   @Override

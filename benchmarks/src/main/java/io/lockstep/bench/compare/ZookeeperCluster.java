@@ -15,6 +15,10 @@ import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 final class ZookeeperCluster implements Cluster {
   private static final int PORT = 9_700;
 
+  static int clientPort(int node) {
+    return PORT + node;
+  }
+
   @Override
   public String product() {
     return "ZooKeeper";

@@ -1,0 +1,83 @@
+package io.lockstep.bench.compare;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.lockstep.client.Lockstep;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.retry.RetryOneTime;
+
+/**
+ * The client library of a product, connected to all nodes. All threads share it.
+ *
+ * @param cycles creates the work of one thread: it acquires and releases the lock with this name
+ */
+record LockLibrary(String name, Cycles cycles, Runnable closing) implements AutoCloseable {
+  private static final Duration WAIT = Duration.ofSeconds(30);
+
+  /** The lease of a jetcd thread outlasts the benchmark, so that it needs no renewals. */
+  private static final Duration LEASE = Duration.ofHours(24);
+
+  @FunctionalInterface
+  interface Cycles {
+    BlockingWork of(String lock);
+  }
+
+  /** Each grant has a lease of its own. */
+  static LockLibrary lockstep(LockstepCluster cluster) {
+    Lockstep client =
+        Lockstep.builder().endpoints(addresses("http://", cluster::clientPort)).build();
+    return new LockLibrary(
+        "lockstep-client", lock -> () -> client.lock(lock).acquire(WAIT).close(), client::close);
+  }
+
+  /** Each thread keeps one lease for all its grants. */
+  static LockLibrary jetcd() {
+    String[] endpoints = addresses("http://", EtcdCluster::clientPort).toArray(String[]::new);
+    Client client = Client.builder().endpoints(endpoints).build();
+    Cycles cycles =
+        lock -> {
+          long lease = client.getLeaseClient().grant(LEASE.toSeconds()).join().getID();
+          ByteSequence name = ByteSequence.from(lock, UTF_8);
+          return () -> {
+            ByteSequence key = client.getLockClient().lock(name, lease).join().getKey();
+            client.getLockClient().unlock(key).join();
+          };
+        };
+    return new LockLibrary("jetcd", cycles, client::close);
+  }
+
+  /** All threads share one session. */
+  static LockLibrary curator() {
+    String nodes = String.join(",", addresses("", ZookeeperCluster::clientPort));
+    CuratorFramework client = CuratorFrameworkFactory.newClient(nodes, new RetryOneTime(100));
+    client.start();
+    Cycles cycles =
+        lock -> {
+          InterProcessMutex mutex = new InterProcessMutex(client, "/locks/" + lock);
+          return () -> {
+            mutex.acquire();
+            mutex.release();
+          };
+        };
+    return new LockLibrary("Curator", cycles, client::close);
+  }
+
+  private static List<String> addresses(String scheme, IntUnaryOperator port) {
+    return IntStream.range(0, Cluster.NODES)
+        .mapToObj(node -> scheme + "127.0.0.1:" + port.applyAsInt(node))
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    closing.run();
+  }
+}
