@@ -10,6 +10,24 @@ import io.lockstep.cli.admin.TokenCommands;
 import io.lockstep.cli.admin.UserCommands;
 import io.lockstep.cli.common.BaseCommand;
 import io.lockstep.cli.common.Durations;
+import io.lockstep.cli.data.DeleteCommand;
+import io.lockstep.cli.data.ElectionsCommand;
+import io.lockstep.cli.data.ExportCommand;
+import io.lockstep.cli.data.GetCommand;
+import io.lockstep.cli.data.ImportCommand;
+import io.lockstep.cli.data.LeaseGrantCommand;
+import io.lockstep.cli.data.LeaseListCommand;
+import io.lockstep.cli.data.LeaseRenewCommand;
+import io.lockstep.cli.data.LeaseRevokeCommand;
+import io.lockstep.cli.data.LeaseShowCommand;
+import io.lockstep.cli.data.ListCommand;
+import io.lockstep.cli.data.LockReleaseCommand;
+import io.lockstep.cli.data.LocksCommand;
+import io.lockstep.cli.data.NextIdCommand;
+import io.lockstep.cli.data.PutCommand;
+import io.lockstep.cli.data.SemaphoresCommand;
+import io.lockstep.cli.data.TxnCommand;
+import io.lockstep.cli.data.WatchCommand;
 import io.lockstep.cli.run.ElectCommand;
 import io.lockstep.cli.run.LockCommand;
 import io.lockstep.cli.run.OnceCommand;
@@ -35,6 +53,27 @@ final class Commands {
           command("once", OnceCommand.class),
 
           // Keys and other objects
+          group("kv", "Read and write keys."),
+          command("kv get", GetCommand.class),
+          command("kv put", PutCommand.class),
+          command("kv delete", DeleteCommand.class),
+          command("kv list", ListCommand.class),
+          command("kv export", ExportCommand.class),
+          command("kv import", ImportCommand.class),
+          command("txn", TxnCommand.class),
+          command("watch", WatchCommand.class),
+          command("locks", LocksCommand.class),
+          command("locks release", LockReleaseCommand.class),
+          command("elections", ElectionsCommand.class),
+          command("semaphores", SemaphoresCommand.class),
+          group("lease", "Create, renew and end leases."),
+          command("lease grant", LeaseGrantCommand.class),
+          command("lease list", LeaseListCommand.class),
+          command("lease show", LeaseShowCommand.class),
+          command("lease renew", LeaseRenewCommand.class),
+          command("lease revoke", LeaseRevokeCommand.class),
+          group("id", "Get unique ids."),
+          command("id next", NextIdCommand.class),
 
           // Administration
           command("status", StatusCommand.class),

@@ -38,7 +38,7 @@ public final class RequestOption implements Condition, Consistency {
   }
 
   /** Adds options to a request. */
-  static Request addAll(Request request, Object[] options) {
+  public static Request addAll(Request request, Object[] options) {
     for (Object option : options) {
       of(option).addTo(request);
     }

@@ -1,0 +1,58 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.cli.common.Durations;
+import io.lockstep.cli.common.Text;
+import io.lockstep.client.Bytes;
+import io.lockstep.client.internal.Json;
+import java.time.Duration;
+import java.util.Base64;
+
+/** Converts fields of the API's JSON to text for people. */
+final class Fields {
+  private static final int PREVIEW_LENGTH = 60;
+
+  private Fields() {}
+
+  /** A field in milliseconds as a duration, or the empty text if the field is absent. */
+  static String duration(Json object, String field) {
+    return object.has(field) ? Durations.format(Duration.ofMillis(object.number(field))) : "";
+  }
+
+  /** A field of any type, or the empty text if the field is absent. */
+  static String text(Json object, String field) {
+    return object.has(field) ? object.get(field).asText() : "";
+  }
+
+  /** A name or value that the API gives as text or in base64. An absent field is empty. */
+  static Bytes bytes(Json object, String field) {
+    String encoded = field + (field.equals("value") ? "_base64" : "_b64");
+    return object.has(encoded)
+        ? Bytes.of(decodeBase64(object.text(encoded)))
+        : Bytes.of(text(object, field));
+  }
+
+  /** An item of a list of keys: a text, or an object with {@code key_b64}. */
+  static Bytes key(Json item) {
+    return item.isText() ? Bytes.of(item.asText()) : bytes(item, "key");
+  }
+
+  /**
+   * Decodes standard or URL-safe base64, also if it is wrapped in lines.
+   *
+   * @throws IllegalArgumentException if the text is not base64
+   */
+  static byte[] decodeBase64(String text) {
+    String line = text.strip().replace("\r", "").replace("\n", "");
+    return Base64.getDecoder().decode(line.replace('-', '+').replace('_', '/'));
+  }
+
+  /** The start of a value, short enough for a cell of a table. */
+  static String preview(Bytes value) {
+    String text = value.toString();
+    if (text.codePointCount(0, text.length()) <= PREVIEW_LENGTH) {
+      return text;
+    }
+    String start = text.substring(0, text.offsetByCodePoints(0, PREVIEW_LENGTH - 15));
+    return start + "... (" + Text.size(value.size()) + ")";
+  }
+}

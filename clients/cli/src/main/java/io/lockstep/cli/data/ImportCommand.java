@@ -1,0 +1,119 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Progress;
+import io.lockstep.cli.common.Text;
+import io.lockstep.client.Bytes;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.Request;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code lockstep kv import}. */
+@Command(
+    description = {
+      "Write the keys of a file.",
+      "The command reads the JSON of 'lockstep kv export', 'consul kv export' and 'etcdctl get -w"
+          + " json'. It replaces existing keys and deletes none. It checks the whole file and your"
+          + " permissions before the first write. Each transaction writes up to 256 keys or 1 MiB,"
+          + " so clients can see a part of a larger file."
+    },
+    footer = "Example: etcdctl get app/ --prefix -w json | lockstep kv import -")
+public final class ImportCommand extends ClusterCommand {
+  @Parameters(paramLabel = "FILE", description = "The file, or - for the standard input.")
+  String file = "";
+
+  @Option(names = "--prefix", paramLabel = "PREFIX", description = "Put this text before each key.")
+  String prefix = "";
+
+  @Option(
+      names = "--include-leased",
+      description = "Also write the keys that had a lease. They become permanent.")
+  boolean includeLeased;
+
+  @Option(
+      names = "--dry-run",
+      description = "Check the file and your permissions, but write nothing.")
+  boolean dryRun;
+
+  @Mixin final GuardOptions guards = new GuardOptions();
+
+  private final AtomicLong checked = new AtomicLong();
+  private final AtomicLong written = new AtomicLong();
+
+  @Override
+  @SuppressWarnings("try") // The progress report only needs to be closed.
+  protected int run() throws IOException {
+    ImportFile.Content content;
+    List<ImportEntry> entries;
+    try (Progress progress = output().progress(this::progress);
+        InputStream in = Input.open(file, invocation())) {
+      content = ImportFile.read(in, Input.name(file), Bytes.of(prefix));
+      entries = content.entries().stream().filter(e -> includeLeased || !e.leased()).toList();
+      List<List<ImportEntry>> batches = ImportBatches.of(entries);
+      if (dryRun || batches.size() > 1) {
+        batches.forEach(this::check);
+      }
+      if (!dryRun) {
+        batches.forEach(this::write);
+      }
+    }
+    report(entries.size(), content.entries().size() - entries.size(), content.withFlags());
+    return ExitStatus.OK;
+  }
+
+  private String progress() {
+    if (written.get() > 0) {
+      return "wrote " + written.get() + " of " + checked.get() + " keys";
+    }
+    return checked.get() > 0 ? "checked " + checked.get() + " keys" : "reading " + Input.name(file);
+  }
+
+  /** The cluster also checks the syntax and the permissions of a branch that does not run. */
+  private void check(List<ImportEntry> batch) {
+    send(Json.object().put("then", List.of()).put("else", ImportBatches.steps(batch)));
+    checked.addAndGet(batch.size());
+  }
+
+  private void write(List<ImportEntry> batch) {
+    try {
+      send(Json.object().put("then", ImportBatches.steps(batch)));
+    } catch (LockstepException e) {
+      throw Writes.stoppedAfter(written.get(), e);
+    }
+    written.addAndGet(batch.size());
+  }
+
+  private void send(Json transaction) {
+    api().call(guards.addTo(Request.post("/v1/txn")).body(transaction));
+  }
+
+  private void report(long imported, long skipped, long withFlags) {
+    if (skipped > 0) {
+      output()
+          .warn(
+              "skipped "
+                  + Text.count(skipped, "key")
+                  + " with a lease: --include-leased writes such keys as permanent keys");
+    }
+    if (withFlags > 0) {
+      output()
+          .warn(
+              "ignored the flags of "
+                  + Text.count(withFlags, "key")
+                  + ": Lockstep stores no flags");
+    }
+    output()
+        .result(
+            Json.object().put("imported", imported).put("skipped", skipped).put("dry_run", dryRun),
+            (dryRun ? "Would import " : "Imported ") + Text.count(imported, "key") + ".");
+  }
+}

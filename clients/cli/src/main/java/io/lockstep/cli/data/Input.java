@@ -1,0 +1,56 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.Invocation;
+import io.lockstep.cli.common.Text;
+import io.lockstep.client.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Opens the input of a command, and knows the sizes that no cluster accepts. */
+final class Input {
+  static final int KEY_BYTES_MAX = 1024;
+  static final int VALUE_BYTES_MAX = 512 * 1024;
+  static final int BODY_BYTES_MAX = 1536 * 1024;
+
+  private Input() {}
+
+  /** Opens a file, or the standard input for {@code -}. */
+  static InputStream open(String file, Invocation invocation) throws IOException {
+    if (file.equals("-")) {
+      return invocation.in();
+    }
+    Path path = Path.of(file);
+    if (Files.isDirectory(path)) {
+      throw CommandException.usage("'" + file + "' is a directory: give a file");
+    }
+    return Files.newInputStream(path);
+  }
+
+  /** Encodes an argument. Java has replaced each byte that is not UTF-8 with U+FFFD. */
+  static Bytes argument(String text, String remedy) {
+    if (text.indexOf(0xfffd) >= 0) {
+      throw CommandException.usage("an argument has bytes that are not UTF-8: " + remedy);
+    }
+    return Bytes.of(text);
+  }
+
+  /** The name of a file in messages. */
+  static String name(String file) {
+    return file.equals("-") ? "the standard input" : file;
+  }
+
+  /** Reads a whole file, but stops as soon as it exceeds the limit. */
+  static byte[] read(String file, Invocation invocation, int limit) throws IOException {
+    try (InputStream in = open(file, invocation)) {
+      byte[] bytes = in.readNBytes(limit + 1);
+      if (bytes.length > limit) {
+        throw CommandException.usage(
+            name(file) + " has more than the limit of " + Text.size(limit) + ": split the data");
+      }
+      return bytes;
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.client.Bytes;
+import io.lockstep.client.KeyValue;
+import io.lockstep.client.internal.Json;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Writes keys in the JSON of the HTTP API. */
+final class KeyOutput {
+  private static final String TEXT = "text/plain; charset=utf-8";
+
+  private KeyOutput() {}
+
+  /** Returns an object with only the key. */
+  static Json json(Bytes key) {
+    return put(Json.object(), key, "key", "key_b64");
+  }
+
+  static Json json(KeyValue item) {
+    boolean plain = item.contentType().equals(TEXT) && item.value().isText();
+    return put(json(item.key()), item.value(), "value", "value_base64")
+        .put("content_type", plain ? null : item.contentType())
+        .put("create_revision", item.createRevision())
+        .put("mod_revision", item.modRevision())
+        .put("version", item.version())
+        .put("lease", item.lease().orElse(null));
+  }
+
+  static Json put(Json object, Bytes bytes, String asText, String asBase64) {
+    return bytes.isText()
+        ? object.put(asText, bytes.text())
+        : object.put(asBase64, bytes.toArray());
+  }
+
+  /** Writes the keys of a scan as one JSON object, with one line for each key. */
+  static void writeAll(KeyScan scan, Function<KeyValue, Json> convert, Consumer<String> lines) {
+    lines.accept("{\"revision\":" + scan.revision() + ",\"items\":[");
+    while (scan.hasNext()) {
+      Json item = convert.apply(scan.next());
+      lines.accept(item + (scan.hasNext() ? "," : ""));
+    }
+    lines.accept(scan.isCut() ? "],\"more\":true}" : "]}");
+  }
+}

@@ -1,0 +1,23 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.client.internal.Request;
+import java.util.Locale;
+import picocli.CommandLine.Parameters;
+
+/** The argument of the commands for one lease. */
+final class LeaseArgument {
+  @Parameters(paramLabel = "ID", description = "The id of the lease.")
+  String id = "";
+
+  String path() {
+    return "/v1/leases/" + Request.escape(normalize(id));
+  }
+
+  static String normalize(String id) {
+    if (id.isBlank()) {
+      throw CommandException.usage("the id is empty: give an id from 'lockstep lease list'");
+    }
+    return id.strip().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,66 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Progress;
+import io.lockstep.cli.common.Table;
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.Request;
+import java.util.List;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code lockstep lease list}. */
+@Command(description = "List the leases, the oldest first.")
+public final class LeaseListCommand extends ClusterCommand {
+  @Option(names = "--mine", description = "List only your own leases. This needs no permission.")
+  boolean mine;
+
+  @Option(
+      names = "--label",
+      paramLabel = "NAME[=VALUE]",
+      description = "List only the leases with this label.")
+  @Nullable String label;
+
+  @Mixin final StaleOption consistency = new StaleOption();
+
+  @Override
+  @SuppressWarnings("try") // The progress report only needs to be closed.
+  protected int run() {
+    List<Json> leases;
+    try (Progress progress = output().progress(() -> "reading the list")) {
+      leases = Pages.readAll(api(), this::request, "leases");
+    }
+    if (output().isJson()) {
+      output().json(Json.object().put("leases", leases));
+    } else {
+      output().print(table(leases));
+    }
+    return ExitStatus.OK;
+  }
+
+  private Request request() {
+    return consistency
+        .addTo(Request.get("/v1/leases"))
+        .query("mine", mine ? true : null)
+        .query("label", label);
+  }
+
+  static Table table(List<Json> leases) {
+    Table table = new Table("ID", "TTL", "EXPIRES", "KEYS", "LABELS");
+    for (Json lease : leases) {
+      StringJoiner labels = new StringJoiner(",");
+      lease.get("labels").fields().forEach((name, text) -> labels.add(name + "=" + text.asText()));
+      table.row(
+          lease.text("id"),
+          Fields.duration(lease, "ttl_ms"),
+          Fields.duration(lease, "expires_in_ms"),
+          lease.number("key_count"),
+          labels);
+    }
+    return table;
+  }
+}

@@ -1,0 +1,19 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.client.internal.Request;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code lockstep lease revoke}. */
+@Command(description = "End a lease, and with it its keys and grants.")
+public final class LeaseRevokeCommand extends ClusterCommand {
+  @Mixin final LeaseArgument lease = new LeaseArgument();
+
+  @Override
+  protected int run() {
+    output().result(api().call(Request.delete(lease.path())).json(), "Ended the lease.");
+    return ExitStatus.OK;
+  }
+}

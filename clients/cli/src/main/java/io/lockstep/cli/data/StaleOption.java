@@ -1,0 +1,16 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.client.internal.Request;
+import picocli.CommandLine.Option;
+
+/** The option of reads that also work without a leader. */
+final class StaleOption {
+  @Option(
+      names = "--stale",
+      description = "Read the state of one node, of any age. This also works without a leader.")
+  boolean stale;
+
+  Request addTo(Request request) {
+    return request.query("consistency", stale ? "stale" : null);
+  }
+}

@@ -1,0 +1,83 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Table;
+import io.lockstep.cli.common.Text;
+import io.lockstep.client.Bytes;
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.Request;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code lockstep txn}. */
+@Command(
+    description = {
+      "Run a transaction.",
+      "The file has the JSON of POST /v1/txn. The exit status is 1 if a condition does not hold,"
+          + " also if the steps of \"else\" ran."
+    },
+    footer = "Example: echo '{\"then\":[{\"add\":\"visits\",\"delta\":1}]}' | lockstep txn -")
+public final class TxnCommand extends ClusterCommand {
+  @Parameters(paramLabel = "FILE", description = "The file, or - for the standard input.")
+  String file = "";
+
+  @Mixin final GuardOptions guards = new GuardOptions();
+
+  @Override
+  protected int run() throws IOException {
+    Json transaction = read();
+    Json result = api().call(guards.addTo(Request.post("/v1/txn")).body(transaction)).json();
+    String branch = result.text("branch");
+    if (output().isJson()) {
+      output().json(result);
+    } else {
+      output().line("Ran \"" + branch + "\" at revision " + result.number("revision") + ".");
+      Table table = new Table("STEP", "KEY", "RESULT");
+      result.list("results").forEach(step -> addRows(table, step));
+      output().print(table);
+    }
+    return branch.equals("then") ? ExitStatus.OK : ExitStatus.REFUSED;
+  }
+
+  private Json read() throws IOException {
+    byte[] bytes = Input.read(file, invocation(), Input.BODY_BYTES_MAX);
+    try {
+      return Json.parse(bytes);
+    } catch (IllegalArgumentException e) {
+      // Jackson names the start of an open bracket in words that are meant for programmers.
+      String cause = String.valueOf(e.getMessage()).replaceFirst(" \\([^(]*\\[Source.*]\\)", "");
+      throw CommandException.usage(
+          Input.name(file) + " is not JSON: " + cause + ". Nothing was changed");
+    }
+  }
+
+  private static void addRows(Table table, Json result) {
+    // The first field of a result has the name of its step.
+    String step = result.fields().keySet().iterator().next().replace("_b64", "");
+    Bytes key = Fields.bytes(result, step);
+    if (result.has("count")) {
+      int shown = result.list("items").size() + result.list("keys").size();
+      table.row(step, key, shown + " of " + Text.count(result.number("count"), "key"));
+      result.list("items").forEach(item -> table.row(step, Fields.key(item), value(item)));
+      result.list("keys").forEach(item -> table.row(step, Fields.key(item), null));
+      return;
+    }
+    String summary =
+        switch (step) {
+          case "put" -> result.flag("created") ? "created" : "replaced";
+          case "delete" ->
+              Text.count(result.number("deleted"), "key")
+                  + (result.flag("more") ? ", more remain" : "");
+          default -> step.equals("get") && !result.flag("found") ? "(not found)" : value(result);
+        };
+    table.row(step, key, summary);
+  }
+
+  private static String value(Json result) {
+    return Fields.preview(Fields.bytes(result, "value"));
+  }
+}

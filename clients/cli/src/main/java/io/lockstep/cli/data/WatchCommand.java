@@ -1,0 +1,137 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.cli.common.CallerLocale;
+import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.client.Bytes;
+import io.lockstep.client.internal.ResumingWatch;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code lockstep watch}. */
+@Command(
+    description = {
+      "Print each change of a key or another object, or run a command for it.",
+      "A line has the revision, the event, the name and the value. With -o json each line is one"
+          + " event with its exact value. If a node fails, the watch continues on another one. If"
+          + " the cluster no longer has the next changes, the event 'reset' comes, and then the"
+          + " whole state."
+    },
+    footer = "Example: lockstep watch app/config --initial --exec 'cat > app.conf && ./reload'")
+public final class WatchCommand extends ClusterCommand {
+  enum Kind {
+    KEY,
+    LOCK,
+    ELECTION,
+    SEMAPHORE,
+    LEASE,
+    FENCE,
+    SEQUENCE,
+    ONCE,
+    MEMBER
+  }
+
+  @Parameters(paramLabel = "NAME", description = "The key, or the name of another object.")
+  String name = "";
+
+  @Option(names = "--prefix", description = "Watch all names that start with NAME.")
+  boolean prefix;
+
+  @Option(
+      names = "--kind",
+      paramLabel = "KIND",
+      description =
+          "key (default), lock, election, semaphore, lease, fence, sequence, once or member.")
+  Kind kind = Kind.KEY;
+
+  @Option(names = "--initial", description = "Begin with the present state, as events.")
+  boolean initial;
+
+  @Option(
+      names = "--from",
+      paramLabel = "REVISION",
+      description = "Begin with the changes of this revision.")
+  @Nullable Long from;
+
+  @Option(names = "--count", paramLabel = "COUNT", description = "Exit after this many events.")
+  long count = Long.MAX_VALUE;
+
+  @Option(
+      names = "--exec",
+      paramLabel = "COMMAND",
+      description =
+          "Run this shell command for each event, one at a time. It reads the value of the key, or"
+              + " the JSON of another kind of event, from its standard input. It gets the variables"
+              + " LOCKSTEP_WATCH_EVENT, LOCKSTEP_WATCH_REVISION, LOCKSTEP_WATCH_NAME"
+              + " (if the name is"
+              + " text) and LOCKSTEP_WATCH_NAME_BASE64. If it fails, the watch exits"
+              + " with its status.")
+  @Nullable String command;
+
+  @Override
+  protected int run() throws IOException, InterruptedException {
+    String kindName = kind.name().toLowerCase(Locale.ROOT);
+    try (ResumingWatch watch = ResumingWatch.open(api(), target(kindName))) {
+      long left = count;
+      while (left > 0) {
+        List<WatchedEvent> events = WatchedEvent.ofFrame(watch.next(), kindName);
+        for (int i = 0; i < events.size() && left > 0; i++, left--) {
+          handle(events.get(i));
+        }
+        output().flush();
+      }
+    }
+    return ExitStatus.OK;
+  }
+
+  private ResumingWatch.Target target(String kindName) {
+    if (initial && from != null) {
+      throw CommandException.usage("--initial and --from exclude each other: give one of them");
+    }
+    if (count < 1 || (from != null && from < 1)) {
+      throw CommandException.usage(
+          (count < 1 ? "--count" : "--from") + " is too small: give at least 1");
+    }
+    if (name.isEmpty() && !prefix) {
+      throw CommandException.usage("the name is empty: add --prefix to watch all names");
+    }
+    return new ResumingWatch.Target(
+        kindName, Bytes.of(name), prefix, initial, from == null ? 0 : from);
+  }
+
+  private void handle(WatchedEvent event) throws IOException, InterruptedException {
+    if (command != null) {
+      execute(command, event);
+    } else {
+      output().line(output().isJson() ? event.json().toString() : event.line());
+    }
+  }
+
+  private void execute(String script, WatchedEvent event) throws IOException, InterruptedException {
+    ProcessBuilder builder =
+        new ProcessBuilder("/bin/sh", "-c", script).inheritIO().redirectInput(Redirect.PIPE);
+    CallerLocale.restore(builder.environment());
+    event.export(builder.environment());
+    Process process = builder.start();
+    try (OutputStream in = process.getOutputStream()) {
+      in.write(event.input());
+    } catch (IOException ignored) {
+      // The command need not read its input.
+    }
+    int status = process.waitFor();
+    if (status != 0) {
+      throw new CommandException(
+          status,
+          "the command failed with status %s. To continue, start the watch with %s"
+              .formatted(status, event.resumeOption()));
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.Failures;
+import io.lockstep.cli.common.Text;
+import io.lockstep.client.LockstepException;
+
+/** Reports the failure of a command that needs several writes. */
+final class Writes {
+  private Writes() {}
+
+  /** Returns the failure, with the number of keys that earlier writes have changed. */
+  static CommandException stoppedAfter(long changed, LockstepException cause) {
+    CommandException failure = Failures.of(cause);
+    String count = Text.count(changed, "key");
+    return changed == 0
+        ? failure
+        : new CommandException(
+            failure.status(),
+            "the command stopped after it had changed " + count + ": " + failure.getMessage());
+  }
+}
