@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code unreachable}: no endpoint responded in time; the message names those tried
  *   <li>{@code interrupted}: the thread was interrupted; its flag is still set
- *   <li>{@code closed}: the client is closed
+ *   <li>{@code closed}: the client, watch or cache is closed
  *   <li>{@code bad-response}: the response did not come from Lockstep
  *   <li>{@code grant-in-doubt}, {@code grant-lost}: a grant is no longer held
+ *   <li>{@code result-not-stored}: see {@link TransactionResult}
  * </ul>
  */
 public class LockstepException extends RuntimeException {

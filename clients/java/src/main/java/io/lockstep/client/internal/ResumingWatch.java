@@ -104,7 +104,7 @@ public final class ResumingWatch implements AutoCloseable {
     try {
       connect(true);
     } catch (LockstepException e) {
-      boolean temporary = e.code().equals("unreachable") || e.status() >= 500 || e.status() == 429;
+      boolean temporary = e.code().equals("unreachable") || e.status() >= 500 || e.status() == 408 || e.status() == 429;
       if (!temporary) {
         throw e;
       }

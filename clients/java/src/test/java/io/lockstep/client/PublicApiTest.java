@@ -1,0 +1,64 @@
+package io.lockstep.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks the compiled classes with the JDK's tools. */
+class PublicApiTest {
+  private static final Pattern TYPE = Pattern.compile("\\b([a-z]\\w*\\.)+[A-Z]\\w*");
+  private static final Pattern PUBLIC_TYPE =
+      Pattern.compile("(io\\.lockstep\\.client|java\\.(lang|time|nio\\.file|util(\\.concurrent|\\.function)?))\\.\\w+");
+  private static final Pattern DEPENDENCY = Pattern.compile("(?m)^ +io\\.lockstep\\S* +-> +(\\S+)");
+  private static final Pattern ALLOWED_PACKAGE =
+      Pattern.compile("(javax?|com\\.fasterxml\\.jackson\\.core|org\\.jspecify|io\\.lockstep\\.client)(\\..+)?");
+
+  @Test
+  void signaturesShowNoInternalOrTransportType() throws Exception {
+    List<String> arguments = new ArrayList<>(List.of("-protected"));
+    try (Stream<Path> files = Files.list(classes().resolve("io/lockstep/client"))) {
+      files.map(Path::toString).filter(name -> name.endsWith(".class")).forEach(arguments::add);
+    }
+
+    List<String> types =
+        TYPE.matcher(run("javap", arguments)).results().map(MatchResult::group).distinct().toList();
+
+    assertTrue(types.contains("io.lockstep.client.Grant"), types::toString);
+    assertEquals(List.of(), types.stream().filter(PUBLIC_TYPE.asMatchPredicate().negate()).toList());
+  }
+
+  /** The annotations of JSpecify need not be present at run time. */
+  @Test
+  void clientUsesOnlyTheJdkAndJacksonCore() throws Exception {
+    String report = run("jdeps", List.of("-verbose:package", classes().toString()));
+
+    List<String> packages = DEPENDENCY.matcher(report).results().map(line -> line.group(1)).toList();
+
+    assertTrue(packages.contains("com.fasterxml.jackson.core"), report);
+    assertEquals(List.of(), packages.stream().filter(ALLOWED_PACKAGE.asMatchPredicate().negate()).toList());
+  }
+
+  private static Path classes() throws URISyntaxException {
+    return Path.of(Lockstep.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+  }
+
+  private static String run(String tool, List<String> arguments) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    int status = ToolProvider.findFirst(tool).orElseThrow().run(out, out, arguments.toArray(String[]::new));
+    assertEquals(0, status, text::toString);
+    return text.toString();
+  }
+}
