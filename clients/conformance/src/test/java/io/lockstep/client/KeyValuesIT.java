@@ -130,7 +130,11 @@ class KeyValuesIT {
   }
 
   @Test
-  void lockGuardsWritesUntilItsRelease() {
+  void eachKindOfGrantGuardsWritesUntilItsRelease() {
+    assertGuards(ls.election("kv/election").tryCampaign().orElseThrow());
+    assertGuards(ls.semaphore("kv/semaphore", 2).tryAcquire().orElseThrow());
+    assertGuards(ls.once("kv/once", "today").claim());
+    assertGuards(ls.lock("kv/shared").shared().tryAcquire().orElseThrow());
     assertGuards(ls.lock("kv/lock, a;b", "kv/other").tryAcquire().orElseThrow());
   }
 
@@ -238,7 +242,14 @@ class KeyValuesIT {
   private void assertGuards(Grant grant) {
     Transaction held = Transaction.when(Comparison.held(grant));
     try (grant) {
-      kv.put("kv/guarded", "held", Condition.ifHeld(grant));
+      Condition byToken =
+          switch (grant.kind()) {
+            case LOCK -> Condition.ifLock(grant.name(), grant.token());
+            case ELECTION -> Condition.ifLeader(grant.name(), grant.token());
+            case SEMAPHORE -> Condition.ifPermit(grant.name(), grant.token());
+            case ONCE -> Condition.ifClaim(grant.name(), grant.token());
+          };
+      kv.put("kv/guarded", "held", Condition.ifHeld(grant), byToken);
       assertTrue(kv.txn(held).succeeded());
     }
     assertRefused("stale-token", () -> kv.put("kv/guarded", "late", Condition.ifHeld(grant)));

@@ -1,6 +1,5 @@
 package io.lockstep.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,13 +40,17 @@ class ReferenceExamplesIT {
       """;
 
   @Test
-  void examplesRunWithOnlyTheClientAndJackson(LockstepNode node, @TempDir Path folder) throws Exception {
+  void examplesRunWithOnlyTheClientAndJackson(LockstepNode node, @TempDir Path folder)
+      throws Exception {
     Path page = Path.of(System.getProperty("lockstep.home"), "docs/reference/java-client.md");
     String examples =
-        EXAMPLE.matcher(Files.readString(page)).results()
+        EXAMPLE
+            .matcher(Files.readString(page))
+            .results()
             .map(example -> "{\n" + example.group(1) + "}\n")
             .collect(Collectors.joining());
-    Path source = Files.writeString(folder.resolve("Examples.java"), PROGRAM.replace("EXAMPLES", examples));
+    Path source =
+        Files.writeString(folder.resolve("Examples.java"), PROGRAM.replace("EXAMPLES", examples));
     Path output = folder.resolve("output");
     Path errors = folder.resolve("errors");
     ProcessBuilder builder =
@@ -73,7 +76,12 @@ class ReferenceExamplesIT {
 
     assertEquals(0, program.exitValue(), Files.readString(errors));
     assertLinesMatch(
-        List.of("sending the mail of .+", "PUT flags/search", "off", "worker 0", "leader (?!unknown).+"),
+        List.of(
+            "sending the mail of .+",
+            "PUT flags/search",
+            "off",
+            "worker 0",
+            "leader (?!unknown).+"),
         Files.readAllLines(output));
   }
 

@@ -20,10 +20,12 @@ import org.junit.jupiter.api.Test;
 class PublicApiTest {
   private static final Pattern TYPE = Pattern.compile("\\b([a-z]\\w*\\.)+[A-Z]\\w*");
   private static final Pattern PUBLIC_TYPE =
-      Pattern.compile("(io\\.lockstep\\.client|java\\.(lang|time|nio\\.file|util(\\.concurrent|\\.function)?))\\.\\w+");
+      Pattern.compile(
+          "(io\\.lockstep\\.client|java\\.(lang|time|nio\\.file|util(\\.concurrent|\\.function)?))\\.\\w+");
   private static final Pattern DEPENDENCY = Pattern.compile("(?m)^ +io\\.lockstep\\S* +-> +(\\S+)");
   private static final Pattern ALLOWED_PACKAGE =
-      Pattern.compile("(javax?|com\\.fasterxml\\.jackson\\.core|org\\.jspecify|io\\.lockstep\\.client)(\\..+)?");
+      Pattern.compile(
+          "(javax?|com\\.fasterxml\\.jackson\\.core|org\\.jspecify|io\\.lockstep\\.client)(\\..+)?");
 
   @Test
   void signaturesShowNoInternalOrTransportType() throws Exception {
@@ -36,7 +38,8 @@ class PublicApiTest {
         TYPE.matcher(run("javap", arguments)).results().map(MatchResult::group).distinct().toList();
 
     assertTrue(types.contains("io.lockstep.client.Grant"), types::toString);
-    assertEquals(List.of(), types.stream().filter(PUBLIC_TYPE.asMatchPredicate().negate()).toList());
+    assertEquals(
+        List.of(), types.stream().filter(PUBLIC_TYPE.asMatchPredicate().negate()).toList());
   }
 
   /** The annotations of JSpecify need not be present at run time. */
@@ -44,10 +47,12 @@ class PublicApiTest {
   void clientUsesOnlyTheJdkAndJacksonCore() throws Exception {
     String report = run("jdeps", List.of("-verbose:package", classes().toString()));
 
-    List<String> packages = DEPENDENCY.matcher(report).results().map(line -> line.group(1)).toList();
+    List<String> packages =
+        DEPENDENCY.matcher(report).results().map(line -> line.group(1)).toList();
 
     assertTrue(packages.contains("com.fasterxml.jackson.core"), report);
-    assertEquals(List.of(), packages.stream().filter(ALLOWED_PACKAGE.asMatchPredicate().negate()).toList());
+    assertEquals(
+        List.of(), packages.stream().filter(ALLOWED_PACKAGE.asMatchPredicate().negate()).toList());
   }
 
   private static Path classes() throws URISyntaxException {
@@ -57,7 +62,8 @@ class PublicApiTest {
   private static String run(String tool, List<String> arguments) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);
-    int status = ToolProvider.findFirst(tool).orElseThrow().run(out, out, arguments.toArray(String[]::new));
+    int status =
+        ToolProvider.findFirst(tool).orElseThrow().run(out, out, arguments.toArray(String[]::new));
     assertEquals(0, status, text::toString);
     return text.toString();
   }

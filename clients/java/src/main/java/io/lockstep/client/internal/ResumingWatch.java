@@ -104,7 +104,11 @@ public final class ResumingWatch implements AutoCloseable {
     try {
       connect(true);
     } catch (LockstepException e) {
-      boolean temporary = e.code().equals("unreachable") || e.status() >= 500 || e.status() == 408 || e.status() == 429;
+      boolean temporary =
+          e.code().equals("unreachable")
+              || e.status() >= 500
+              || e.status() == 408
+              || e.status() == 429;
       if (!temporary) {
         throw e;
       }
@@ -179,7 +183,12 @@ public final class ResumingWatch implements AutoCloseable {
 
   private @Nullable Json handle(ResponseStream current, Json frame) throws InterruptedException {
     switch (frame.text("event")) {
-      case "change", "progress" -> {
+      case "change" -> {
+        // The first change can be older than the revision in the response's header.
+        position = frame.number("revision");
+        return frame;
+      }
+      case "progress" -> {
         if (position != INITIAL) {
           position = Math.max(position, frame.number("revision"));
           return frame;

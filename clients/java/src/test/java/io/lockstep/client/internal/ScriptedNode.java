@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -44,6 +45,7 @@ final class ScriptedNode implements AutoCloseable {
 
   final List<Seen> seen = new CopyOnWriteArrayList<>();
   volatile Script script = request -> Reply.ok("{}");
+  volatile Map<String, String> headers = Map.of();
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpServer server;
 
@@ -83,6 +85,7 @@ final class ScriptedNode implements AutoCloseable {
     }
     if (reply.status != 0) {
       byte[] body = reply.body.getBytes(UTF_8);
+      headers.forEach(exchange.getResponseHeaders()::set);
       exchange.sendResponseHeaders(reply.status, body.length + (reply.complete ? 0 : 1));
       exchange.getResponseBody().write(body);
       exchange.getResponseBody().flush();

@@ -1,0 +1,216 @@
+package io.lockstep.client.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.client.Bytes;
+import io.lockstep.client.Change;
+import io.lockstep.client.KeyValue;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.PrefixCache;
+import io.lockstep.client.Watch;
+import io.lockstep.client.WatchEvent;
+import io.lockstep.client.internal.ScriptedNode.Reply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(60)
+class WatchResumptionTest {
+  private static final String WATCH = "GET /v1/watch/k?kind=key&prefix=false";
+
+  private final ScriptedNode node = new ScriptedNode();
+  private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
+  private final AtomicLong now = new AtomicLong();
+  private final Client client =
+      new Client(
+          Settings.builder()
+              .endpoints(List.of(node.endpoint()))
+              .timeout(Duration.ofMinutes(3))
+              .clock(now::get)
+              .build(Map.of()));
+
+  @BeforeEach
+  void script() {
+    node.script = _ -> replies.take();
+    nameCluster("first");
+  }
+
+  @AfterEach
+  void close() {
+    client.close();
+    node.close();
+  }
+
+  @Test
+  void watchResumesAfterTheLastCompleteFrameOrProgress() throws Exception {
+    stream("");
+    stream(change(6) + change(7).substring(0, 30));
+    stream(
+        change(7)
+            + "{'event':'novel'}\n{'event':'progress','revision':9}\n{'event':'goodbye','revision':9,'retry_ms':1}\n");
+    stream(change(10));
+    Watch watch = client.watch("k").open();
+
+    assertEquals(
+        List.of(changes(6), changes(7), changes(10)),
+        List.of(watch.take(), watch.take(), watch.take()));
+    assertEquals(List.of(WATCH, resumed(6), resumed(7), resumed(10)), node.lines().subList(0, 4));
+  }
+
+  @Test
+  void changeBeforeTheRevisionOfTheHeaderLeavesNoGap() throws Exception {
+    stream(change(4));
+    stream(change(5));
+    Watch watch = client.watch("k").open();
+
+    assertEquals(List.of(changes(4), changes(5)), List.of(watch.take(), watch.take()));
+    assertEquals(resumed(5), node.lines().get(1));
+  }
+
+  @Test
+  void incompleteStateIsDiscardedWithoutAReset() throws Exception {
+    stream(state("old"));
+    stream(state("old") + "{'event':'gap'}\n");
+    stream(state("a") + state("b") + synced(8));
+
+    WatchEvent.State state = (WatchEvent.State) client.watch("k").initial().open().take();
+
+    assertEquals(List.of("a", "b"), keys(state.items()));
+    assertEquals(8, state.revision());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"gap,compacted", "diverged,diverged"})
+  void finalFrameCausesAResetAndTheState(String frame, String reason) throws Exception {
+    stream("{'event':'" + frame + "'}\n");
+    stream(synced(8));
+    Watch watch = client.watch("k").open();
+
+    assertEquals(new WatchEvent.Reset(reason), watch.take());
+    assertEquals(new WatchEvent.State(8, List.of()), watch.take());
+    assertEquals(WATCH + "&initial=true", node.lines().get(1));
+  }
+
+  @Test
+  void recreatedClusterCausesAResetAndIsDemandedAfterwards() throws Exception {
+    stream("");
+    replies.add(Reply.problem(410, "cluster-mismatch", "not_applied"));
+    Watch watch = client.watch("k").open();
+    assertEquals(new WatchEvent.Reset("cluster-mismatch"), watch.take());
+
+    nameCluster("second");
+    stream(synced(2));
+    stream(change(3));
+
+    assertEquals(new WatchEvent.State(2, List.of()), watch.take());
+    assertEquals(changes(3), watch.take());
+    assertEquals(WATCH + "&from=3&cluster=second&epoch=0", node.lines().get(3));
+  }
+
+  @Test
+  void olderMemberGetsNoClusterParameter() throws Exception {
+    stream("");
+    replies.add(Reply.problem(400, "unknown-parameter", "not_applied"));
+    stream(change(6));
+
+    assertEquals(changes(6), client.watch("k").open().take());
+    assertEquals(WATCH + "&from=6", node.lines().get(2));
+  }
+
+  @Test
+  void watchOutlastsAnOutageLongerThanTheTimeout() throws Exception {
+    stream("");
+    replies.add(Reply.problem(503, "no-leader", "not_applied"));
+    stream(change(6));
+    node.script =
+        _ -> {
+          now.addAndGet(Duration.ofHours(1).toNanos());
+          return replies.take();
+        };
+
+    assertEquals(changes(6), client.watch("k").open().take());
+  }
+
+  @Test
+  void denialEndsTheWatchAfterEarlierEvents() throws Exception {
+    stream(change(6) + "{'event':'denied','code':'forbidden'}\n");
+    Watch watch = client.watch("k").open();
+
+    assertEquals(changes(6), watch.take());
+    assertEquals("forbidden", assertThrows(LockstepException.class, watch::take).code());
+    assertEquals(403, assertThrows(LockstepException.class, watch::take).status());
+  }
+
+  @Test
+  void cacheKeepsItsKeysUntilTheStateAfterAResetReplacesThem() throws Exception {
+    stream(state("old") + synced(8));
+    PrefixCache cache = client.cache("");
+    BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
+    cache.addListener(events::add);
+    events.clear();
+    assertTrue(cache.isConnected());
+
+    stream("{'event':'gap'}\n");
+    assertEquals(new WatchEvent.Reset("compacted"), events.take());
+    assertFalse(cache.isConnected());
+    assertEquals(List.of("old"), keys(cache.list()));
+
+    stream(state("new") + synced(20));
+    assertTrue(cache.awaitRevision(20, Duration.ofMinutes(1)));
+    assertEquals(List.of("new"), keys(cache.list()));
+    assertTrue(cache.isConnected());
+    now.addAndGet(Duration.ofSeconds(7).toNanos());
+    assertFalse(cache.isConnected());
+  }
+
+  private void nameCluster(String id) {
+    node.headers = Map.of("Lockstep-Revision", "5", "Lockstep-Cluster", id, "Lockstep-Epoch", "0");
+  }
+
+  /** Lets the next connection send these frames and end. */
+  private void stream(String frames) {
+    replies.add(Reply.ok(frames));
+  }
+
+  private static String resumed(long from) {
+    return WATCH + "&from=" + from + "&cluster=first&epoch=0";
+  }
+
+  private static String change(long revision) {
+    return "{'event':'change','revision':"
+        + revision
+        + ",'events':[{'type':'delete','key':'k'}]}\n";
+  }
+
+  private static WatchEvent changes(long revision) {
+    return new WatchEvent.Changes(
+        revision, List.of(new Change(Change.Type.DELETE, Bytes.of("k"), Optional.empty())));
+  }
+
+  private static String state(String key) {
+    return "{'event':'state','items':[{'key':'"
+        + key
+        + "','value':'','create_revision':1,'mod_revision':1,'version':1}]}\n";
+  }
+
+  private static String synced(long revision) {
+    return "{'event':'synced','revision':" + revision + "}\n";
+  }
+
+  private static List<String> keys(List<KeyValue> items) {
+    return items.stream().map(item -> item.key().text()).toList();
+  }
+}
