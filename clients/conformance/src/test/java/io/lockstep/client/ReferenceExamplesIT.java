@@ -8,18 +8,20 @@ import com.fasterxml.jackson.core.JsonFactory;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import java.io.File;
+import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of the client's reference page as one Java 17 program. */
+/** Runs the Java examples of all pages under docs as one Java 17 program. */
 @ExtendWith(LockstepExtension.class)
 class ReferenceExamplesIT {
   private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -42,13 +44,7 @@ class ReferenceExamplesIT {
   @Test
   void examplesRunWithOnlyTheClientAndJackson(LockstepNode node, @TempDir Path folder)
       throws Exception {
-    Path page = Path.of(System.getProperty("lockstep.home"), "docs/reference/java-client.md");
-    String examples =
-        EXAMPLE
-            .matcher(Files.readString(page))
-            .results()
-            .map(example -> "{\n" + example.group(1) + "}\n")
-            .collect(Collectors.joining());
+    String examples = examples(Path.of(System.getProperty("lockstep.home"), "docs"));
     Path source =
         Files.writeString(folder.resolve("Examples.java"), PROGRAM.replace("EXAMPLES", examples));
     Path output = folder.resolve("output");
@@ -77,12 +73,34 @@ class ReferenceExamplesIT {
     assertEquals(0, program.exitValue(), Files.readString(errors));
     assertLinesMatch(
         List.of(
+            ">> other pages >>",
             "sending the mail of .+",
             "PUT flags/search",
             "off",
             "worker 0",
             "leader (?!unknown).+"),
         Files.readAllLines(output));
+  }
+
+  /** Returns each example as a block, those of the reference page last. */
+  private static String examples(Path docs) throws IOException {
+    List<Path> pages;
+    try (Stream<Path> files = Files.walk(docs)) {
+      pages =
+          files
+              .filter(file -> file.toString().endsWith(".md"))
+              .sorted()
+              .sorted(Comparator.comparing(page -> page.endsWith("java-client.md")))
+              .toList();
+    }
+    StringBuilder blocks = new StringBuilder();
+    for (Path page : pages) {
+      EXAMPLE
+          .matcher(Files.readString(page))
+          .results()
+          .forEach(example -> blocks.append("{\n").append(example.group(1)).append("}\n"));
+    }
+    return blocks.toString();
   }
 
   private static Path locationOf(Class<?> type) throws URISyntaxException {

@@ -21,11 +21,13 @@ class PublicApiTest {
   private static final Pattern TYPE = Pattern.compile("\\b([a-z]\\w*\\.)+[A-Z]\\w*");
   private static final Pattern PUBLIC_TYPE =
       Pattern.compile(
-          "(io\\.lockstep\\.client|java\\.(lang|time|nio\\.file|util(\\.concurrent|\\.function)?))\\.\\w+");
+          "(io\\.lockstep\\.client"
+              + "|java\\.(lang|time|nio\\.file|util(\\.concurrent|\\.function)?))\\.\\w+");
   private static final Pattern DEPENDENCY = Pattern.compile("(?m)^ +io\\.lockstep\\S* +-> +(\\S+)");
   private static final Pattern ALLOWED_PACKAGE =
       Pattern.compile(
-          "(javax?|com\\.fasterxml\\.jackson\\.core|org\\.jspecify|io\\.lockstep\\.client)(\\..+)?");
+          "(javax?|com\\.fasterxml\\.jackson\\.core"
+              + "|org\\.jspecify|io\\.lockstep\\.client)(\\..+)?");
 
   @Test
   void signaturesShowNoInternalOrTransportType() throws Exception {

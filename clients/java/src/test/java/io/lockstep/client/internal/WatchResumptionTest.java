@@ -60,7 +60,8 @@ class WatchResumptionTest {
     stream(change(6) + change(7).substring(0, 30));
     stream(
         change(7)
-            + "{'event':'novel'}\n{'event':'progress','revision':9}\n{'event':'goodbye','revision':9,'retry_ms':1}\n");
+            + "{'event':'novel'}\n{'event':'progress','revision':9}\n"
+            + "{'event':'goodbye','revision':9,'retry_ms':1}\n");
     stream(change(10));
     Watch watch = client.watch("k").open();
 
