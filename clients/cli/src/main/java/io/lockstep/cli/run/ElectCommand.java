@@ -8,6 +8,7 @@ import picocli.CommandLine.Option;
 
 /** {@code lockstep elect}. */
 @Command(
+    customSynopsis = "lockstep elect NAME [OPTIONS] -- COMMAND...",
     description = {"Wait to be elected, and run a command as the leader.", RunCommand.STOPPING},
     footer = "Example: lockstep elect scheduler --value http://10.0.0.7:80 -- ./scheduler")
 public final class ElectCommand extends RunCommand<Grant> {

@@ -8,6 +8,7 @@ import picocli.CommandLine.Option;
 
 /** {@code lockstep lock}. */
 @Command(
+    customSynopsis = "lockstep lock NAME [OPTIONS] -- COMMAND...",
     description = {"Run a command while holding a lock.", RunCommand.STOPPING},
     footer = "Example: lockstep lock backup --wait 30s -- ./backup.sh --full")
 public final class LockCommand extends RunCommand<Grant> {

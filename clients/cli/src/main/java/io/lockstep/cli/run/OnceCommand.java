@@ -11,6 +11,8 @@ import picocli.CommandLine.Option;
 
 /** {@code lockstep once}. */
 @Command(
+    customSynopsis =
+        "lockstep once NAME (--every DURATION | --period TEXT) [OPTIONS] -- COMMAND...",
     description = {
       "Run a command on one host, until it has succeeded once in a period.",
       "Only the exit status 0 completes the period, and not after a signal to lockstep. In a"
@@ -37,6 +39,11 @@ public final class OnceCommand extends RunCommand<Claim> {
   @Override
   String subject() {
     return "the job '" + name + "'";
+  }
+
+  @Override
+  String remedyIfBusy() {
+    return "another host runs it; try again later to take over if it fails";
   }
 
   @Override

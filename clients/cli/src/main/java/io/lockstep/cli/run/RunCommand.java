@@ -7,6 +7,7 @@ import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockstepException;
+import io.lockstep.client.internal.ProblemException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +69,10 @@ abstract class RunCommand<G extends Grant> extends ClusterCommand {
   abstract String subject();
 
   abstract G acquire() throws InterruptedException;
+
+  String remedyIfBusy() {
+    return "try again later, or give a longer --wait";
+  }
 
   /** Runs after a successful command, before the release. */
   void succeeded(G grant) {}
@@ -149,7 +154,10 @@ abstract class RunCommand<G extends Grant> extends ClusterCommand {
     if (refusal.code().equals("period-done")) {
       return skip(ExitStatus.OK, subject() + " is done for this period");
     } else if (refusal.status() == 423) {
-      return skip(conflictStatus, subject() + " is busy: " + refusal.getMessage());
+      String owner =
+          refusal instanceof ProblemException e ? e.problem().get("holder").text("owner", "") : "";
+      String holder = owner.isEmpty() ? "" : " (held by " + owner + ")";
+      return skip(conflictStatus, subject() + " is busy" + holder + ": " + remedyIfBusy());
     }
     throw refusal;
   }

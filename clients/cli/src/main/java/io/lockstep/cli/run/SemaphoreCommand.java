@@ -7,6 +7,7 @@ import picocli.CommandLine.Option;
 
 /** {@code lockstep semaphore}. */
 @Command(
+    customSynopsis = "lockstep semaphore NAME --limit N [OPTIONS] -- COMMAND...",
     description = {"Run a command while holding permits of a semaphore.", RunCommand.STOPPING},
     footer = "Example: lockstep semaphore builds --limit 4 --wait 10m -- make")
 public final class SemaphoreCommand extends RunCommand<Grant> {
