@@ -71,15 +71,17 @@ class ReferenceExamplesIT {
     }
 
     assertEquals(0, program.exitValue(), Files.readString(errors));
-    assertLinesMatch(
+    List<String> ofReferencePage =
         List.of(
-            ">> other pages >>",
             "sending the mail of .+",
             "PUT flags/search",
             "off",
             "worker 0",
-            "leader (?!unknown).+"),
-        Files.readAllLines(output));
+            "leader (?!unknown).+");
+    List<String> lines = Files.readAllLines(output);
+    assertLinesMatch(
+        ofReferencePage,
+        lines.stream().skip(Math.max(0, lines.size() - ofReferencePage.size())).toList());
   }
 
   /** Returns each example as a block, those of the reference page last. */
