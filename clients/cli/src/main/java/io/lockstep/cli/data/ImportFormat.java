@@ -30,7 +30,7 @@ enum ImportFormat {
       case ETCD -> new ImportEntry(base64(fields, "key"), value(fields), null, leased);
       case CONSUL -> {
         // Without this check, a text such as "blue" from another format would pass as base64.
-        if (!fields.has("flags") || !fields.fields().containsKey("value")) {
+        if (!fields.fields().keySet().containsAll(List.of("flags", "value"))) {
           throw new IllegalArgumentException(
               "an array is read as Consul's format, whose entries have \"key\", \"flags\" and a"
                   + " \"value\" in base64; put values that are text into {\"items\":[...]}");

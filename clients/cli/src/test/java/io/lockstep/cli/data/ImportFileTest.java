@@ -61,6 +61,7 @@ class ImportFileTest {
     assertEquals(expected, read(("\uFEFF" + CONSUL).getBytes(UTF_16LE)));
     assertEquals(expected, read(CONSUL.replace("key", "Key").replace("\"\"", "null")));
     assertEquals(expected, read(CONSUL.replace("Ymx1ZQ==", "Ymx1\\nZQ")));
+    assertEquals(expected, read(CONSUL.replace(": 0,", ": null,")));
   }
 
   @Test
