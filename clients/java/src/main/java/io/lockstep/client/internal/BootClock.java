@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -18,41 +19,53 @@ import java.util.function.Supplier;
 final class BootClock implements Clock {
   private static final File UPTIME = new File("/proc/uptime");
   private static final long JUMP_MIN = 30_000_000;
+  private static final long READING_AGE_MAX = 10_000_000;
 
   static final Clock SYSTEM =
-      new BootClock(System::nanoTime, UPTIME.canRead() ? BootClock::uptime : BootClock::wallClock);
+      new BootClock(
+          System::nanoTime,
+          BootClock::wallClock,
+          UPTIME.canRead() ? BootClock::uptime : () -> OptionalLong.of(wallClock()));
 
-  /** The last known lead of the coarse clock, and the sum of its forward jumps. */
-  private record Offset(long lead, long suspended) {}
+  /** The lead of the coarse clock and the sum of its forward jumps, at a time of the wall clock. */
+  private record Offset(long lead, long suspended, long readAt) {}
 
   private final Clock monotonic;
+  private final LongSupplier wall;
   private final Supplier<OptionalLong> coarse;
   private final AtomicReference<Offset> offset;
 
-  BootClock(Clock monotonic, Supplier<OptionalLong> coarse) {
+  BootClock(Clock monotonic, LongSupplier wall, Supplier<OptionalLong> coarse) {
     this.monotonic = monotonic;
+    this.wall = wall;
     this.coarse = coarse;
     long lead = coarse.get().orElse(0) - monotonic.nanos();
-    this.offset = new AtomicReference<>(new Offset(lead, 0));
+    this.offset = new AtomicReference<>(new Offset(lead, 0, wall.getAsLong()));
   }
 
   @Override
   public long nanos() {
     while (true) {
       Offset known = offset.get();
-      // Two readings enclose the coarse one, so a pause of this thread does not look like a jump.
       long before = monotonic.nanos();
+      long wallTime = wall.getAsLong();
+      // Reading a file is slow. A suspension also moves the wall clock, which is fast to read.
+      if (Math.abs(wallTime - known.readAt) < READING_AGE_MAX) {
+        return before + known.suspended;
+      }
+      // Two readings enclose the coarse one, so a pause of this thread does not look like a jump.
       OptionalLong reading = coarse.get();
       long after = monotonic.nanos();
-      Offset next = known;
-      if (reading.isPresent()) {
-        long leadMin = reading.getAsLong() - after;
-        long leadMax = reading.getAsLong() - before;
-        if (leadMin - known.lead > JUMP_MIN) {
-          next = new Offset(leadMin, known.suspended + leadMin - known.lead);
-        } else if (known.lead - leadMax > JUMP_MIN) {
-          next = new Offset(leadMax, known.suspended);
-        }
+      if (reading.isEmpty()) {
+        return after + known.suspended;
+      }
+      long leadMin = reading.getAsLong() - after;
+      long leadMax = reading.getAsLong() - before;
+      Offset next = new Offset(known.lead, known.suspended, wallTime);
+      if (leadMin - known.lead > JUMP_MIN) {
+        next = new Offset(leadMin, known.suspended + leadMin - known.lead, wallTime);
+      } else if (known.lead - leadMax > JUMP_MIN) {
+        next = new Offset(leadMax, known.suspended, wallTime);
       }
       if (offset.compareAndSet(known, next)) {
         return after + next.suspended;
@@ -60,8 +73,8 @@ final class BootClock implements Clock {
     }
   }
 
-  private static OptionalLong wallClock() {
-    return OptionalLong.of(System.currentTimeMillis() * 1_000_000);
+  private static long wallClock() {
+    return System.currentTimeMillis() * 1_000_000;
   }
 
   private static OptionalLong uptime() {

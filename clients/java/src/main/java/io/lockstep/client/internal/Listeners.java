@@ -12,6 +12,10 @@ final class Listeners {
   private static final Executor THREADS =
       Executors.newCachedThreadPool(task -> Threads.daemon("listener", task));
 
+  // Starting thousands of listeners takes time, so these threads do it and the renewals continue.
+  private static final Executor WARNING_STARTER = Threads.pool("warnings", 1);
+  private static final Executor RENEWAL_STARTER = Threads.pool("renewed", 1);
+
   final List<Runnable> doubt = new ArrayList<>();
   final List<Runnable> lost = new ArrayList<>();
   final List<Runnable> renewed = new ArrayList<>();
@@ -22,17 +26,18 @@ final class Listeners {
   /** Runs listeners for doubt or loss after the earlier ones. */
   void warn(List<Runnable> listeners) {
     for (Runnable listener : listeners) {
-      lastWarning = runAfter(lastWarning, listener);
+      lastWarning = runAfter(lastWarning, listener, WARNING_STARTER);
     }
   }
 
   void reportRenewal() {
     for (Runnable listener : renewed) {
-      lastRenewal = runAfter(lastRenewal, listener);
+      lastRenewal = runAfter(lastRenewal, listener, RENEWAL_STARTER);
     }
   }
 
-  private static CompletableFuture<?> runAfter(CompletableFuture<?> earlier, Runnable listener) {
+  private static CompletableFuture<?> runAfter(
+      CompletableFuture<?> earlier, Runnable listener, Executor starter) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     // A listener's exception goes to the uncaught exception handler of the thread.
     Runnable task =
@@ -43,6 +48,6 @@ final class Listeners {
             done.complete(true);
           }
         };
-    return earlier.thenRun(() -> THREADS.execute(task)).thenCompose(started -> done);
+    return earlier.thenRunAsync(() -> THREADS.execute(task), starter).thenCompose(started -> done);
   }
 }

@@ -11,9 +11,11 @@ class BootClockTest {
   private long monotonic = 5 * SECOND;
   private long coarse = 900 * SECOND;
   private long pauseWhileReading;
-  private final Clock clock = new BootClock(() -> monotonic, this::readCoarse);
+  private int readings;
+  private final Clock clock = new BootClock(() -> monotonic, () -> coarse, this::readCoarse);
 
   private OptionalLong readCoarse() {
+    readings++;
     monotonic += pauseWhileReading;
     coarse += pauseWhileReading;
     return OptionalLong.of(coarse);
@@ -32,9 +34,20 @@ class BootClockTest {
   @Test
   void pauseOfTheReadingThreadCountsOnce() {
     pauseWhileReading = SECOND;
-    assertEquals(6 * SECOND, clock.nanos());
+    monotonic += SECOND;
+    coarse += SECOND;
+    assertEquals(7 * SECOND, clock.nanos());
 
     pauseWhileReading = 0;
-    assertEquals(6 * SECOND, clock.nanos());
+    assertEquals(7 * SECOND, clock.nanos());
+  }
+
+  @Test
+  void callsInQuickSuccessionDoNotReadTheCoarseClockAgain() {
+    monotonic += 1000;
+    coarse += 1000;
+
+    assertEquals(5 * SECOND + 1000, clock.nanos());
+    assertEquals(1, readings);
   }
 }
