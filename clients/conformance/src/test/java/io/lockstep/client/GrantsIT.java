@@ -115,6 +115,9 @@ class GrantsIT {
     assertEquals(first.get().token(), second.get().token());
 
     first.get().close();
+    Condition released = Condition.ifHeld(first.get());
+    assertEquals("stale-token", code(() -> client.kv().put("grants/shared", "late", released)));
+    client.kv().put("grants/shared", "held", Condition.ifHeld(second.get()));
     assertEquals(Optional.empty(), lock.tryAcquire());
     second.get().close();
     lock.tryAcquire().orElseThrow().close();
