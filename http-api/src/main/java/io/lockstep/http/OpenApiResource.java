@@ -1,8 +1,8 @@
 package io.lockstep.http;
 
-import io.lockstep.http.server.AllowedMethods;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.Resource;
 
 /** {@code /openapi.json}: the OpenAPI document. */
 public final class OpenApiResource implements Resource {

@@ -2,10 +2,10 @@ package io.lockstep.http;
 
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.KeyFields;
-import io.lockstep.http.server.AcceptHeader;
-import io.lockstep.http.server.AllowedMethods;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.Resource;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 

@@ -1,22 +1,22 @@
 package io.lockstep.http;
 
 import io.lockstep.http.cluster.HealthResource;
+import io.lockstep.http.dispatch.ConnectionLimit;
 import io.lockstep.http.etcd.EtcdResource;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
-import io.lockstep.http.server.AllowedMethods;
-import io.lockstep.http.server.ConnectionLimit;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.resource.Router;
+import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ErrorFormat;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.NodeInfo;
 import io.lockstep.http.server.RequestMemory;
-import io.lockstep.http.server.Resource;
 import io.lockstep.http.server.RetainedStateLimit;
-import io.lockstep.http.server.Router;
 import io.lockstep.http.server.ServerContext;
 import io.lockstep.http.server.UnsentLimit;
-import io.lockstep.http.server.UnsupportedHeaders;
 import io.lockstep.raft.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

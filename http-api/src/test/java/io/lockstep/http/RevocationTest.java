@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.http.auth.BearerToken;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient;
@@ -16,7 +17,6 @@ import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.RawHttpClient.Stream;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Waiting;
-import io.lockstep.http.server.BearerToken;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;

@@ -1,12 +1,12 @@
 package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.Consistency;
-import io.lockstep.http.server.AcceptHeader;
-import io.lockstep.http.server.AllowedMethods;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.Reads;
-import io.lockstep.http.server.Resource;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;

@@ -2,12 +2,12 @@ package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.server.AcceptHeader;
-import io.lockstep.http.server.AllowedMethods;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.Resource;
-import io.lockstep.http.server.UnsupportedHeaders;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.raft.ChangeOutcome;
 import io.lockstep.raft.MembershipChange;

@@ -2,11 +2,11 @@ package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.Target;
+import io.lockstep.http.resource.ProblemsResource;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.ProblemsResource;
-import io.lockstep.http.server.Resource;
-import io.lockstep.http.server.UnsupportedHeaders;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.users.AuthResource;
 import io.lockstep.http.watch.MultiWatchResource;

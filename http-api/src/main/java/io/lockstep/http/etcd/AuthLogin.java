@@ -1,10 +1,10 @@
 package io.lockstep.http.etcd;
 
+import io.lockstep.http.auth.BearerToken;
+import io.lockstep.http.auth.Login;
+import io.lockstep.http.auth.LoginTokens;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.server.BearerToken;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.Login;
-import io.lockstep.http.server.LoginTokens;
 import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;

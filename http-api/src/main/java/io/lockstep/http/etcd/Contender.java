@@ -1,6 +1,6 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.server.Mutations;
+import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.command.Command;

@@ -2,10 +2,10 @@ package io.lockstep.http.etcd;
 
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.server.AnswerTask;
+import io.lockstep.http.resource.AnswerTask;
+import io.lockstep.http.resource.Mutations;
+import io.lockstep.http.resource.Reads;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.Mutations;
-import io.lockstep.http.server.Reads;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.http.watch.WatchHub;

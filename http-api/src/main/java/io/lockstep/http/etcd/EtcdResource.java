@@ -2,12 +2,12 @@ package io.lockstep.http.etcd;
 
 import io.lockstep.http.cluster.Backups;
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.ErrorFormat;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.Reads;
-import io.lockstep.http.server.Resource;
-import io.lockstep.http.server.UnsupportedHeaders;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.watch.WatchHub;
 import io.lockstep.kv.command.Need;

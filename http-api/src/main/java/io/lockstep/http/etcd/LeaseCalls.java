@@ -1,7 +1,7 @@
 package io.lockstep.http.etcd;
 
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.server.ListResponse;
+import io.lockstep.http.resource.ListResponse;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.LeaseId;

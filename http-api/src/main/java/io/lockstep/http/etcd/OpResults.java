@@ -1,7 +1,7 @@
 package io.lockstep.http.etcd;
 
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.server.Mutations;
+import io.lockstep.http.resource.Mutations;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.KeyPut;
 import io.lockstep.kv.command.Result.KeysDeleted;

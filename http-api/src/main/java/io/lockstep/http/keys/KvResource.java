@@ -1,12 +1,12 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.server.AllowedMethods;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Keys;
+import io.lockstep.http.resource.Mutations;
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.Keys;
-import io.lockstep.http.server.Mutations;
-import io.lockstep.http.server.Reads;
-import io.lockstep.http.server.Resource;
-import io.lockstep.http.server.UnsupportedHeaders;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.watch.WatchHub;
 

@@ -5,7 +5,7 @@ import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.server.TimeToLive;
+import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource;
 import io.lockstep.kv.command.LockKind;

@@ -2,9 +2,9 @@ package io.lockstep.http.locks;
 
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.resource.LeaseFields;
+import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.LeaseFields;
-import io.lockstep.http.server.Mutations;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.GrantReference;

@@ -2,11 +2,11 @@ package io.lockstep.http.locks;
 
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.server.AcceptHeader;
-import io.lockstep.http.server.AllowedMethods;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.Reads;
-import io.lockstep.http.server.Resource;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.MemberPublicKey;
 

@@ -1,11 +1,11 @@
 package io.lockstep.http.locks;
 
-import io.lockstep.http.server.AcceptHeader;
-import io.lockstep.http.server.AllowedMethods;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.PathVerb;
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.PathVerb;
-import io.lockstep.http.server.Reads;
-import io.lockstep.http.server.Resource;
 import io.lockstep.http.service.Coordinator;
 
 /**

@@ -5,7 +5,7 @@ import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.Problems;
-import io.lockstep.http.server.AnswerTask;
+import io.lockstep.http.resource.AnswerTask;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.ResponseStream;
 import io.lockstep.http.service.Coordinator;

@@ -1,6 +1,14 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.auth.AccessCheck;
+import io.lockstep.http.auth.BearerToken;
+import io.lockstep.http.auth.Caller;
+import io.lockstep.http.auth.LoginTokens;
+import io.lockstep.http.auth.RefusedRequests;
+import io.lockstep.http.auth.TokenUsers;
+import io.lockstep.http.auth.TokenVerifier;
 import io.lockstep.http.request.AccessProblems;
+import io.lockstep.http.request.AppliedResults;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.IdempotencyKey;
 import io.lockstep.http.request.Problem;
@@ -10,6 +18,7 @@ import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.service.RequestRefusal;
+import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.KnownRequest;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
@@ -112,7 +121,7 @@ public final class AccessControl {
   }
 
   /** Runs {@code then} when this node has the key to verify the client's token, or gives up. */
-  void whenIssuerKeyIsRead(Exchange exchange, Runnable then) {
+  public void whenIssuerKeyIsRead(Exchange exchange, Runnable then) {
     IssuerKeyWait.run(exchange, otherTokens, then);
   }
 
@@ -239,9 +248,7 @@ public final class AccessControl {
         header == null || exchange.access().caller().hasUnknownToken()
             ? null
             : view.request(exchange.access().user(), IdempotencyKey.parse(header));
-    return first == null
-        ? problem
-        : problem.withOutcome(RequestsResource.outcomeOf(first.answer()));
+    return first == null ? problem : problem.withOutcome(AppliedResults.outcomeOf(first.answer()));
   }
 
   /**
@@ -349,7 +356,7 @@ public final class AccessControl {
   }
 
   /** Whether permissions are enforced in the current state of this node. */
-  boolean isEnforced() {
+  public boolean isEnforced() {
     return coordinator.view().access().mode() == AuthMode.ENFORCE;
   }
 

@@ -1,5 +1,9 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.audit.AuditChanges;
+import io.lockstep.http.audit.AuditLog;
+import io.lockstep.http.audit.AuditObjects;
+import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.kv.command.AppliedResult;

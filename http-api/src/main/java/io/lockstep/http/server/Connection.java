@@ -1,5 +1,7 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.tls.ClientIdentity;
+import io.lockstep.http.tls.ClientPortTls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
@@ -41,7 +43,7 @@ public final class Connection {
    *
    * @param limitReached the connection limit that this connection exceeds; 0 if it exceeds none
    */
-  Connection(HttpConnection connection, HttpLoop loop, int limitReached, long nowNanos) {
+  public Connection(HttpConnection connection, HttpLoop loop, int limitReached, long nowNanos) {
     this.connection = connection;
     this.loop = loop;
     this.limitReached = limitReached;
@@ -52,12 +54,12 @@ public final class Connection {
   }
 
   /** The connection limit that this connection exceeds; 0 if it exceeds none. */
-  int limitReached() {
+  public int limitReached() {
     return limitReached;
   }
 
   /** Called when the connection has closed. Cancels its open request. */
-  void closed() {
+  public void closed() {
     loop.removeConnection(this);
     Exchange cancelled = exchange;
     exchange = null;
@@ -79,7 +81,7 @@ public final class Connection {
   }
 
   /** Whether the connection uses TLS. */
-  boolean isSecure() {
+  public boolean isSecure() {
     return connection.isSsl();
   }
 
@@ -96,7 +98,7 @@ public final class Connection {
   }
 
   /** Whether a response had {@code Connection: close}. If so, new requests must be ignored. */
-  boolean hasAnnouncedClose() {
+  public boolean hasAnnouncedClose() {
     return closeAnnounced;
   }
 
@@ -130,7 +132,7 @@ public final class Connection {
   }
 
   /** Closes the connection when everything written has been sent. */
-  void close() {
+  public void close() {
     connection.close();
   }
 
@@ -138,7 +140,7 @@ public final class Connection {
    * Closes the connection and drops everything unsent. {@link #close} would wait forever for a
    * client that does not read.
    */
-  void abort() {
+  public void abort() {
     if (connection instanceof VertxConnection vertxConnection) {
       ChannelHandlerContext context = vertxConnection.channelHandlerContext();
       ChannelHandlerContext tls = context.pipeline().context(SslHandler.class);
@@ -165,7 +167,7 @@ public final class Connection {
   }
 
   /** Ends a waiting or streaming request if its client has lost a required permission. */
-  void recheckPermissions() {
+  public void recheckPermissions() {
     Exchange open = exchange;
     if (open != null) {
       open.access().tokenIsInUse();
@@ -173,7 +175,7 @@ public final class Connection {
     }
   }
 
-  void begin(Exchange begun) {
+  public void begin(Exchange begun) {
     exchange = begun;
     lastRequest = begun.request();
     sawRequest = true;

@@ -10,6 +10,7 @@ import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.request.Target;
+import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.raft.bytes.Bytes;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.vertx.core.buffer.Buffer;
@@ -55,7 +56,8 @@ public final class Exchange {
   private @Nullable Runnable onDisconnect;
   private @Nullable ErrorFormat errorFormat;
 
-  Exchange(HttpServerRequest request, Connection connection, HttpLoop loop, ServerContext parts) {
+  public Exchange(
+      HttpServerRequest request, Connection connection, HttpLoop loop, ServerContext parts) {
     this.request = request;
     this.bodyHeaders = new BodyHeaders(request);
     this.response = request.response();
@@ -140,7 +142,7 @@ public final class Exchange {
   }
 
   /** The client, identified by its certificate. */
-  ClientIdentity client() {
+  public ClientIdentity client() {
     return connection.identity(serverContext.tls());
   }
 
@@ -562,7 +564,7 @@ public final class Exchange {
   }
 
   /** Whether the method is GET or HEAD, which change nothing. */
-  boolean isRead() {
+  public boolean isRead() {
     return method().equals("GET") || method().equals("HEAD");
   }
 }

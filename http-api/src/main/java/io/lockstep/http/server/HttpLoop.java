@@ -203,12 +203,12 @@ public final class HttpLoop {
     log.bug(work, cause, sweptNanos);
   }
 
-  RequestLog log() {
+  public RequestLog log() {
     return log;
   }
 
   /** The time of the last sweep, which is precise enough for rate-limiting the log. */
-  long sweptNanos() {
+  public long sweptNanos() {
     return sweptNanos;
   }
 

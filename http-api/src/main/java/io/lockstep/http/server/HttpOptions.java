@@ -1,6 +1,7 @@
 package io.lockstep.http.server;
 
-import io.lockstep.http.server.ClientPortTls.Certificates;
+import io.lockstep.http.tls.ClientPortTls;
+import io.lockstep.http.tls.ClientPortTls.Certificates;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.tls.TlsSource;
 import io.vertx.core.Vertx;

@@ -1,5 +1,7 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.auth.BearerToken;
+import io.lockstep.http.auth.TokenVerifier;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import java.util.concurrent.CompletionStage;

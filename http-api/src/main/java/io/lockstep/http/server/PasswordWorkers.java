@@ -1,5 +1,9 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.auth.Login;
+import io.lockstep.http.auth.LoginQueue;
+import io.lockstep.http.auth.PasswordCheck;
+import io.lockstep.http.auth.PasswordHash;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.Problems;

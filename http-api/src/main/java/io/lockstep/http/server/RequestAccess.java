@@ -1,5 +1,7 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.auth.AccessCheck;
+import io.lockstep.http.auth.Caller;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.kv.KvView;
@@ -69,7 +71,7 @@ public final class RequestAccess {
   }
 
   /** Identifies the client again, because this node may know more users by now. */
-  void identifyAgain() {
+  public void identifyAgain() {
     caller = null;
   }
 
@@ -82,7 +84,7 @@ public final class RequestAccess {
   }
 
   /** Whether {@link #request} left out the idempotency key, so that no answer is stored. */
-  boolean isKeyIgnored() {
+  public boolean isKeyIgnored() {
     return keyIgnored;
   }
 
@@ -115,7 +117,7 @@ public final class RequestAccess {
   }
 
   /** See {@link AccessControl#unlessTokenIsRefused}. */
-  void unlessTokenIsRefused(Runnable then) {
+  public void unlessTokenIsRefused(Runnable then) {
     control().unlessTokenIsRefused(exchange, then);
   }
 
@@ -140,7 +142,7 @@ public final class RequestAccess {
   }
 
   /** Whether {@link #require} would throw. */
-  boolean isRefused(KvView view, Need need) {
+  public boolean isRefused(KvView view, Need need) {
     return control().isRefused(exchange, view, new AccessCheck.ForNeed(need));
   }
 
@@ -168,14 +170,14 @@ public final class RequestAccess {
    * Returns whether the client has a valid token of an existing user, and so needs no certificate.
    * If so, {@link #recheck} ends the request when the token or the user is no longer valid.
    */
-  boolean replacesCertificate() {
+  public boolean replacesCertificate() {
     needsToken =
         control != null && caller().isAuthenticated() && control.isKnown(exchange, control.view());
     return needsToken;
   }
 
   /** Whether permissions are enforced. */
-  boolean isEnforced() {
+  public boolean isEnforced() {
     return control != null && control.isEnforced();
   }
 
@@ -262,7 +264,7 @@ public final class RequestAccess {
    * <p>Call this after reading the state and before sending it. The check then sees each revocation
    * that the log has before that state.
    */
-  boolean recheck() {
+  public boolean recheck() {
     if (control == null || exchange.isOver() || stream == null && !exchange.isWaiting()) {
       return true;
     }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * so that an overload does not flood the log. Each kind gets a few lines per second; client
  * mistakes get a few per minute. Owned by a loop.
  */
-final class RequestLog {
+public final class RequestLog {
   private static final Logger LOGGER = LoggerFactory.getLogger(Exchange.class);
   private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long CLIENT_WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -143,7 +143,7 @@ final class RequestLog {
    *
    * @param mistake the mistake of the client, and how to correct it
    */
-  void client(String address, String mistake, long nowNanos) {
+  public void client(String address, String mistake, long nowNanos) {
     String suffix = clients.admit(nowNanos);
     if (suffix != null) {
       lines.accept("client " + address + " " + mistake + suffix, null);

@@ -4,6 +4,7 @@ import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.request.TraceParent;
+import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.raft.MembershipChange;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,4 @@
-/**
- * The HTTP server: connections, event loops, routing, limits and TLS, and code that all resources
- * share.
- */
+/** Event loops, connections and exchanges, with their limits and permission checks. */
 @NullMarked
 package io.lockstep.http.server;
 

@@ -1,15 +1,15 @@
 package io.lockstep.http.users;
 
+import io.lockstep.http.auth.RefusedRequests;
 import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.server.AcceptHeader;
-import io.lockstep.http.server.AllowedMethods;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.server.Reads;
-import io.lockstep.http.server.RefusedRequests;
-import io.lockstep.http.server.Resource;
-import io.lockstep.http.server.UnsupportedHeaders;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;

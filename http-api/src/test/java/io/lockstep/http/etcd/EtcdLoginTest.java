@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.http.auth.BearerToken;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Connection;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Waiting;
-import io.lockstep.http.server.BearerToken;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange.AddToken;

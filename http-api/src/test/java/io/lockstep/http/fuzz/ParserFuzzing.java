@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.http.auth.BearerToken;
 import io.lockstep.http.request.Base64Text;
 import io.lockstep.http.request.Conditions;
 import io.lockstep.http.request.Consistency;
@@ -18,8 +19,7 @@ import io.lockstep.http.request.Query;
 import io.lockstep.http.request.Sizes;
 import io.lockstep.http.request.Target;
 import io.lockstep.http.request.TraceParent;
-import io.lockstep.http.server.AcceptHeader;
-import io.lockstep.http.server.BearerToken;
+import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.LockGuard;

@@ -1,0 +1,182 @@
+package io.lockstep.http.auth;
+
+import io.lockstep.http.auth.Login.Origin;
+import io.lockstep.http.auth.Login.Verdict;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides when the password of each login is checked. Owned by one thread, see {@link Threads}.
+ *
+ * <p>The logins of one origin are checked one after the other. So concurrent guesses cannot pass
+ * the limit of {@link LoginFailures}, concurrent correct logins need only one hash, and origins
+ * take turns in the hashing threads.
+ */
+public final class LoginQueue {
+  /** Limits the memory of waiting logins, in units of {@link #weight}. */
+  private static final int WEIGHT_MAX = 16_384;
+
+  private static final int WEIGHT_PER_ORIGIN_MAX = 2_048;
+  private static final int PASSWORD_CHARS_PER_WEIGHT = 1_024;
+  private static final int KNOWN_ORIGINS_MAX = 10_000;
+
+  /** The threads and the clock of a queue. */
+  public interface Threads {
+    /** Runs a task on the thread that owns the queue. */
+    void onOwner(Runnable task);
+
+    /** Runs a slow task on a hashing thread. Tasks start in the order of the calls. */
+    void onHasher(Runnable task);
+
+    /** Runs a quick task later, on any thread. */
+    void after(long nanos, Runnable task);
+
+    long nanoTime();
+  }
+
+  /** The logins of one origin. A hashing thread has the first one. */
+  private static final class Waiting {
+    private final Queue<Login> logins = new ArrayDeque<>();
+    private int weight;
+  }
+
+  private final Threads threads;
+  private final PasswordCheck passwords;
+  private final Map<Origin, Waiting> waiting = new HashMap<>();
+  private final LoginFailures failures = new LoginFailures();
+
+  /** Separate, so that invented names cannot displace the counts of real users. */
+  private final LoginFailures failuresOfUnknownUsers = new LoginFailures();
+
+  /**
+   * The origins that have logged in. Only they get a cached password accepted without waiting for a
+   * hashing thread. Otherwise a client with many addresses could test guesses against the cache.
+   */
+  private final SequencedSet<Origin> knownOrigins = new LinkedHashSet<>();
+
+  private int weight;
+
+  /** How long the last wrong password took to hash; an estimate before the first one. */
+  private long hashNanos = TimeUnit.MILLISECONDS.toNanos(100);
+
+  public LoginQueue(Threads threads, PasswordCheck passwords) {
+    this.threads = threads;
+    this.passwords = passwords;
+  }
+
+  /** Checks a login. Callable from any thread. */
+  public void submit(Login login) {
+    threads.onOwner(
+        () -> {
+          if (login.hash().isEmpty()) {
+            refuseUnknownUser(login);
+          } else {
+            add(login);
+          }
+        });
+  }
+
+  /** Responds like for a wrong password and about as late, but uses no hashing thread. */
+  private void refuseUnknownUser(Login login) {
+    long now = threads.nanoTime();
+    if (failuresOfUnknownUsers.allows(login.origin(), now)) {
+      failuresOfUnknownUsers.add(login.origin(), now);
+      threads.after(hashNanos, () -> login.callback().accept(Verdict.WRONG));
+    } else {
+      login.callback().accept(Verdict.TOO_MANY);
+    }
+  }
+
+  private void add(Login login) {
+    Waiting others = waiting.get(login.origin());
+    boolean isFull =
+        others != null && others.weight + weight(login) > WEIGHT_PER_ORIGIN_MAX
+            || weight + weight(login) > WEIGHT_MAX
+                && (others != null || !knownOrigins.contains(login.origin()));
+    if (isFull) {
+      login.callback().accept(Verdict.TOO_MANY);
+      return;
+    }
+    Waiting queue = waiting.computeIfAbsent(login.origin(), origin -> new Waiting());
+    queue.logins.add(login);
+    queue.weight += weight(login);
+    weight += weight(login);
+    if (others == null) {
+      advance(login.origin(), queue);
+    }
+  }
+
+  private static int weight(Login login) {
+    return 1 + login.password().length() / PASSWORD_CHARS_PER_WEIGHT;
+  }
+
+  /** Answers the logins of an origin until one of them needs a hashing thread. */
+  private void advance(Origin origin, Waiting queue) {
+    for (Login login = queue.logins.peek(); login != null; login = queue.logins.peek()) {
+      boolean isKnown = knownOrigins.contains(origin);
+      if (!failures.allows(origin, threads.nanoTime())) {
+        answerFirst(queue, Verdict.TOO_MANY);
+      } else if (isLate(login)) {
+        answerFirst(queue, Verdict.TIMED_OUT);
+      } else if (isKnown && passwords.isCached(login.hash(), login.password())) {
+        answerFirst(queue, Verdict.CORRECT);
+      } else {
+        Login first = login;
+        threads.onHasher(() -> hash(first, queue, isKnown));
+        return;
+      }
+    }
+    waiting.remove(origin);
+  }
+
+  /**
+   * Runs on a hashing thread.
+   *
+   * @param missedCache whether the delay has told the client that the password is not the cached
+   *     one. Such a guess must be counted even if it is late
+   */
+  private void hash(Login login, Waiting queue, boolean missedCache) {
+    long start = threads.nanoTime();
+    Verdict verdict = Verdict.TIMED_OUT;
+    try {
+      if (missedCache || !isLate(login)) {
+        verdict =
+            passwords.matches(login.hash(), login.password()) ? Verdict.CORRECT : Verdict.WRONG;
+      }
+    } finally {
+      Verdict result = verdict;
+      long nanos = threads.nanoTime() - start;
+      threads.onOwner(() -> hashed(login.origin(), queue, result, nanos));
+    }
+  }
+
+  private void hashed(Origin origin, Waiting queue, Verdict verdict, long nanos) {
+    if (verdict == Verdict.WRONG) {
+      failures.add(origin, threads.nanoTime());
+      hashNanos = nanos;
+    } else if (verdict == Verdict.CORRECT) {
+      knownOrigins.addLast(origin);
+      if (knownOrigins.size() > KNOWN_ORIGINS_MAX) {
+        knownOrigins.removeFirst();
+      }
+    }
+    answerFirst(queue, verdict);
+    advance(origin, queue);
+  }
+
+  private void answerFirst(Waiting queue, Verdict verdict) {
+    Login login = queue.logins.remove();
+    queue.weight -= weight(login);
+    weight -= weight(login);
+    login.callback().accept(verdict);
+  }
+
+  private boolean isLate(Login login) {
+    return threads.nanoTime() - login.deadlineNanos() >= 0;
+  }
+}

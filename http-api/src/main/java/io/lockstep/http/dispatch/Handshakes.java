@@ -1,0 +1,119 @@
+package io.lockstep.http.dispatch;
+
+import io.lockstep.http.server.HttpLoop;
+import io.lockstep.http.tls.ClientPortTls;
+import io.lockstep.http.tls.TlsDetector;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares new connections for requests. With TLS, this takes a handshake. During the handshake, a
+ * connection does not count towards the limits on connections. If too many handshakes are open, the
+ * connection with the oldest handshake is closed. Owned by the loop.
+ */
+final class Handshakes {
+  /** Not a valid request: the HTTP decoder rejects it, and the client gets an error response. */
+  private static final byte[] INVALID_REQUEST = "TLS\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+
+  private final HttpLoop loop;
+  private final @Nullable ClientPortTls tls;
+  private final int openMax;
+
+  /** The start times of the open handshakes, oldest first. */
+  private final SequencedMap<Channel, Long> open = new LinkedHashMap<>();
+
+  /**
+   * Creates an instance for one event loop.
+   *
+   * @param tls null if the port uses plain HTTP
+   */
+  Handshakes(HttpLoop loop, @Nullable ClientPortTls tls) {
+    this.loop = loop;
+    this.tls = tls;
+    this.openMax = Math.max(1, loop.options().sizes().connectionsMax() / loop.options().loops());
+    loop.onSweep(this::sweep);
+    loop.onClosing(() -> List.copyOf(open.keySet()).forEach(this::close));
+  }
+
+  /**
+   * Prepares a new connection.
+   *
+   * @param address the address of the client, for the log
+   * @param connected runs before the first request arrives: at once without TLS; with TLS after the
+   *     handshake, or when the client turns out to use plain HTTP
+   */
+  void begin(Channel channel, String address, long nowNanos, Runnable connected) {
+    ClientPortTls portTls = tls;
+    if (portTls == null) {
+      channel
+          .pipeline()
+          .addFirst(
+              new TlsDetector(
+                  (isTls, context, bytes) -> {
+                    if (isTls) {
+                      bytes.skipBytes(bytes.readableBytes());
+                      refuseTls(context, address);
+                    }
+                  }));
+      connected.run();
+      return;
+    }
+    if (open.size() == openMax) {
+      close(open.firstEntry().getKey());
+    }
+    open.put(channel, nowNanos);
+    channel.closeFuture().addListener(closed -> open.remove(channel));
+    Runnable done =
+        () -> {
+          open.remove(channel);
+          connected.run();
+        };
+    channel
+        .pipeline()
+        .addFirst(
+            new TlsDetector(
+                (isTls, context, bytes) -> {
+                  if (isTls) {
+                    context
+                        .pipeline()
+                        .addAfter(context.name(), null, new HandshakeListener(loop, address, done))
+                        .addAfter(context.name(), null, portTls.newHandler(context.alloc()));
+                  } else {
+                    done.run();
+                  }
+                }));
+  }
+
+  /** Logs the mistake and responds in plain HTTP, which some clients recognize and report. */
+  private void refuseTls(ChannelHandlerContext context, String address) {
+    loop.log()
+        .client(
+            address,
+            "speaks TLS, but this port speaks plain HTTP: use http:// there, or start this node"
+                + " with --tls",
+            loop.sweptNanos());
+    context.fireChannelRead(Unpooled.wrappedBuffer(INVALID_REQUEST));
+  }
+
+  private void sweep(long nowNanos) {
+    long limitNanos = TimeUnit.MILLISECONDS.toNanos(loop.options().times().firstRequestMillisMax());
+    Map.Entry<Channel, Long> oldest = open.firstEntry();
+    while (oldest != null && nowNanos - oldest.getValue() > limitNanos) {
+      close(oldest.getKey());
+      oldest = open.firstEntry();
+    }
+  }
+
+  private void close(Channel channel) {
+    open.remove(channel);
+    var _ = channel.close();
+  }
+}

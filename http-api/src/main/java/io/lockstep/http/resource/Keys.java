@@ -1,0 +1,125 @@
+package io.lockstep.http.resource;
+
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.KeyFields;
+import io.lockstep.http.request.PageCursor;
+import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Query;
+import io.lockstep.http.request.Utf8;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.KeyMeta;
+import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Limits;
+import io.lockstep.raft.bytes.Bytes;
+
+/** Checks keys and names, and writes keys as JSON. */
+public final class Keys {
+  private Keys() {}
+
+  /** The key in the path after {@code prefix}, or the one in {@code ?key_b64}. */
+  public static Bytes of(Exchange exchange, String prefix) {
+    String path = exchange.target().path();
+    Bytes inPath =
+        path.length() > prefix.length()
+            ? exchange.target().bytesFrom(prefix.length())
+            : Bytes.EMPTY;
+    Bytes encoded = exchange.query().base64("key_b64");
+    if (encoded == null) {
+      return inPath;
+    }
+    if (!inPath.isEmpty()) {
+      throw Query.bad("key_b64", "and a key in the path exclude each other: send only one");
+    }
+    return encoded;
+  }
+
+  /** The error for a request that reads a compacted revision. */
+  public static Problem compacted(KvView view) {
+    long oldest = view.compactedRevision() + 1;
+    return Problem.of(
+            ProblemCode.COMPACTED, "that revision is no longer kept; the oldest is " + oldest)
+        .with("oldest_revision", oldest);
+  }
+
+  /** Throws if a key is too short or too long. */
+  public static void require(Bytes key) {
+    checkLength(ProblemCode.KEY_LENGTH, "key", key);
+  }
+
+  /** Throws if a name, such as that of a lock, is too short or too long. */
+  public static void requireName(Bytes name) {
+    checkLength(ProblemCode.NAME_LENGTH, "name", name);
+  }
+
+  /** Throws if a prefix is longer than any key. It may be empty. */
+  public static void requirePrefix(Bytes prefix) {
+    if (!prefix.isEmpty()) {
+      checkLength(ProblemCode.KEY_LENGTH, "prefix", prefix);
+    }
+  }
+
+  private static void checkLength(ProblemCode code, String field, Bytes bytes) {
+    if (bytes.isEmpty() || bytes.length() > Limits.KEY_BYTES_MAX) {
+      throw new ProblemException(
+          Problem.of(
+                  code,
+                  "a "
+                      + field
+                      + " is 1 to "
+                      + Limits.KEY_BYTES_MAX
+                      + " bytes long, and this one has "
+                      + bytes.length())
+              .with("field", field)
+              .with("limit", Limits.KEY_BYTES_MAX));
+    }
+  }
+
+  /** The strong entity tag of a key at this revision. */
+  public static String etag(long modRevision) {
+    return "\"" + modRevision + "\"";
+  }
+
+  /** Writes a key with its name, value and metadata. */
+  public static void write(JsonWriter json, KeyRecord record) {
+    writeContent(json.begin().key("key", record.key()), record).end();
+  }
+
+  /** Writes the value and metadata of a key into an open object. */
+  public static JsonWriter writeContent(JsonWriter json, KeyRecord record) {
+    return KeyFields.write(json, record);
+  }
+
+  /**
+   * Writes the field {@code next} into an open object. The next page begins after the key {@code
+   * last}. While the cluster is at the first level, the client may request that page from a member
+   * that runs the first release. Such a member accepts only a key, not a {@link PageCursor}.
+   */
+  public static void writeNext(JsonWriter json, KvView view, Bytes last) {
+    if (view.level() == Level.FIRST) {
+      json.key("next", last);
+      return;
+    }
+    json.field("next", PageCursor.of(last));
+    if (!Utf8.valid(last)) {
+      json.key("next", last);
+    }
+  }
+
+  /** Writes the metadata of a key into an open object. */
+  public static JsonWriter write(JsonWriter json, KeyMeta meta) {
+    return KeyFields.write(json, meta);
+  }
+
+  /** Writes a key as an element of an array: as text, or as an object with its base64. */
+  public static void writeElement(JsonWriter json, Bytes key) {
+    if (Utf8.valid(key)) {
+      json.utf8(key);
+    } else {
+      json.begin().key("key", key).end();
+    }
+  }
+}

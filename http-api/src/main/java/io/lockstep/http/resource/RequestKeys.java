@@ -1,0 +1,81 @@
+package io.lockstep.http.resource;
+
+import io.lockstep.http.request.GuardHeaders;
+import io.lockstep.http.request.HeaderNames;
+import io.lockstep.http.request.IdempotencyKey;
+import io.lockstep.http.request.JsonBody;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.RequestKey;
+import io.lockstep.raft.bytes.Bytes;
+import io.vertx.core.http.HttpHeaders;
+import java.util.Arrays;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the {@code Idempotency-Key} of a request, and computes a digest of the request. The digest
+ * tells a retry from a different request with the same key.
+ */
+public final class RequestKeys {
+  private RequestKeys() {}
+
+  /** The key of a request whose body is a value or empty; null if the request has no key. */
+  public static @Nullable RequestKey of(Exchange exchange, KvView view, Bytes body) {
+    String contentType = exchange.single(HttpHeaders.CONTENT_TYPE);
+    return of(exchange, view, body, () -> meaningDigest(exchange, contentType, body));
+  }
+
+  /** The key of a request with a JSON body; null if the request has no key. */
+  public static @Nullable RequestKey of(Exchange exchange, KvView view, JsonBody json) {
+    return of(
+        exchange, view, json.sent(), () -> meaningDigest(exchange, "json", json.normalForm()));
+  }
+
+  private static @Nullable RequestKey of(
+      Exchange exchange, KvView view, Bytes sent, Supplier<Bytes> meaningDigest) {
+    String header = exchange.single(HeaderNames.IDEMPOTENCY_KEY);
+    if (header == null) {
+      return null;
+    }
+    Bytes text = IdempotencyKey.parse(header);
+    // Compute this digest as the first release does, so that a retry is recognized even if the
+    // first attempt was sent before an upgrade.
+    Bytes digest =
+        IdempotencyKey.digest(
+            Arrays.asList(
+                exchange.method(),
+                exchange.target().path(),
+                exchange.target().rawQuery(),
+                exchange.list(HttpHeaders.IF_MATCH),
+                exchange.list(HttpHeaders.IF_NONE_MATCH),
+                GuardHeaders.text(exchange::headers),
+                exchange.single(HttpHeaders.CONTENT_TYPE)),
+            sent);
+    // Members that support only the first level would not compare the second digest.
+    Bytes digests = view.level() > Level.FIRST ? concatenate(digest, meaningDigest.get()) : digest;
+    return new RequestKey(exchange.access().user(), text, digests);
+  }
+
+  /** The digest of the normalized request. Equivalent requests have the same digest. */
+  private static Bytes meaningDigest(Exchange exchange, @Nullable String type, Bytes body) {
+    return IdempotencyKey.digest(
+        Arrays.asList(
+            type,
+            exchange.method(),
+            exchange.target().path(),
+            exchange.query().normalized(),
+            exchange.list(HttpHeaders.IF_MATCH),
+            exchange.list(HttpHeaders.IF_NONE_MATCH),
+            GuardHeaders.text(exchange::headers)),
+        body);
+  }
+
+  private static Bytes concatenate(Bytes first, Bytes second) {
+    byte[] digests = new byte[first.length() + second.length()];
+    first.copyTo(digests, 0);
+    second.copyTo(digests, first.length());
+    return Bytes.wrap(digests);
+  }
+}

@@ -1,0 +1,94 @@
+package io.lockstep.http.resource;
+
+import io.lockstep.http.request.AppliedResults;
+import io.lockstep.http.request.Consistency;
+import io.lockstep.http.request.IdempotencyKey;
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.Problems;
+import io.lockstep.http.request.RequestOutcome;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KnownRequest;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.LockKind;
+import io.lockstep.kv.command.Principal;
+import io.lockstep.kv.command.Result;
+import io.lockstep.raft.bytes.Bytes;
+
+/** {@code GET /v1/requests/{key}}: the outcome of a request with an idempotency key. */
+public final class RequestsResource implements Resource {
+  /** The path prefix of the route; the key follows. */
+  public static final String PREFIX = "/v1/requests/";
+
+  private final Reads reads;
+
+  public RequestsResource(Reads reads) {
+    this.reads = reads;
+  }
+
+  @Override
+  public void serve(Exchange exchange) {
+    exchange.route("GET /v1/requests");
+    AllowedMethods.readOnly(exchange);
+    AcceptHeader.json(exchange);
+    Consistency wanted = Consistency.of(exchange.query());
+    exchange.query().finish();
+    Bytes key = IdempotencyKey.parse(exchange.target().textFrom(PREFIX.length()));
+    reads.readOwn(exchange, wanted, (x, view) -> show(x, view, key));
+  }
+
+  private static void show(Exchange exchange, KvView view, Bytes key) {
+    String user = exchange.access().user();
+    KnownRequest known = view.request(user, key);
+    boolean isOwn = known != null || view.access().mode() != AuthMode.ENFORCE;
+    if (known == null) {
+      // The client may have sent the request before it had credentials.
+      known = view.request(Principal.ANONYMOUS.user(), key);
+    }
+    if (known == null) {
+      exchange.problem(
+          Problem.of(
+                  ProblemCode.REQUEST_NOT_FOUND,
+                  "no answer is stored under this idempotency key: the request never arrived, or"
+                      + " its answer was deleted")
+              .withOutcome(RequestOutcome.UNKNOWN));
+      return;
+    }
+    AppliedResult answer = known.answer();
+    JsonWriter json =
+        exchange
+            .json()
+            .begin()
+            .key("key", key)
+            .field("outcome", AppliedResults.outcomeOf(answer).text())
+            .field("age_ms", known.ageMillis())
+            .field("revision", answer.revision());
+    if (answer.result() instanceof Failure failure) {
+      Problem problem = Problems.of(failure, null);
+      json.field("code", problem.code().text()).field("status", problem.status());
+    }
+    if (isOwn) {
+      writeResult(json, answer.result());
+    }
+    exchange.answer(200, view.revision(), json.end());
+  }
+
+  /** Writes the ids and tokens of the first response, for a client that lost that response. */
+  private static void writeResult(JsonWriter json, Result result) {
+    if (result instanceof Result.LeaseGranted granted) {
+      json.field("lease", granted.lease().toString());
+    } else if (result instanceof Result.LockGranted granted) {
+      json.field("state", granted.name().kind() == LockKind.ELECTION ? "elected" : "held")
+          .field("token", granted.token())
+          .field("lease", granted.lease().toString());
+    } else if (result instanceof Result.TtlKeyPut put && put.meta().lease() != null) {
+      json.field("lease", put.meta().lease().toString());
+    } else if (result instanceof Result.LockQueued queued) {
+      json.field("state", "queued").field("ticket", queued.ticket().toString());
+    }
+  }
+}
