@@ -188,6 +188,8 @@ class AdministrationIT {
       assertHas(verify(Arrays.copyOf(backup, i)).failed(1), "incomplete");
     }
     assertHas(verify(Arrays.copyOf(backup, backup.length + 1)).failed(1), "more bytes");
+    int savedByEtcdctl = Math.ceilDiv(backup.length, 512) * 512 + 32;
+    verify(Arrays.copyOf(backup, savedByEtcdctl)).ok();
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();
     try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
       gzip.write(backup);

@@ -1,5 +1,6 @@
 package io.lockstep.ops.node;
 
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +9,8 @@ import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +38,18 @@ class BackupReaderTest {
   void gzippedBackupIsRead(String script) throws Exception {
     assertEquals(0, start(script).waitFor());
     assertRestores(directory.resolve("f"));
+  }
+
+  @Test
+  void backupWithThePaddingOfEtcdctlIsRead() throws Exception {
+    byte[] backup = Files.readAllBytes(BACKUP);
+    byte[] padded = Arrays.copyOf(backup, Math.ceilDiv(backup.length, 512) * 512);
+    Path file = Files.write(directory.resolve("f"), padded);
+    Files.write(file, MessageDigest.getInstance("SHA-256").digest(padded), APPEND);
+    assertRestores(file);
+
+    Files.write(file, new byte[1], APPEND);
+    assertRefused(file, ExitCode.DATA_REFUSED, "there are bytes after its end");
   }
 
   @ParameterizedTest

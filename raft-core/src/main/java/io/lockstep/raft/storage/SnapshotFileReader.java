@@ -136,9 +136,9 @@ final class SnapshotFileReader implements SnapshotSource {
     if (!Arrays.equals(found, SnapshotFormat.trailer(chunks, bytes, digest.digest()))) {
       throw new Malformed("the digest at its end is wrong");
     }
-    ByteBuffer more = ByteBuffer.allocate(1);
+    ByteBuffer more = ByteBuffer.allocate(SnapshotFormat.BLOCK_BYTES + SnapshotFormat.DIGEST_BYTES);
     file.read(more);
-    if (more.position() > 0) {
+    if (more.position() > 0 && !SnapshotFormat.isPadding(more.flip(), position)) {
       throw new Malformed("there are bytes after its end");
     }
   }

@@ -7,6 +7,7 @@ import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.codec.SnapshotMetaCodec;
 import io.lockstep.raft.spi.UnreadableSnapshotException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;
@@ -19,6 +20,7 @@ import java.util.zip.CRC32C;
  * chunk    length i32 (1 to 1 MiB), crc i32 of the chunk's number, length and bytes, bytes
  * trailer  0 i32, chunk count i32, total chunk bytes i64, SHA-256 of everything before the trailer,
  *          crc i32 of the trailer so far
+ * padding  only in a backup that etcdctl saved: zeros up to a multiple of 512 bytes, and a SHA-256
  * </pre>
  *
  * <p>The checksums are CRC32C and show where a file is damaged. The digest covers the whole file.
@@ -34,6 +36,7 @@ final class SnapshotFormat {
   static final int CHUNK_HEAD_BYTES = 8;
   static final int DIGEST_BYTES = 32;
   static final int TRAILER_BYTES = 4 + 4 + 8 + DIGEST_BYTES + 4;
+  static final int BLOCK_BYTES = 512;
 
   private SnapshotFormat() {}
 
@@ -91,6 +94,16 @@ final class SnapshotFormat {
     ByteWriter trailer = new ByteWriter(TRAILER_BYTES);
     trailer.i32(0).i32(chunks).i64(bytes).raw(digest, 0, digest.length);
     return trailer.i32(crc(trailer.array(), 0, trailer.size())).toArray();
+  }
+
+  /**
+   * Whether {@code rest} is the padding of a file whose trailer ends at {@code position}. The
+   * SHA-256 in it needs no check, because the trailer covers the same data.
+   */
+  static boolean isPadding(ByteBuffer rest, long position) {
+    int zeros = Math.floorMod(-position, BLOCK_BYTES);
+    return rest.remaining() == zeros + DIGEST_BYTES
+        && rest.slice(0, zeros).equals(ByteBuffer.allocate(zeros));
   }
 
   static MessageDigest digest() {

@@ -20,6 +20,7 @@ import java.util.zip.CRC32C;
  * chunk    length i32 (1 to 1 MiB), CRC32C i32, bytes
  * trailer  0 i32, chunk count i32, total chunk bytes i64, SHA-256 of everything before the trailer,
  *          CRC32C i32 of the trailer so far
+ * padding  only in a backup that etcdctl saved: zeros up to a multiple of 512 bytes, and a SHA-256
  * </pre>
  */
 final class BackupCheck {
@@ -27,6 +28,8 @@ final class BackupCheck {
   private static final int FORMAT = 1;
   private static final int PART_BYTES_MAX = 1 << 20;
   private static final int TRAILER_BYTES = 52;
+  private static final int BLOCK_BYTES = 512;
+  private static final int DIGEST_BYTES = 32;
 
   private final InputStream in;
   private final OutputStream copy;
@@ -68,9 +71,16 @@ final class BackupCheck {
     if (!read(TRAILER_BYTES - 4).equals(expected.position(4))) {
       throw damaged("its checksum is wrong");
     }
-    if (in.read() >= 0) {
+    byte[] rest = in.readNBytes(BLOCK_BYTES + DIGEST_BYTES);
+    if (rest.length > 0 && !isPadding(rest)) {
       throw damaged("more bytes follow its end");
     }
+  }
+
+  private boolean isPadding(byte[] rest) {
+    int zeros = Math.floorMod(-position(), BLOCK_BYTES);
+    return rest.length == zeros + DIGEST_BYTES
+        && ByteBuffer.wrap(rest, 0, zeros).equals(ByteBuffer.allocate(zeros));
   }
 
   private void readHeader() throws IOException {
