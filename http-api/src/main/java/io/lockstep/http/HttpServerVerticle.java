@@ -6,7 +6,7 @@ import io.lockstep.http.dispatch.CertificateCheck;
 import io.lockstep.http.dispatch.ConnectionLimit;
 import io.lockstep.http.dispatch.OriginCheck;
 import io.lockstep.http.dispatch.RequestDispatcher;
-import io.lockstep.http.etcd.EtcdResource;
+import io.lockstep.http.etcd.gateway.EtcdResource;
 import io.lockstep.http.resource.Router;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;

@@ -13,8 +13,9 @@ import io.lockstep.http.cluster.MetricsPage;
 import io.lockstep.http.cluster.MetricsResource;
 import io.lockstep.http.cluster.UpgradeResource;
 import io.lockstep.http.dispatch.ConnectionLimit;
-import io.lockstep.http.etcd.EtcdResource;
+import io.lockstep.http.etcd.EtcdService;
 import io.lockstep.http.etcd.LargeResponseLimit;
+import io.lockstep.http.etcd.gateway.EtcdResource;
 import io.lockstep.http.keys.CountersResource;
 import io.lockstep.http.keys.KvResource;
 import io.lockstep.http.keys.TouchResource;
@@ -271,8 +272,9 @@ public final class HttpService {
         .exact(OpenApiResource.PATH, new OpenApiResource())
         .exact(DocsResource.PATH, docs)
         .prefix(DocsResource.PREFIX, docs);
-    EtcdResource etcd =
-        new EtcdResource(coordinator, directory, reads, hub, backups, largeResponses);
+    EtcdService etcdService =
+        new EtcdService(coordinator, directory, reads, hub, backups, largeResponses);
+    EtcdResource etcd = new EtcdResource(coordinator, etcdService);
     EtcdResource.PREFIXES.forEach(prefix -> router.prefix(prefix, etcd));
     return router.exact(EtcdResource.VERSION, etcd).exact(EtcdResource.HEALTH, etcd);
   }

@@ -2,7 +2,7 @@ package io.lockstep.http;
 
 import io.lockstep.http.cluster.HealthResource;
 import io.lockstep.http.dispatch.ConnectionLimit;
-import io.lockstep.http.etcd.EtcdResource;
+import io.lockstep.http.etcd.gateway.EtcdResource;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.resource.AllowedMethods;

@@ -7,10 +7,13 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.ResponseStream;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
 import io.vertx.core.http.HttpHeaders;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/backup}: downloads the whole state, for {@code lockstep restore}. */
 public final class BackupResource implements Resource {
@@ -46,26 +49,36 @@ public final class BackupResource implements Resource {
           consistency,
           Need.on(ObjectKind.BACKUP, Verb.READ),
           (x, view) -> {
-            BackupFormat format = prepare(x, view.revision());
-            x.send(200, view.revision(), format.contentType(), null);
+            nameFile(x, view.revision());
+            x.send(200, view.revision(), BINARY, null);
           });
     } else {
-      backups.serve(exchange, reads, consistency, revision -> prepare(exchange, revision));
+      backups.serve(
+          exchange,
+          reads,
+          consistency,
+          revision -> {
+            nameFile(exchange, revision);
+            return new PlainOutput(exchange, revision);
+          });
     }
   }
 
-  /** Sets the backup's file name in {@code Content-Disposition}, and returns the format. */
-  private BackupFormat prepare(Exchange exchange, long revision) {
+  /** Sets the backup's file name in {@code Content-Disposition}. */
+  private void nameFile(Exchange exchange, long revision) {
     String cluster = directory.clusterId();
     String name = "lockstep-" + (cluster == null ? "" : cluster + "-") + revision + ".backup";
     exchange.with(HttpHeaders.CONTENT_DISPOSITION, "attachment; filename=\"" + name + "\"");
-    return new PlainFormat();
   }
 
-  private record PlainFormat() implements BackupFormat {
-    @Override
-    public CharSequence contentType() {
-      return BINARY;
+  private static final class PlainOutput implements BackupOutput {
+    private final Exchange exchange;
+    private final long revision;
+    private @Nullable ResponseStream out;
+
+    PlainOutput(Exchange exchange, long revision) {
+      this.exchange = exchange;
+      this.revision = revision;
     }
 
     @Override
@@ -74,8 +87,20 @@ public final class BackupResource implements Resource {
     }
 
     @Override
-    public byte[] piece(byte[] bytes, long remaining) {
-      return bytes;
+    public ResponseStream begin(Runnable drained) {
+      out = new ResponseStream(exchange, drained);
+      out.begin(200, revision, BINARY);
+      return out;
+    }
+
+    @Override
+    public void write(byte[] bytes, long remaining) {
+      Objects.requireNonNull(out).write(bytes);
+    }
+
+    @Override
+    public void end() {
+      Objects.requireNonNull(out).end();
     }
   }
 }

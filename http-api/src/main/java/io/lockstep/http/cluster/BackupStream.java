@@ -26,7 +26,7 @@ final class BackupStream {
   private final Exchange exchange;
   private final AppliedSnapshot capture;
   private final long revision;
-  private final BackupFormat format;
+  private final BackupOutput output;
   private final ResponseStream out;
   private final BlockingQueue<byte[]> pieces = new ArrayBlockingQueue<>(QUEUED_PIECES_MAX);
   private volatile boolean disconnected;
@@ -35,19 +35,19 @@ final class BackupStream {
   private boolean encoded;
   private boolean ended;
 
-  BackupStream(Exchange exchange, AppliedSnapshot capture, long revision, BackupFormat format) {
+  /** Begins the response. */
+  BackupStream(Exchange exchange, AppliedSnapshot capture, long revision, BackupOutput output) {
     this.exchange = exchange;
     this.capture = capture;
     this.revision = revision;
-    this.format = format;
-    this.out = new ResponseStream(exchange, this::sendPieces);
+    this.output = output;
+    this.out = output.begin(this::sendPieces);
   }
 
   /** Sends the backup. Calls {@code onEncoded} once, when the state is no longer needed. */
   void start(WorkerExecutor workers, Runnable onEncoded) {
     exchange.onDisconnect(() -> disconnected = true);
     exchange.audit("backup begun: revision=" + revision);
-    out.begin(200, revision, format.contentType());
     workers
         .executeBlocking(
             () -> {
@@ -69,7 +69,7 @@ final class BackupStream {
 
   /** Runs on the worker. */
   private void encode() throws IOException {
-    if (format.needsRemainingBytes()) {
+    if (output.needsRemainingBytes()) {
       long[] count = new long[1];
       encodeTo(part -> count[0] += part.remaining());
       totalBytes = count[0];
@@ -77,8 +77,8 @@ final class BackupStream {
     encodeTo(this::offer);
   }
 
-  private void encodeTo(SnapshotEncoder.Output output) throws IOException {
-    SnapshotEncoder encoder = new SnapshotEncoder(capture.meta(), output);
+  private void encodeTo(SnapshotEncoder.Output target) throws IOException {
+    SnapshotEncoder encoder = new SnapshotEncoder(capture.meta(), target);
     capture.state().writeTo(encoder);
     encoder.finish();
   }
@@ -117,12 +117,12 @@ final class BackupStream {
         break;
       }
       sentBytes += piece.length;
-      out.write(format.piece(piece, Math.max(0, totalBytes - sentBytes)));
+      output.write(piece, Math.max(0, totalBytes - sentBytes));
     }
     if (encoded && !ended && !exchange.isOver() && pieces.isEmpty()) {
       ended = true;
       exchange.audit("backup complete: revision=" + revision + " bytes=" + sentBytes);
-      out.end();
+      output.end();
     }
   }
 

@@ -46,10 +46,10 @@ public final class Backups {
   /**
    * Responds with the whole state, which is at least as new as {@code consistency} demands.
    *
-   * @param formats returns the format for a backup of the given revision
+   * @param outputs returns the output for a backup of the given revision
    */
   public void serve(
-      Exchange exchange, Reads reads, Consistency consistency, LongFunction<BackupFormat> formats) {
+      Exchange exchange, Reads reads, Consistency consistency, LongFunction<BackupOutput> outputs) {
     reads.read(
         exchange,
         consistency,
@@ -74,7 +74,7 @@ public final class Backups {
                             + " backups: retry later, or use another node")
                     .retryAfter(Problems.jittered()));
           }
-          coordinator.capture(capture -> x.loop().post(new CaptureTask(x, capture, formats)));
+          coordinator.capture(capture -> x.loop().post(new CaptureTask(x, capture, outputs)));
         });
   }
 
@@ -85,13 +85,13 @@ public final class Backups {
   private final class CaptureTask extends LoopTask {
     private final Exchange exchange;
     private final @Nullable AppliedSnapshot capture;
-    private final LongFunction<BackupFormat> formats;
+    private final LongFunction<BackupOutput> outputs;
 
     CaptureTask(
-        Exchange exchange, @Nullable AppliedSnapshot capture, LongFunction<BackupFormat> formats) {
+        Exchange exchange, @Nullable AppliedSnapshot capture, LongFunction<BackupOutput> outputs) {
       this.exchange = exchange;
       this.capture = capture;
-      this.formats = formats;
+      this.outputs = outputs;
     }
 
     @Override
@@ -116,7 +116,7 @@ public final class Backups {
           snapshot.state() instanceof KvSnapshot,
           "the snapshot is one of the key-value state machine");
       long revision = ((KvSnapshot) snapshot.state()).state().revision();
-      new BackupStream(exchange, snapshot, revision, formats.apply(revision))
+      new BackupStream(exchange, snapshot, revision, outputs.apply(revision))
           .start(workers, open::decrementAndGet);
     }
   }

@@ -1,6 +1,14 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.etcd.proto.AuthStatusResponse;
+import io.lockstep.http.etcd.proto.AuthUserAddRequest;
+import io.lockstep.http.etcd.proto.AuthUserChangePasswordRequest;
+import io.lockstep.http.etcd.proto.AuthUserDeleteRequest;
+import io.lockstep.http.etcd.proto.AuthUserGetRequest;
+import io.lockstep.http.etcd.proto.AuthUserGetResponse;
+import io.lockstep.http.etcd.proto.AuthUserGrantRoleRequest;
+import io.lockstep.http.etcd.proto.AuthUserListResponse;
+import io.lockstep.http.etcd.proto.AuthUserRevokeRoleRequest;
 import io.lockstep.http.server.RequestAccess;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.AccessTable;
@@ -53,39 +61,28 @@ final class AuthCalls {
     return new EtcdError(EtcdError.FAILED_PRECONDITION, "etcdserver: " + message);
   }
 
-  static void serve(EtcdCall call, String name, ProtoJson message) {
-    switch (name) {
-      case "authenticate" -> AuthLogin.serve(call, message);
-      case "status" -> status(call);
-      case "enable" ->
-          change(
-              call,
-              table -> {
-                requireRoot(table);
-                return new AccessChange.SetMode(AuthMode.ENFORCE);
-              });
-      case "disable" -> change(call, table -> new AccessChange.SetMode(AuthMode.OFF));
-      case "user/list" -> list(call, "users", view -> userNames(view.access()));
-      case "user/get" -> getUser(call, message);
-      case "user/add" -> addUser(call, message);
-      case "user/changepw" -> changePassword(call, message);
-      case "user/delete" -> change(call, table -> remove(table, message.text("name")));
-      case "user/grant" ->
-          change(call, table -> grant(table, message.text("user"), message.text("role")));
-      case "user/revoke" ->
-          change(call, table -> revoke(table, message.text("name"), message.text("role")));
-      default -> RoleCalls.serve(call, name, message);
-    }
+  static void enable(EtcdCall call) {
+    change(
+        call,
+        table -> {
+          requireRoot(table);
+          return new AccessChange.SetMode(AuthMode.ENFORCE);
+        });
   }
 
-  private static void status(EtcdCall call) {
-    call.exchange().access().allowAlways();
+  static void disable(EtcdCall call) {
+    change(call, table -> new AccessChange.SetMode(AuthMode.OFF));
+  }
+
+  static void status(EtcdCall call) {
+    call.access().allowAlways();
     KvView view = call.coordinator().view();
-    JsonWriter json = call.begin(view.revision());
-    ProtoJsonWriter.flag(json, "enabled", view.access().mode() != AuthMode.OFF);
-    // A new etcd server has the auth revision 1.
-    ProtoJsonWriter.number(json, "authRevision", Math.max(1, view.access().version()));
-    call.end(json, view.revision());
+    call.answer(
+        view.revision(),
+        AuthStatusResponse.newBuilder()
+            .setEnabled(view.access().mode() != AuthMode.OFF)
+            // A new etcd server has the auth revision 1.
+            .setAuthRevision(Math.max(1, view.access().version())));
   }
 
   /**
@@ -94,7 +91,7 @@ final class AuthCalls {
    * @param isOwn whether the call shows only data of the given user. That user needs no permission
    */
   static void read(EtcdCall call, Predicate<User> isOwn, Consumer<KvView> reader) {
-    RequestAccess access = call.exchange().access();
+    RequestAccess access = call.access();
     if (call.coordinator().view().access().version() == 0) {
       // No users exist yet, and every client may learn that.
       access.allowAlways();
@@ -122,10 +119,10 @@ final class AuthCalls {
    */
   static void change(EtcdCall call, Function<AccessTable, @Nullable AccessChange> decide) {
     KvView view = call.coordinator().view();
-    if (view.access().version() == 0 && !call.exchange().access().allows(view, TO_CHANGE)) {
+    if (view.access().version() == 0 && !call.access().allows(view, TO_CHANGE)) {
       AccessChange change = decide.apply(view.access());
       if (change instanceof AccessChange.SetMode) {
-        call.exchange().access().allowAlways();
+        call.access().allowAlways();
         call.answerHeader(view.revision());
         return;
       }
@@ -161,24 +158,14 @@ final class AuthCalls {
     }
   }
 
-  /** Responds with a list of names, which is omitted if it is empty. */
-  static void list(EtcdCall call, String field, Function<KvView, List<String>> names) {
+  static void listUsers(EtcdCall call) {
     read(
         call,
         client -> false,
-        view -> {
-          JsonWriter json = call.begin(view.revision());
-          writeNames(json, field, names.apply(view));
-          call.end(json, view.revision());
-        });
-  }
-
-  private static void writeNames(JsonWriter json, String field, List<String> names) {
-    if (!names.isEmpty()) {
-      json.name(field).beginArray();
-      names.forEach(json::value);
-      json.endArray();
-    }
+        view ->
+            call.answer(
+                view.revision(),
+                AuthUserListResponse.newBuilder().addAllUsers(userNames(view.access()))));
   }
 
   private static List<String> userNames(AccessTable table) {
@@ -191,12 +178,11 @@ final class AuthCalls {
   }
 
   /**
-   * Reads the name of a new user or role.
+   * Checks the name of a new user or role.
    *
    * @param kind {@code user} or {@code role}
    */
-  static String newName(ProtoJson message, String kind) {
-    String name = message.text("name");
+  static String newName(String name, String kind) {
     if (name.isEmpty()) {
       throw new EtcdException(EtcdError.argument("etcdserver: " + kind + " name is empty"));
     }
@@ -204,10 +190,6 @@ final class AuthCalls {
       throw new EtcdException(NAME_INVALID);
     }
     return name;
-  }
-
-  private static User user(AccessTable table, ProtoJson message) {
-    return user(table, message.text("name"));
   }
 
   private static User user(AccessTable table, String name) {
@@ -218,25 +200,21 @@ final class AuthCalls {
     return user;
   }
 
-  private static void getUser(EtcdCall call, ProtoJson message) {
+  static void getUser(EtcdCall call, AuthUserGetRequest request) {
     read(
         call,
-        client -> client.name().equals(message.text("name")),
+        client -> client.name().equals(request.getName()),
         view -> {
-          User user = user(view.access(), message);
-          JsonWriter json = call.begin(view.revision());
-          writeNames(json, "roles", user.roles());
-          call.end(json, view.revision());
+          User user = user(view.access(), request.getName());
+          call.answer(view.revision(), AuthUserGetResponse.newBuilder().addAllRoles(user.roles()));
         });
   }
 
-  private static void addUser(EtcdCall call, ProtoJson message) {
-    String name = newName(message, "user");
-    ProtoJson options = message.message("options");
-    boolean noPassword = options != null && options.flag("no_password");
+  static void addUser(EtcdCall call, AuthUserAddRequest request) {
+    String name = newName(request.getName(), "user");
     withHash(
         call,
-        noPassword ? null : message.text("password"),
+        request.getOptions().getNoPassword() ? null : request.getPassword(),
         hash ->
             change(
                 call,
@@ -248,18 +226,18 @@ final class AuthCalls {
                 }));
   }
 
-  private static void changePassword(EtcdCall call, ProtoJson message) {
+  static void changePassword(EtcdCall call, AuthUserChangePasswordRequest request) {
     if (call.coordinator().view().access().version() == 0) {
       throw new EtcdException(NO_USER);
     }
     withHash(
         call,
-        message.text("password"),
+        request.getPassword(),
         hash ->
             change(
                 call,
                 table -> {
-                  User user = user(table, message);
+                  User user = user(table, request.getName());
                   return new AccessChange.PutUser(user.name(), user.roles(), hash);
                 }));
   }
@@ -275,12 +253,13 @@ final class AuthCalls {
           if (password == null) {
             then.accept(Bytes.EMPTY);
           } else {
-            call.exchange()
-                .access()
-                .passwordWorkers()
-                .hash(call.exchange(), password, hash -> call.run(() -> then.accept(hash)));
+            call.hashPassword(password, then);
           }
         });
+  }
+
+  static void grantRole(EtcdCall call, AuthUserGrantRoleRequest request) {
+    change(call, table -> grant(table, request.getUser(), request.getRole()));
   }
 
   private static AccessChange grant(AccessTable table, String name, String role) {
@@ -294,6 +273,10 @@ final class AuthCalls {
     return new AccessChange.PutUser(name, List.copyOf(roles), null);
   }
 
+  static void deleteUser(EtcdCall call, AuthUserDeleteRequest request) {
+    change(call, table -> remove(table, request.getName()));
+  }
+
   private static AccessChange remove(AccessTable table, String name) {
     User user = user(table, name);
     refuseIfRootIsNeeded(table, user);
@@ -305,6 +288,10 @@ final class AuthCalls {
     if (table.mode() != AuthMode.OFF && user.name().equals(ROOT_USER)) {
       throw new EtcdException(ROOT_PROTECTED);
     }
+  }
+
+  static void revokeRole(EtcdCall call, AuthUserRevokeRoleRequest request) {
+    change(call, table -> revoke(table, request.getName(), request.getRole()));
   }
 
   private static AccessChange revoke(AccessTable table, String name, String role) {

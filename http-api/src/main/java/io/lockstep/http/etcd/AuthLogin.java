@@ -3,8 +3,8 @@ package io.lockstep.http.etcd;
 import io.lockstep.http.auth.BearerToken;
 import io.lockstep.http.auth.Login;
 import io.lockstep.http.auth.LoginTokens;
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.server.Exchange;
+import io.lockstep.http.etcd.proto.AuthenticateRequest;
+import io.lockstep.http.etcd.proto.AuthenticateResponse;
 import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The call {@code auth/authenticate}: exchanges a password for a token. The token is part of the
+ * The call {@code Authenticate}: exchanges a password for a token. The token is part of the
  * cluster's state, so all nodes accept it.
  */
 final class AuthLogin {
@@ -39,31 +39,30 @@ final class AuthLogin {
     this.checked = checked;
   }
 
-  static void serve(EtcdCall call, ProtoJson message) {
-    call.exchange().access().allowAlways();
+  static void serve(EtcdCall call, AuthenticateRequest request) {
+    call.access().allowAlways();
     if (call.coordinator().view().access().mode() == AuthMode.OFF) {
       throw new EtcdException(NOT_ENABLED);
     }
-    String name = message.text("name");
-    String password = message.text("password");
+    String name = request.getName();
+    String password = request.getPassword();
     if (!Principal.isValidName(name)) {
       throw new EtcdException(FAILED);
     }
-    call.exchange().access().login(name);
+    call.access().login(name);
     call.readPublic(view -> check(call, view, name, password));
   }
 
   private static void check(EtcdCall call, KvView view, String name, String password) {
-    Exchange exchange = call.exchange();
     User user = view.access().user(name);
     Login login =
         new Login(
-            new Login.Origin(name, exchange.address()),
+            new Login.Origin(name, call.address()),
             user == null ? Bytes.EMPTY : user.password(),
             password,
-            exchange.deadlineNanos(0),
+            call.deadlineNanos(),
             verdict -> call.onLoop(() -> onVerdict(call, user, verdict)));
-    exchange.access().passwordWorkers().check(login);
+    call.access().passwordWorkers().check(login);
   }
 
   private static void onVerdict(EtcdCall call, @Nullable User user, Login.Verdict verdict) {
@@ -87,7 +86,7 @@ final class AuthLogin {
     call.coordinator()
         .submit(
             LoginTokens.store(view, user.name(), token.id(), token.hash()),
-            call.exchange().deadlineNanos(0),
+            call.deadlineNanos(),
             result -> call.onLoop(() -> answer(token, result)));
   }
 
@@ -97,8 +96,7 @@ final class AuthLogin {
         if (applied.result() instanceof Failure failure) {
           retry.onError(EtcdError.of(failure), () -> call.readPublic(this::issue));
         } else {
-          JsonWriter json = call.begin(applied.revision());
-          call.end(json.field("token", token.text()), applied.revision());
+          call.answer(applied.revision(), AuthenticateResponse.newBuilder().setToken(token.text()));
         }
       }
       case SubmissionResult.NotApplied not -> call.refuse(EtcdError.of(not.refusal()));

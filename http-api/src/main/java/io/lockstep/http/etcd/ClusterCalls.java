@@ -1,6 +1,15 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
+import com.google.protobuf.Message;
+import io.lockstep.http.etcd.proto.Member;
+import io.lockstep.http.etcd.proto.MemberAddRequest;
+import io.lockstep.http.etcd.proto.MemberListRequest;
+import io.lockstep.http.etcd.proto.MemberListResponse;
+import io.lockstep.http.etcd.proto.MemberPromoteRequest;
+import io.lockstep.http.etcd.proto.MemberPromoteResponse;
+import io.lockstep.http.etcd.proto.MemberRemoveRequest;
+import io.lockstep.http.etcd.proto.MemberRemoveResponse;
+import io.lockstep.http.etcd.proto.MemberUpdateRequest;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.raft.ChangeOutcome;
@@ -9,7 +18,9 @@ import io.lockstep.raft.MemberInfo;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.MembershipChange;
 import io.lockstep.raft.NodeId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -32,30 +43,43 @@ final class ClusterCalls {
 
   private ClusterCalls() {}
 
-  /** Lists the members that this node knows. As in etcd, the header has no revision. */
-  static void list(EtcdCall call) {
-    JsonWriter json = call.begin(0);
-    members(call, json, call.coordinator().status().membership());
-    call.end(json, call.coordinator().view().revision());
+  /** Lists the members that this node knows, after catching up if the client asks for that. */
+  static void list(EtcdCall call, MemberListRequest request) {
+    if (request.getLinearizable()) {
+      call.readPublic(_ -> list(call));
+    } else {
+      list(call);
+    }
   }
 
-  private static void members(EtcdCall call, JsonWriter json, Membership membership) {
-    json.name("members").beginArray();
+  private static void list(EtcdCall call) {
+    Membership membership = call.coordinator().status().membership();
+    answer(call, MemberListResponse.newBuilder().addAllMembers(members(call, membership)));
+  }
+
+  /** Responds. As in etcd, the header has no revision. */
+  private static void answer(EtcdCall call, Message.Builder response) {
+    call.respond(call.coordinator().view().revision(), call.withHeader(0, response));
+  }
+
+  private static List<Member> members(EtcdCall call, Membership membership) {
+    List<Member> members = new ArrayList<>();
     for (NodeId id : membership.members()) {
-      json.begin();
-      ProtoJsonWriter.unsigned(json, "ID", call.node().memberId(id));
-      json.field("name", id.text());
+      Member.Builder member =
+          Member.newBuilder().setID(call.node().memberId(id)).setName(id.text());
       MemberInfo contact = contact(call, membership, id);
       if (contact != null) {
-        url(json, "peerURLs", peerUrl(call, contact));
+        member.addPeerURLs(peerUrl(call, contact));
       }
       String announced = call.coordinator().view().members().address(id);
       String configured = contact == null ? "" : contact.client();
-      url(json, "clientURLs", announced != null ? announced : configured);
-      ProtoJsonWriter.flag(json, "isLearner", membership.learner(id) != null);
-      json.end();
+      String clientUrl = announced != null ? announced : configured;
+      if (!clientUrl.isEmpty()) {
+        member.addClientURLs(clientUrl);
+      }
+      members.add(member.setIsLearner(membership.learner(id) != null).build());
     }
-    json.endArray();
+    return members;
   }
 
   /**
@@ -63,13 +87,7 @@ final class ClusterCalls {
    * the URL has the scheme of this request.
    */
   private static String peerUrl(EtcdCall call, MemberInfo contact) {
-    return (call.exchange().isSecure() ? "https://" : "http://") + contact.peer();
-  }
-
-  private static void url(JsonWriter json, String name, String url) {
-    if (!url.isEmpty()) {
-      json.name(name).beginArray().value(url).endArray();
-    }
+    return (call.isSecure() ? "https://" : "http://") + contact.peer();
   }
 
   private static @Nullable MemberInfo contact(EtcdCall call, Membership membership, NodeId id) {
@@ -85,8 +103,8 @@ final class ClusterCalls {
    * Always refuses the request. Adding a member requires its storage id, which does not exist until
    * the new node first starts. A new node therefore adds itself with {@code --join}.
    */
-  static void add(EtcdCall call, ProtoJson message) {
-    List<String> urls = message.texts("peerURLs");
+  static void add(EtcdCall call, MemberAddRequest request) {
+    List<String> urls = request.getPeerURLsList();
     if (urls.isEmpty() || !urls.stream().allMatch(url -> PEER_URL.matcher(url).matches())) {
       throw new EtcdException(URLS_INVALID);
     }
@@ -102,52 +120,55 @@ final class ClusterCalls {
             EtcdError.UNIMPLEMENTED, "etcdserver: a new node adds itself: start it with --join"));
   }
 
-  static void update(EtcdCall call, ProtoJson message) {
-    member(call, message);
+  static void update(EtcdCall call, MemberUpdateRequest request) {
+    member(call, request.getID());
     throw new EtcdException(
         new EtcdError(
             EtcdError.UNIMPLEMENTED,
             "etcdserver: a member announces its own address: restart it with another --peer"));
   }
 
-  static void remove(EtcdCall call, ProtoJson message) {
-    change(call, new MembershipChange.Remove(member(call, message)));
+  static void remove(EtcdCall call, MemberRemoveRequest request) {
+    change(
+        call,
+        new MembershipChange.Remove(member(call, request.getID())),
+        MemberRemoveResponse.newBuilder()::addAllMembers);
   }
 
-  static void promote(EtcdCall call, ProtoJson message) {
-    NodeId id = member(call, message);
+  static void promote(EtcdCall call, MemberPromoteRequest request) {
+    NodeId id = member(call, request.getID());
     if (call.coordinator().status().membership().learner(id) == null) {
       throw new EtcdException(
           new EtcdError(
               EtcdError.FAILED_PRECONDITION, "etcdserver: can only promote a learner member"));
     }
-    change(call, new MembershipChange.Promote(id));
+    change(
+        call, new MembershipChange.Promote(id), MemberPromoteResponse.newBuilder()::addAllMembers);
   }
 
-  private static NodeId member(EtcdCall call, ProtoJson message) {
-    NodeId id = call.node().member(message.number("ID"));
+  private static NodeId member(EtcdCall call, long number) {
+    NodeId id = call.node().member(number);
     if (id == null) {
       throw new EtcdException(MEMBER_NOT_FOUND);
     }
     return id;
   }
 
-  private static void change(EtcdCall call, MembershipChange change) {
+  private static void change(
+      EtcdCall call, MembershipChange change, Function<List<Member>, Message.Builder> response) {
     Coordinator coordinator = call.coordinator();
-    call.exchange().record().membershipChange(change);
+    call.record().membershipChange(change);
     coordinator.changeMembership(
         change,
-        call.exchange().deadlineNanos(0),
-        outcome -> call.onLoop(() -> finish(call, outcome)));
+        call.deadlineNanos(),
+        outcome -> call.onLoop(() -> finish(call, outcome, response)));
   }
 
-  private static void finish(EtcdCall call, ChangeOutcome outcome) {
+  private static void finish(
+      EtcdCall call, ChangeOutcome outcome, Function<List<Member>, Message.Builder> response) {
     switch (outcome) {
-      case ChangeOutcome.Done done -> {
-        JsonWriter json = call.begin(0);
-        members(call, json, done.membership());
-        call.end(json, call.coordinator().view().revision());
-      }
+      case ChangeOutcome.Done done ->
+          answer(call, response.apply(members(call, done.membership())));
       case ChangeOutcome.Refused(ChangeRefusal reason) -> call.refuse(of(reason));
       case ChangeOutcome.NotLeader _ -> call.refuse(EtcdError.of(RequestRefusal.NO_LEADER));
       case ChangeOutcome.Overloaded _ -> call.refuse(EtcdError.TOO_MANY_REQUESTS);

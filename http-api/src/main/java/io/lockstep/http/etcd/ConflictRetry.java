@@ -21,12 +21,12 @@ final class ConflictRetry {
   void onError(EtcdError error, Runnable attempt) {
     if (!error.equals(EtcdError.ACCESS_CHANGED)) {
       call.refuse(error);
-    } else if (call.coordinator().clock().nanoTime() - call.exchange().deadlineNanos(0) >= 0) {
+    } else if (call.isPastDeadline()) {
       call.refuse(EtcdError.TIMED_OUT);
     } else {
       pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
       long millis = 1 + ThreadLocalRandom.current().nextLong(pauseMillis);
-      call.exchange().loop().context().owner().setTimer(millis, timer -> call.onLoop(attempt));
+      call.after(millis, attempt);
     }
   }
 }

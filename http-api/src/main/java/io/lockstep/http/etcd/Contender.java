@@ -134,19 +134,18 @@ final class Contender {
                 .meta()
                 .createRevision();
     RecordsFound some = Mutations.expect(RecordsFound.class, done.results().get(1));
-    if (call.exchange().isOver()) {
+    if (call.isOver()) {
       deleteKey();
     } else if (some.records().size() == 1) {
       won(revision);
     } else {
       PredecessorWatch watch = new PredecessorWatch(this);
-      call.exchange()
-          .onDisconnect(
-              () -> {
-                watch.cancel();
-                deleteKey();
-              });
-      call.exchange().waitForClients();
+      call.onDisconnect(
+          () -> {
+            watch.cancel();
+            deleteKey();
+          });
+      call.waitForClients();
       watch.start(revision);
     }
   }

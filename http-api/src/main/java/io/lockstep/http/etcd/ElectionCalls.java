@@ -1,6 +1,16 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
+import static io.lockstep.http.etcd.Conversions.toByteString;
+import static io.lockstep.http.etcd.Conversions.toBytes;
+import static io.lockstep.http.etcd.Conversions.toKeyValue;
+
+import io.lockstep.http.etcd.proto.CampaignRequest;
+import io.lockstep.http.etcd.proto.CampaignResponse;
+import io.lockstep.http.etcd.proto.LeaderKey;
+import io.lockstep.http.etcd.proto.LeaderRequest;
+import io.lockstep.http.etcd.proto.LeaderResponse;
+import io.lockstep.http.etcd.proto.ProclaimRequest;
+import io.lockstep.http.etcd.proto.ResignRequest;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseBinding;
@@ -10,6 +20,7 @@ import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The calls of etcd's election service. */
 final class ElectionCalls {
@@ -23,23 +34,24 @@ final class ElectionCalls {
   private ElectionCalls() {}
 
   /** Responds when the candidate is elected. */
-  static void campaign(EtcdCall call, ProtoJson message) {
-    Bytes name = message.bytes("name");
+  static void campaign(EtcdCall call, CampaignRequest request) {
+    Bytes name = toBytes(request.getName());
     LockCalls.contend(
         call,
-        message,
-        message.bytes("value"),
+        name,
+        request.getLease(),
+        toBytes(request.getValue()),
         (winner, enqueuedAt, current) -> elected(call, name, winner, enqueuedAt));
   }
 
   private static void elected(EtcdCall call, Bytes name, Contender winner, long enqueuedAt) {
-    JsonWriter json = call.begin(enqueuedAt).name("leader").begin();
-    ProtoJsonWriter.bytes(json, "name", name);
-    ProtoJsonWriter.bytes(json, "key", winner.key());
-
-    ProtoJsonWriter.number(json, "rev", winner.created());
-    ProtoJsonWriter.number(json, "lease", winner.lease());
-    call.end(json.end(), enqueuedAt);
+    LeaderKey.Builder leader =
+        LeaderKey.newBuilder()
+            .setName(toByteString(name))
+            .setKey(toByteString(winner.key()))
+            .setRev(winner.created())
+            .setLease(winner.lease());
+    call.answer(enqueuedAt, CampaignResponse.newBuilder().setLeader(leader));
   }
 
   /**
@@ -47,19 +59,18 @@ final class ElectionCalls {
    * key}.
    */
   private record Leader(Bytes key, long revision, long lease) {
-    static Leader of(ProtoJson message) {
-      ProtoJson leader = message.message("leader");
+    static Leader of(@Nullable LeaderKey leader) {
       if (leader == null) {
         throw new EtcdException(LEADER_MISSING);
       }
-      Bytes key = leader.bytes("key");
+      Bytes key = toBytes(leader.getKey());
       if (key.isEmpty()) {
         throw new EtcdException(EtcdError.KEY_NOT_PROVIDED);
       }
       if (key.length() > Limits.KEY_BYTES_MAX) {
         throw new EtcdException(EtcdError.TOO_LARGE);
       }
-      return new Leader(key, leader.number("rev"), leader.number("lease"));
+      return new Leader(key, leader.getRev(), leader.getLease());
     }
 
     /**
@@ -72,9 +83,9 @@ final class ElectionCalls {
     }
   }
 
-  static void proclaim(EtcdCall call, ProtoJson message) {
-    Leader leader = Leader.of(message);
-    Bytes value = message.bytes("value");
+  static void proclaim(EtcdCall call, ProclaimRequest request) {
+    Leader leader = Leader.of(request.hasLeader() ? request.getLeader() : null);
+    Bytes value = toBytes(request.getValue());
     LeaseBinding binding =
         leader.lease() == 0
             ? new LeaseBinding.KeepLease()
@@ -91,15 +102,15 @@ final class ElectionCalls {
         });
   }
 
-  static void resign(EtcdCall call, ProtoJson message) {
-    Leader leader = Leader.of(message);
+  static void resign(EtcdCall call, ResignRequest request) {
+    Leader leader = Leader.of(request.hasLeader() ? request.getLeader() : null);
     call.submit(
         leader.ifLeading(new Operation.Delete(KeyRange.of(leader.key()), 0)),
         (revision, done) -> call.answerHeader(revision));
   }
 
-  static void leader(EtcdCall call, ProtoJson message) {
-    ContenderKeys candidates = ContenderKeys.of(message.bytes("name"));
+  static void leader(EtcdCall call, LeaderRequest request) {
+    ContenderKeys candidates = ContenderKeys.of(toBytes(request.getName()));
     call.read(
         candidates.need(),
         view -> {
@@ -107,9 +118,7 @@ final class ElectionCalls {
           if (first == null) {
             throw new EtcdException(NO_LEADER);
           }
-          JsonWriter json = call.begin(view.revision()).name("kv");
-          ProtoJsonWriter.key(json, first);
-          call.end(json, view.revision());
+          call.answer(view.revision(), LeaderResponse.newBuilder().setKv(toKeyValue(first)));
         });
   }
 }

@@ -1,6 +1,10 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
+import static io.lockstep.http.etcd.Conversions.toBytes;
+import static io.lockstep.http.etcd.Conversions.toKeyValue;
+
+import io.lockstep.http.etcd.proto.LeaderRequest;
+import io.lockstep.http.etcd.proto.LeaderResponse;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.http.watch.CallbackWatch;
 import io.lockstep.http.watch.WatchCallback;
@@ -30,14 +34,13 @@ final class ElectionObserver implements WatchCallback {
     this.out = new EtcdStream(call, this::drained);
   }
 
-  static void serve(EtcdCall call, ProtoJson message) {
-    ContenderKeys candidates = ContenderKeys.of(message.bytes("name"));
+  static void serve(EtcdCall call, LeaderRequest request) {
+    ContenderKeys candidates = ContenderKeys.of(toBytes(request.getName()));
     call.read(candidates.need(), view -> new ElectionObserver(call, candidates).start(view));
   }
 
   private void start(KvView view) {
-    call.exchange().onDisconnect(this::cancel);
-    call.exchange().waitForClients();
+    call.onEnd(this::cancel);
     out.begin(view.revision());
     follow(candidates.first(view.events().keys()), view.revision());
   }
@@ -60,9 +63,7 @@ final class ElectionObserver implements WatchCallback {
   }
 
   private void send(KeyRecord record, long revision) {
-    JsonWriter json = out.message(revision).name("kv");
-    ProtoJsonWriter.key(json, record);
-    sent += out.send(json);
+    sent += out.send(revision, LeaderResponse.newBuilder().setKv(toKeyValue(record)));
   }
 
   @Override
@@ -114,22 +115,22 @@ final class ElectionObserver implements WatchCallback {
 
   @Override
   public void gap(long oldestRevision) {
-    out.fail(EtcdError.COMPACTED);
+    call.refuse(EtcdError.COMPACTED);
   }
 
   @Override
   public void stopping() {
-    out.fail(EtcdError.of(RequestRefusal.SHUTTING_DOWN));
+    call.refuse(EtcdError.of(RequestRefusal.SHUTTING_DOWN));
   }
 
   @Override
   public void diverged() {
-    out.fail(EtcdError.of(RequestRefusal.DIVERGED));
+    call.refuse(EtcdError.of(RequestRefusal.DIVERGED));
   }
 
   @Override
   public void abort() {
-    call.exchange().cut();
+    call.cut();
   }
 
   private void drained() {

@@ -1,11 +1,15 @@
 package io.lockstep.http.etcd;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.lockstep.http.cluster.BackupOutput;
 import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.resource.AnswerTask;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.resource.Reads;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.RequestAccess;
+import io.lockstep.http.server.RequestMemory;
+import io.lockstep.http.server.RequestRecord;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.http.watch.WatchHub;
@@ -17,15 +21,39 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.TxnDone;
 import io.lockstep.kv.command.Transaction;
+import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.NodeClock;
 import io.vertx.core.AsyncResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
-/** One request of an etcd client. Runs only on the request's event loop. */
-record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
+/**
+ * One call of an etcd client. The operations reach the client only through it, so that they work
+ * with each {@link Transport}. Runs only on the call's event loop.
+ */
+public final class EtcdCall {
+  /** The number of the field {@code header} in every response. */
+  private static final int HEADER_FIELD = 1;
+
+  private final EtcdService service;
+  private final EtcdMethod method;
+  private final Exchange exchange;
+  private final Transport transport;
+
+  /** Releases the watches and the memory of this call; null if it holds none. */
+  private @Nullable Runnable cleanup;
+
+  EtcdCall(EtcdService service, EtcdMethod method, Exchange exchange, Transport transport) {
+    this.service = service;
+    this.method = method;
+    this.exchange = exchange;
+    this.transport = transport;
+  }
+
   /**
    * Receives the result of a command.
    *
@@ -36,43 +64,184 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
     void handle(long revision, T result);
   }
 
+  EtcdNode node() {
+    return service.node();
+  }
+
   Coordinator coordinator() {
-    return node.coordinator();
+    return node().coordinator();
+  }
+
+  WatchHub hub() {
+    return service.hub();
+  }
+
+  Transport transport() {
+    return transport;
+  }
+
+  /** The client and its permissions. */
+  RequestAccess access() {
+    return exchange.access();
+  }
+
+  /** The facts about this call that the logs and the metrics report. */
+  RequestRecord record() {
+    return exchange.record();
+  }
+
+  RequestMemory memory() {
+    return exchange.serverContext().requestMemory();
+  }
+
+  /** The address of the client; empty for a Unix socket. */
+  String address() {
+    return exchange.address();
+  }
+
+  /** Whether the call came over TLS. */
+  boolean isSecure() {
+    return exchange.isSecure();
+  }
+
+  /** The time at which the current request times out. */
+  long deadlineNanos() {
+    return exchange.deadlineNanos(0);
+  }
+
+  boolean isPastDeadline() {
+    return coordinator().clock().nanoTime() - deadlineNanos() >= 0;
+  }
+
+  /** Gives the next request of a bidirectional call the full timeout. */
+  void restartTimeout() {
+    exchange.restartTimeout();
+  }
+
+  /** Whether the response is complete, or the client has disconnected. */
+  boolean isOver() {
+    return exchange.isOver();
+  }
+
+  /** Marks this call as one that may take long. It ends if the client loses a permission. */
+  void waitForClients() {
+    exchange.waitForClients();
   }
 
   /**
-   * Runs a step of this request. If it throws an {@link EtcdException}, responds with its error.
+   * Runs {@code action} if the client disconnects or loses a permission before the response is
+   * complete. A call uses either this method or {@link #onEnd}.
    */
+  void onDisconnect(Runnable action) {
+    exchange.onDisconnect(action);
+  }
+
+  /** Runs {@code action} once, when this call ends for any reason. */
+  void onEnd(Runnable action) {
+    Runnable earlier = cleanup;
+    cleanup =
+        earlier == null
+            ? action
+            : () -> {
+              earlier.run();
+              action.run();
+            };
+    exchange.onDisconnect(this::cleanUp);
+  }
+
+  private void cleanUp() {
+    Runnable action = cleanup;
+    cleanup = null;
+    if (action != null) {
+      action.run();
+    }
+  }
+
+  /** Runs a step of this call. If it throws an {@link EtcdException}, responds with its error. */
   void run(Runnable step) {
     try {
       step.run();
     } catch (EtcdException e) {
       refuse(e.error());
+    } catch (RuntimeException e) {
+      cleanUp();
+      throw e;
     }
   }
 
-  /** Responds with an error. */
+  /** Runs a step now. If the client has lost a permission, ends the call instead. */
+  void runIfStillAllowed(Runnable step) {
+    exchange.run(() -> run(step));
+  }
+
+  /** Ends the call with an error. */
   void refuse(EtcdError error) {
-    JsonWriter json = exchange.json();
-    error.write(json);
-    exchange.answer(error.status(), json);
+    cleanUp();
+    if (!isOver()) {
+      transport.fail(error);
+    }
   }
 
-  /** Starts a response with its header. The object stays open until {@link #end}. */
-  JsonWriter begin(long revision) {
-    JsonWriter json = exchange.json().begin();
-    node.header(json, revision);
-    return json;
+  /** Ends the call successfully, after its {@link EtcdStream} has sent everything. */
+  void end() {
+    cleanUp();
+    if (!isOver()) {
+      transport.end();
+    }
   }
 
-  /** Closes the object and sends the response. */
-  void end(JsonWriter json, long revision) {
-    exchange.answer(200, revision, json.end());
+  /** Aborts the call, so that the client sees an incomplete response. */
+  void cut() {
+    cleanUp();
+    exchange.cut();
+  }
+
+  /** Adds the header to a response. The header has no revision if {@code revision} is 0. */
+  Message withHeader(long revision, Message.Builder response) {
+    FieldDescriptor field = response.getDescriptorForType().findFieldByNumber(HEADER_FIELD);
+    return response.setField(field, node().header(revision)).build();
   }
 
   /** Responds with nothing but the header. */
   void answerHeader(long revision) {
-    end(begin(revision), revision);
+    answer(revision, method.response().newBuilderForType());
+  }
+
+  /** Adds the header to {@code response}, and responds. */
+  void answer(long revision, Message.Builder response) {
+    respond(revision, withHeader(revision, response));
+  }
+
+  /** Responds to a unary call. Sends a large response in parts, while the client reads it. */
+  void respond(long revision, Message response) {
+    MessageParts parts = MessageParts.ofLarge(response);
+    if (parts != null) {
+      respondInParts(revision, revision, parts);
+      return;
+    }
+    cleanUp();
+    if (!isOver()) {
+      transport.respond(revision, response);
+    }
+  }
+
+  /** Responds to a unary call with parts that keep the state of {@code stateRevision} in memory. */
+  void respondInParts(long revision, long stateRevision, MessageParts parts) {
+    EtcdStream out = new EtcdStream(this, () -> {});
+    out.begin(revision);
+    out.readsFrom(stateRevision);
+    out.sendInParts(parts);
+    out.end();
+  }
+
+  /** Sends a backup to the output that {@code outputs} returns for its revision. */
+  void backUp(LongFunction<BackupOutput> outputs) {
+    service.backups().serve(exchange, service.reads(), new Consistency.Linearizable(), outputs);
+  }
+
+  /** Hashes a password on a worker thread, and passes the hash to {@code then} on the loop. */
+  void hashPassword(String password, Consumer<Bytes> then) {
+    access().passwordWorkers().hash(exchange, password, hash -> run(() -> then.accept(hash)));
   }
 
   /**
@@ -86,18 +255,20 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
 
   /** Calls {@code reader} with a state that is as recent as {@code consistency} requires. */
   void read(Consistency consistency, Need need, Consumer<KvView> reader) {
-    reads.read(exchange, consistency, need, (x, view) -> run(() -> reader.accept(view)));
+    service.reads().read(exchange, consistency, need, (x, view) -> run(() -> reader.accept(view)));
   }
 
   /** As {@link #read(Need, Consumer)}, for a request that needs several permissions. */
   void read(List<Need> needs, Consumer<KvView> reader) {
-    reads.currentIfAllowed(exchange, needs, (x, view) -> run(() -> reader.accept(view)));
+    service.reads().currentIfAllowed(exchange, needs, (x, view) -> run(() -> reader.accept(view)));
   }
 
   /** As {@link #read(Need, Consumer)}, for a request that every client may make. */
   void readPublic(Consumer<KvView> reader) {
-    reads.readPublic(
-        exchange, new Consistency.Linearizable(), (x, view) -> run(() -> reader.accept(view)));
+    service
+        .reads()
+        .readPublic(
+            exchange, new Consistency.Linearizable(), (x, view) -> run(() -> reader.accept(view)));
   }
 
   /** Runs a step of this request if the client has the permission {@code need}. */
@@ -158,7 +329,8 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
   <T> void offLoop(Callable<T> work, Consumer<T> then) {
     NodeClock clock = coordinator().clock();
     long deadline = exchange.deadlineNanos(0);
-    node.largeResponses()
+    node()
+        .largeResponses()
         .workers()
         .executeBlocking(
             () -> clock.nanoTime() - deadline < 0 ? Optional.of(work.call()) : Optional.<T>empty(),
@@ -183,6 +355,16 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
     exchange.runOnLoop(() -> run(step));
   }
 
+  /** Runs a step in a later turn of the event loop, unless the call is over by then. */
+  void later(Runnable step) {
+    exchange.later(() -> run(step));
+  }
+
+  /** Runs a step after {@code millis}, unless the call is over by then. */
+  void after(long millis, Runnable step) {
+    exchange.loop().context().owner().setTimer(millis, _ -> onLoop(step));
+  }
+
   /** Passes the result of a command to its handler, on the request's event loop. */
   private static final class Reply<T extends Result.Success> extends AnswerTask {
     private final EtcdCall call;
@@ -197,7 +379,7 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
         ResultHandler<T> handler,
         Consumer<EtcdError> onError,
         boolean evenIfDisconnected) {
-      super(call.exchange());
+      super(call.exchange);
       this.call = call;
       this.kind = kind;
       this.handler = handler;
@@ -225,7 +407,7 @@ record EtcdCall(EtcdNode node, Exchange exchange, Reads reads, WatchHub hub) {
         case SubmissionResult.NotApplied not -> onError.accept(EtcdError.of(not.refusal()));
         case SubmissionResult.Unknown _ -> onError.accept(EtcdError.TIMED_OUT);
         case SubmissionResult.WaitTimedOut _ ->
-            throw new IllegalStateException("a command of etcd's gateway never waits for a lock");
+            throw new IllegalStateException("a command of etcd's API never waits for a lock");
       }
     }
 

@@ -1,11 +1,9 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.command.Failure;
-import io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
  * An error in etcd's format. Clients recognize an error by its message or its code.
@@ -13,55 +11,59 @@ import io.netty.handler.codec.http.HttpResponseStatus;
  * @param code the gRPC status code
  * @param status the HTTP status
  */
-record EtcdError(int code, String message, int status) {
-  static final int UNKNOWN = 2;
-  static final int INVALID_ARGUMENT = 3;
-  static final int NOT_FOUND = 5;
-  static final int PERMISSION_DENIED = 7;
-  static final int RESOURCE_EXHAUSTED = 8;
-  static final int FAILED_PRECONDITION = 9;
-  static final int OUT_OF_RANGE = 11;
-  static final int UNIMPLEMENTED = 12;
-  static final int INTERNAL = 13;
-  static final int UNAVAILABLE = 14;
-  static final int UNAUTHENTICATED = 16;
+public record EtcdError(int code, String message, int status) {
+  public static final int UNKNOWN = 2;
+  public static final int INVALID_ARGUMENT = 3;
+  public static final int NOT_FOUND = 5;
+  public static final int PERMISSION_DENIED = 7;
+  public static final int RESOURCE_EXHAUSTED = 8;
+  public static final int FAILED_PRECONDITION = 9;
+  public static final int OUT_OF_RANGE = 11;
+  public static final int UNIMPLEMENTED = 12;
+  public static final int INTERNAL = 13;
+  public static final int UNAVAILABLE = 14;
+  public static final int UNAUTHENTICATED = 16;
 
-  static final EtcdError KEY_NOT_PROVIDED = argument("etcdserver: key is not provided");
-  static final EtcdError KEY_NOT_FOUND = argument("etcdserver: key not found");
-  static final EtcdError VALUE_PROVIDED = argument("etcdserver: value is provided");
-  static final EtcdError LEASE_PROVIDED = argument("etcdserver: lease is provided");
-  static final EtcdError DUPLICATE_KEY = argument("etcdserver: duplicate key given in txn request");
-  static final EtcdError TOO_MANY_OPS = argument("etcdserver: too many operations in txn request");
-  static final EtcdError TOO_LARGE = argument("etcdserver: request is too large");
-  static final EtcdError COMPACTED =
+  public static final EtcdError KEY_NOT_PROVIDED = argument("etcdserver: key is not provided");
+  public static final EtcdError KEY_NOT_FOUND = argument("etcdserver: key not found");
+  public static final EtcdError VALUE_PROVIDED = argument("etcdserver: value is provided");
+  public static final EtcdError LEASE_PROVIDED = argument("etcdserver: lease is provided");
+  public static final EtcdError DUPLICATE_KEY =
+      argument("etcdserver: duplicate key given in txn request");
+  public static final EtcdError TOO_MANY_OPS =
+      argument("etcdserver: too many operations in txn request");
+  public static final EtcdError TOO_LARGE = argument("etcdserver: request is too large");
+  public static final EtcdError COMPACTED =
       new EtcdError(OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted");
-  static final EtcdError FUTURE =
+  public static final EtcdError FUTURE =
       new EtcdError(OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision");
-  static final EtcdError LEASE_NOT_FOUND =
+  public static final EtcdError LEASE_NOT_FOUND =
       new EtcdError(NOT_FOUND, "etcdserver: requested lease not found");
-  static final EtcdError LEASE_EXISTS =
+  public static final EtcdError LEASE_EXISTS =
       new EtcdError(FAILED_PRECONDITION, "etcdserver: lease already exists");
-  static final EtcdError TTL_TOO_LARGE =
+  public static final EtcdError TTL_TOO_LARGE =
       new EtcdError(OUT_OF_RANGE, "etcdserver: too large lease TTL");
-  static final EtcdError NO_SPACE =
+  public static final EtcdError NO_SPACE =
       new EtcdError(RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded");
-  static final EtcdError TOO_MANY_REQUESTS =
+  public static final EtcdError TOO_MANY_REQUESTS =
       new EtcdError(RESOURCE_EXHAUSTED, "etcdserver: too many requests");
-  static final EtcdError FORBIDDEN =
+  public static final EtcdError FORBIDDEN =
       new EtcdError(PERMISSION_DENIED, "etcdserver: permission denied");
-  static final EtcdError TIMED_OUT = new EtcdError(UNAVAILABLE, "etcdserver: request timed out");
+  public static final EtcdError TIMED_OUT =
+      new EtcdError(UNAVAILABLE, "etcdserver: request timed out");
 
   /** Users or roles changed after a call read them. The call then tries again. */
-  static final EtcdError ACCESS_CHANGED = argument("etcdserver: revision of auth store is old");
+  public static final EtcdError ACCESS_CHANGED =
+      argument("etcdserver: revision of auth store is old");
 
   private static final int SERVER_ERROR = 500;
 
   /** Creates an error with the HTTP status that etcd returns for {@code code}. */
-  EtcdError(int code, String message) {
+  public EtcdError(int code, String message) {
     this(code, message, statusOf(code));
   }
 
-  static EtcdError argument(String message) {
+  public static EtcdError argument(String message) {
     return new EtcdError(INVALID_ARGUMENT, message);
   }
 
@@ -120,7 +122,7 @@ record EtcdError(int code, String message, int status) {
   }
 
   /** The error for a request that the node refused without executing it. */
-  static EtcdError of(RequestRefusal refusal) {
+  public static EtcdError of(RequestRefusal refusal) {
     return switch (refusal) {
       case NO_LEADER -> new EtcdError(UNAVAILABLE, "etcdserver: no leader");
       case OVERLOADED -> TOO_MANY_REQUESTS;
@@ -133,7 +135,7 @@ record EtcdError(int code, String message, int status) {
   }
 
   /** The error for a problem that the HTTP server found. */
-  static EtcdError of(Problem problem) {
+  public static EtcdError of(Problem problem) {
     return switch (problem.code()) {
       case NO_LEADER -> of(RequestRefusal.NO_LEADER);
       case OVERLOADED -> of(RequestRefusal.OVERLOADED);
@@ -152,30 +154,5 @@ record EtcdError(int code, String message, int status) {
               ? argument(problem.detail())
               : new EtcdError(UNAVAILABLE, "etcdserver: " + problem.detail());
     };
-  }
-
-  /**
-   * Writes the response body. The message appears twice, because some client versions read the
-   * field {@code error} and others read {@code message}.
-   */
-  void write(JsonWriter json) {
-    json.begin().field("error", message).field("message", message).field("code", code).end();
-  }
-
-  /** Writes this error as the last message of a stream. */
-  void writeToStream(JsonWriter json) {
-    json.begin()
-        .name("error")
-        .begin()
-        .field("grpc_code", code)
-        .field("http_code", status())
-        .field("message", message)
-        .field("http_status", statusText())
-        .end()
-        .end();
-  }
-
-  private String statusText() {
-    return HttpResponseStatus.valueOf(status()).reasonPhrase();
   }
 }

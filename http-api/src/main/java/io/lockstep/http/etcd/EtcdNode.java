@@ -1,6 +1,6 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.etcd.proto.ResponseHeader;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.raft.NodeId;
@@ -78,14 +78,14 @@ final class EtcdNode {
     return null;
   }
 
-  /** Writes etcd's response header as the next field. */
-  void header(JsonWriter json, long revision) {
-    json.name("header").begin();
-    ProtoJsonWriter.unsigned(json, "cluster_id", clusterId());
-    ProtoJsonWriter.unsigned(json, "member_id", selfId());
-    ProtoJsonWriter.number(json, "revision", revision);
-    ProtoJsonWriter.number(json, "raft_term", coordinator.status().term());
-    json.end();
+  /** The header of a response. */
+  ResponseHeader header(long revision) {
+    return ResponseHeader.newBuilder()
+        .setClusterId(clusterId())
+        .setMemberId(selfId())
+        .setRevision(revision)
+        .setRaftTerm(coordinator.status().term())
+        .build();
   }
 
   private static long idOf(String text) {

@@ -1,21 +1,22 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
+import static io.lockstep.http.etcd.Conversions.toBytes;
+import static io.lockstep.http.etcd.Conversions.toKeyValue;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.http.etcd.proto.RangeRequest;
+import io.lockstep.http.etcd.proto.RangeResponse;
 import io.lockstep.kv.command.KeyQuery;
 import io.lockstep.kv.command.KeyQuery.Bounds;
 import io.lockstep.kv.command.KeyQuery.Order;
 import io.lockstep.kv.command.KeyQuery.Target;
 import io.lockstep.kv.command.KeyRange;
-import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Result.RecordsFound;
 import io.lockstep.raft.bytes.Bytes;
-import java.util.List;
 
-/** Reads requests for ranges of keys, and writes the keys that were found. */
+/** Converts requests for ranges of keys, and the keys that were found. */
 final class EtcdRange {
-  private static final List<String> ORDERS = List.of("NONE", "ASCEND", "DESCEND");
-  private static final List<String> TARGETS = List.of("KEY", "VERSION", "CREATE", "MOD", "VALUE");
   private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
   /** Clients append a zero byte to a key to name the next possible key. */
@@ -23,13 +24,12 @@ final class EtcdRange {
 
   private EtcdRange() {}
 
-  /** Reads a range from the fields {@code key} (required) and {@code range_end} (optional). */
-  static KeyRange range(ProtoJson message) {
-    Bytes key = message.bytes("key");
+  /** Converts the fields {@code key}, which is required, and {@code range_end}. */
+  static KeyRange range(ByteString key, ByteString end) {
     if (key.isEmpty()) {
       throw new EtcdException(EtcdError.KEY_NOT_PROVIDED);
     }
-    return range(key, message.bytes("range_end"));
+    return range(toBytes(key), toBytes(end));
   }
 
   /**
@@ -46,60 +46,46 @@ final class EtcdRange {
     return new KeyRange(key, end.equals(ZERO) ? null : end);
   }
 
-  static KeyQuery query(ProtoJson message) {
+  static KeyQuery query(RangeRequest request) {
     return new KeyQuery(
-        range(message),
-        message.number("revision"),
-        message.number("limit"),
-        order(message.enumIndex("sort_order", ORDERS)),
-        target(message.enumIndex("sort_target", TARGETS)),
+        range(request.getKey(), request.getRangeEnd()),
+        request.getRevision(),
+        request.getLimit(),
+        order(request.getSortOrder()),
+        target(request.getSortTarget()),
         new Bounds(
-            message.number("min_mod_revision"),
-            message.number("max_mod_revision"),
-            message.number("min_create_revision"),
-            message.number("max_create_revision")),
-        message.flag("keys_only"),
-        message.flag("count_only"));
+            request.getMinModRevision(),
+            request.getMaxModRevision(),
+            request.getMinCreateRevision(),
+            request.getMaxCreateRevision()),
+        request.getKeysOnly(),
+        request.getCountOnly());
   }
 
-  private static Order order(int index) {
-    return switch (ORDERS.get(index)) {
-      case "ASCEND" -> Order.ASCENDING;
-      case "DESCEND" -> Order.DESCENDING;
-      default -> Order.NONE;
+  private static Order order(RangeRequest.SortOrder order) {
+    return switch (order) {
+      case NONE -> Order.NONE;
+      case ASCEND -> Order.ASCENDING;
+      case DESCEND -> Order.DESCENDING;
+      case UNRECOGNIZED -> throw EtcdException.unknownValue("sort_order");
     };
   }
 
-  private static Target target(int index) {
-    return switch (TARGETS.get(index)) {
-      case "VERSION" -> Target.VERSION;
-      case "CREATE" -> Target.CREATE_REVISION;
-      case "MOD" -> Target.MOD_REVISION;
-      case "VALUE" -> Target.VALUE;
-      default -> Target.KEY;
+  private static Target target(RangeRequest.SortTarget target) {
+    return switch (target) {
+      case KEY -> Target.KEY;
+      case VERSION -> Target.VERSION;
+      case CREATE -> Target.CREATE_REVISION;
+      case MOD -> Target.MOD_REVISION;
+      case VALUE -> Target.VALUE;
+      case UNRECOGNIZED -> throw EtcdException.unknownValue("sort_target");
     };
   }
 
-  /** Writes the result as fields of the open JSON object. */
-  static void write(JsonWriter json, RecordsFound found) {
-    keys(json, "kvs", found.records());
-    writeCount(json, found);
-  }
-
-  /** Writes the fields {@code more} and {@code count}. */
-  static void writeCount(JsonWriter json, RecordsFound found) {
-    ProtoJsonWriter.flag(json, "more", found.more());
-    ProtoJsonWriter.number(json, "count", found.count());
-  }
-
-  /** Writes a list of keys, unless it is empty. */
-  static void keys(JsonWriter json, String name, List<KeyRecord> records) {
-    if (!records.isEmpty()) {
-      json.name(name).beginArray();
-      for (KeyRecord record : records) {
-        ProtoJsonWriter.key(json, record);
-      }
-      json.endArray();
-    }
+  /** The response with the keys that were found, without its header. */
+  static RangeResponse.Builder response(RecordsFound found) {
+    RangeResponse.Builder response = RangeResponse.newBuilder();
+    found.records().forEach(record -> response.addKvs(toKeyValue(record)));
+    return response.setMore(found.more()).setCount(found.count());
   }
 }

@@ -1,16 +1,30 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.HeaderNames;
-import io.lockstep.http.request.JsonWriter;
+import com.google.protobuf.Message;
 import io.lockstep.http.server.ResponseStream;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A streamed response. Each message is a single line of JSON in its own HTTP chunk, because clients
- * parse the stream chunk by chunk. Runs only on the request's event loop.
+ * The responses of a call, in order. It sends a large message in steps while the client reads it,
+ * and lets the event loop serve other clients between the steps. Runs only on the call's event
+ * loop.
  */
 final class EtcdStream {
   private final EtcdCall call;
-  private final ResponseStream out;
+  private final Transport transport;
+  private final Runnable drained;
+
+  /** The unsent output. Each task writes a little, and returns whether it has more to write. */
+  private final Queue<BooleanSupplier> backlog = new ArrayDeque<>(2);
+
+  private @Nullable ResponseStream out;
+  private boolean scheduled;
 
   /**
    * Creates a stream. It calls {@code drained} when it was {@link #full} and the client has since
@@ -18,46 +32,112 @@ final class EtcdStream {
    */
   EtcdStream(EtcdCall call, Runnable drained) {
     this.call = call;
-    this.out = new ResponseStream(call.exchange(), drained);
-    out.onDenied((json, reason) -> write(json, EtcdError.of(reason)));
+    this.transport = call.transport();
+    this.drained = drained;
   }
 
+  /** Begins the response, unless it has begun. */
   void begin(long revision) {
-    out.begin(200, revision, HeaderNames.JSON);
+    if (out == null && !call.isOver()) {
+      call.waitForClients();
+      out = transport.begin(revision, () -> call.run(this::sendBacklog));
+    }
   }
 
-  /** Starts a message with its header. The header has no revision if {@code revision} is 0. */
-  JsonWriter message(long revision) {
-    JsonWriter json = call.exchange().json().begin().name("result").begin();
-    call.node().header(json, revision);
-    return json;
+  boolean hasBegun() {
+    return out != null;
   }
 
-  /** Closes and sends a message. Returns its size in bytes. */
-  int send(JsonWriter message) {
-    out.write(message.end().end().plain("\n"));
-    return message.size();
+  /** Declares that the messages keep the state of {@code revision} in memory. */
+  void readsFrom(long revision) {
+    if (out != null) {
+      out.readsFrom(revision, backlog::clear);
+    }
   }
 
-  /** Sends an error and ends the stream. */
-  void fail(EtcdError error) {
-    JsonWriter json = call.exchange().json();
-    write(json, error);
-    out.write(json);
-    out.end();
+  /** Adds the header to a message, and sends it. Returns the number of bytes written now. */
+  int send(long revision, Message.Builder response) {
+    Message message = call.withHeader(revision, response);
+    if (backlog.isEmpty()) {
+      return call.isOver() ? 0 : transport.send(message);
+    }
+    sendEach(List.of(message).iterator());
+    return 0;
   }
 
-  private static void write(JsonWriter json, EtcdError error) {
-    error.writeToStream(json);
-    json.plain("\n");
+  /** Sends one or more messages while the client reads them. */
+  void sendEach(Iterator<Message> messages) {
+    enqueue(
+        () -> {
+          transport.send(messages.next());
+          return messages.hasNext();
+        });
   }
 
-  /** Whether the send buffer is full, so that the sender must wait for the client to read. */
+  /** Sends one message while the client reads it. */
+  void sendInParts(MessageParts parts) {
+    enqueue(
+        () -> {
+          Objects.requireNonNull(out).beginPieces();
+          transport.beginParts(parts.size());
+          return false;
+        });
+    enqueue(
+        () -> {
+          transport.sendPart(parts.next());
+          if (!parts.hasNext() && !call.isOver()) {
+            transport.endParts();
+            Objects.requireNonNull(out).endPieces();
+          }
+          return parts.hasNext();
+        });
+  }
+
+  /** Whether the sender must wait for the client to read. */
   boolean full() {
-    return out.full();
+    return !backlog.isEmpty() || out != null && out.full();
   }
 
+  /** Ends the call, after the messages that are not sent yet. */
   void end() {
-    out.end();
+    if (backlog.isEmpty()) {
+      call.end();
+    } else {
+      enqueue(
+          () -> {
+            call.end();
+            return false;
+          });
+    }
+  }
+
+  private void enqueue(BooleanSupplier task) {
+    backlog.add(task);
+    schedule();
+  }
+
+  private void schedule() {
+    if (!scheduled) {
+      scheduled = true;
+      call.later(
+          () -> {
+            scheduled = false;
+            sendBacklog();
+          });
+    }
+  }
+
+  private void sendBacklog() {
+    if (out == null || out.full()) {
+      return;
+    }
+    if (!backlog.isEmpty() && !backlog.element().getAsBoolean()) {
+      backlog.remove();
+    }
+    if (!backlog.isEmpty()) {
+      schedule();
+    } else if (!call.isOver()) {
+      drained.run();
+    }
   }
 }

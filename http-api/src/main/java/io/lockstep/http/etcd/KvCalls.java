@@ -1,10 +1,12 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.JsonWriter;
+import com.google.protobuf.Message;
+import io.lockstep.http.etcd.proto.CompactionRequest;
+import io.lockstep.http.etcd.proto.DeleteRangeRequest;
+import io.lockstep.http.etcd.proto.PutRequest;
+import io.lockstep.http.etcd.proto.TxnRequest;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
-import io.lockstep.kv.command.KeyQuery;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Operation;
@@ -12,50 +14,13 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.key.KeySpace;
-import io.lockstep.kv.key.QueryEvaluator;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Function;
 
-/** The calls of etcd's KV service. */
+/** The calls of etcd's KV service, except for {@link RangeCall}. */
 final class KvCalls {
-  /** The most bytes of keys and values in one response. */
-  private static final long RESPONSE_BYTES_MAX = 32 << 20;
-
-  /**
-   * The most keys that a range request reads on the event loop. Larger reads use a worker thread.
-   */
-  private static final long KEYS_READ_ON_LOOP_MAX = 2_000;
-
   private KvCalls() {}
-
-  static void range(EtcdCall call, ProtoJson message) {
-    KeyQuery query = EtcdRange.query(message);
-    Consistency consistency =
-        message.flag("serializable") ? new Consistency.Stale() : new Consistency.Linearizable();
-    Need need = new Need.OnRange(ObjectKind.KEY, Verb.READ, query.range());
-    call.read(consistency, need, view -> answerRange(call, view, query));
-  }
-
-  private static void answerRange(EtcdCall call, KvView view, KeyQuery query) {
-    KeySpace keys = keysAt(view, query.revision());
-    if (QueryEvaluator.keysRead(query, keys) <= KEYS_READ_ON_LOOP_MAX) {
-      answer(call, view, search(query, keys));
-    } else {
-      call.offLoop(() -> search(query, keys), found -> answer(call, view, found));
-    }
-  }
-
-  private static Optional<RangeResponse.Found> search(KeyQuery query, KeySpace keys) {
-    return Optional.ofNullable(
-            QueryEvaluator.find(query, keys, Integer.MAX_VALUE, RESPONSE_BYTES_MAX))
-        .map(RangeResponse.Found::of);
-  }
-
-  private static void answer(EtcdCall call, KvView view, Optional<RangeResponse.Found> found) {
-    RangeResponse.send(
-        call, view.revision(), found.orElseThrow(() -> new EtcdException(EtcdError.TOO_LARGE)));
-  }
 
   /**
    * Returns the keys as of {@code revision}, or the current keys if it is 0. Refuses future and
@@ -74,18 +39,19 @@ final class KvCalls {
     return view.events().keysAt(revision);
   }
 
-  static void put(EtcdCall call, ProtoJson message) {
-    EtcdOp.Put put = OpReader.put(message);
+  static void put(EtcdCall call, PutRequest request) {
+    EtcdOp.Put put = OpReader.put(request);
     Command plain = put.plainCommand();
     if (plain == null) {
-      submitSingle(call, put);
+      submitSingle(call, put, results -> OpResults.put(put, results));
     } else {
       call.submit(plain, Result.Success.class, (revision, result) -> call.answerHeader(revision));
     }
   }
 
-  static void deleteRange(EtcdCall call, ProtoJson message) {
-    submitSingle(call, OpReader.delete(message));
+  static void deleteRange(EtcdCall call, DeleteRangeRequest request) {
+    EtcdOp.DeleteRange delete = OpReader.delete(request);
+    submitSingle(call, delete, results -> OpResults.delete(delete, results));
   }
 
   static void delete(EtcdCall call, Bytes key) {
@@ -99,26 +65,19 @@ final class KvCalls {
   }
 
   /** Submits a transaction with only this operation, and responds with its result. */
-  private static void submitSingle(EtcdCall call, EtcdOp op) {
+  private static void submitSingle(
+      EtcdCall call, EtcdOp op, Function<List<Result.Success>, Message.Builder> response) {
     Transaction transaction = new Transaction(List.of(), EtcdOp.steps(List.of(op)), List.of());
     call.submit(
-        transaction,
-        (revision, done) -> {
-          JsonWriter json = call.begin(revision);
-          OpResults.writeSingle(json, op, done.results());
-          call.end(json, revision);
-        });
+        transaction, (revision, done) -> call.answer(revision, response.apply(done.results())));
   }
 
-  static void txn(EtcdCall call, ProtoJson message) {
-    EtcdOp.Txn txn = OpReader.txn(message);
+  static void txn(EtcdCall call, TxnRequest request) {
+    EtcdOp.Txn txn = OpReader.txn(request);
     call.submit(
         txn.transaction(),
-        (revision, done) -> {
-          JsonWriter json = call.begin(revision);
-          new OpResults(json, revision, done.results()).write(txn, done);
-          call.end(json, revision);
-        });
+        (revision, done) ->
+            call.answer(revision, new OpResults(revision, done.results()).txn(txn, done)));
   }
 
   /**
@@ -126,8 +85,8 @@ final class KvCalls {
    * a Lockstep compaction also removes the revision that it names. So this method compacts up to
    * {@code revision - 1}.
    */
-  static void compact(EtcdCall call, ProtoJson message) {
-    long revision = message.number("revision");
+  static void compact(EtcdCall call, CompactionRequest request) {
+    long revision = request.getRevision();
     call.read(
         Need.on(ObjectKind.CLUSTER, Verb.ADMIN),
         view -> {

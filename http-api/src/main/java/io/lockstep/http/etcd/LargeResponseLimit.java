@@ -5,8 +5,8 @@ import io.vertx.core.WorkerExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the memory that large responses of the etcd gateway use on a node. A response keeps its
- * values in memory until the client has read them, even if the keys have newer values by then.
+ * Limits the memory that large responses of etcd's API use on a node. A response keeps its values
+ * in memory until the client has read them, even if the keys have newer values by then.
  * Thread-safe.
  */
 public final class LargeResponseLimit {

@@ -1,7 +1,14 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.resource.ListResponse;
+import static io.lockstep.http.etcd.Conversions.toByteString;
+
+import io.lockstep.http.etcd.proto.LeaseGrantRequest;
+import io.lockstep.http.etcd.proto.LeaseGrantResponse;
+import io.lockstep.http.etcd.proto.LeaseLeasesResponse;
+import io.lockstep.http.etcd.proto.LeaseRevokeRequest;
+import io.lockstep.http.etcd.proto.LeaseStatus;
+import io.lockstep.http.etcd.proto.LeaseTimeToLiveRequest;
+import io.lockstep.http.etcd.proto.LeaseTimeToLiveResponse;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.LeaseId;
@@ -31,13 +38,9 @@ final class LeaseCalls {
 
   private LeaseCalls() {}
 
-  static LeaseId id(ProtoJson message) {
-    return new LeaseId(0, message.number("ID"));
-  }
-
-  static void grant(EtcdCall call, ProtoJson message) {
-    long seconds = Math.max(TTL_MIN, message.number("TTL"));
-    long id = message.number("ID");
+  static void grant(EtcdCall call, LeaseGrantRequest request) {
+    long seconds = Math.max(TTL_MIN, request.getTTL());
+    long id = request.getID();
     if (seconds > TTL_MAX) {
       throw new EtcdException(EtcdError.TTL_TOO_LARGE);
     }
@@ -45,12 +48,12 @@ final class LeaseCalls {
         call,
         id == 0 ? randomId(call) : id,
         seconds,
-        (revision, granted) -> {
-          JsonWriter json = call.begin(revision);
-          ProtoJsonWriter.number(json, "ID", granted.lease().nonce());
-          ProtoJsonWriter.number(json, "TTL", granted.ttlMillis() / SECOND_MILLIS);
-          call.end(json, revision);
-        });
+        (revision, granted) ->
+            call.answer(
+                revision,
+                LeaseGrantResponse.newBuilder()
+                    .setID(granted.lease().nonce())
+                    .setTTL(granted.ttlMillis() / SECOND_MILLIS)));
   }
 
   static long randomId(EtcdCall call) {
@@ -65,58 +68,44 @@ final class LeaseCalls {
         handler);
   }
 
-  static void revoke(EtcdCall call, ProtoJson message) {
+  static void revoke(EtcdCall call, LeaseRevokeRequest request) {
     call.submit(
-        new Command.LeaseRevoke(id(message)),
+        new Command.LeaseRevoke(new LeaseId(0, request.getID())),
         Result.Success.class,
         (revision, result) -> call.answerHeader(revision));
   }
 
-  static void timeToLive(EtcdCall call, ProtoJson message) {
-    LeaseId id = id(message);
-    boolean keys = message.flag("keys");
+  static void timeToLive(EtcdCall call, LeaseTimeToLiveRequest request) {
+    LeaseId id = new LeaseId(0, request.getID());
+    int keysMax = request.getKeys() ? Integer.MAX_VALUE : 0;
     call.read(
         new Need.OnLease(id, Verb.READ),
         view -> {
-          LeaseView lease =
-              view.lease(id, keys ? Integer.MAX_VALUE : 0, call.exchange().access().reader(view));
-          long revision = view.revision();
-          ListResponse response = new ListResponse(call.exchange(), revision);
-          response.then(json -> call.node().header(json.begin(), revision));
-          response.then(json -> write(json, id, lease));
-          if (lease != null && !lease.keys().isEmpty()) {
-            response.list("keys", lease.keys(), JsonWriter::base64);
-          }
-          response.then(JsonWriter::end).send();
+          LeaseView lease = view.lease(id, keysMax, call.access().reader(view));
+          call.answer(view.revision(), timeToLive(lease).setID(id.nonce()));
         });
   }
 
-  private static void write(JsonWriter json, LeaseId id, @Nullable LeaseView lease) {
-    ProtoJsonWriter.number(json, "ID", id.nonce());
+  private static LeaseTimeToLiveResponse.Builder timeToLive(@Nullable LeaseView lease) {
+    LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder();
     if (lease == null) {
-      json.field("TTL", "-1");
-      return;
+      return response.setTTL(-1);
     }
-    ProtoJsonWriter.number(json, "TTL", lease.expiresInMillis() / SECOND_MILLIS);
-    ProtoJsonWriter.number(json, "grantedTTL", lease.ttlMillis() / SECOND_MILLIS);
+    lease.keys().forEach(key -> response.addKeys(toByteString(key)));
+    return response
+        .setTTL(lease.expiresInMillis() / SECOND_MILLIS)
+        .setGrantedTTL(lease.ttlMillis() / SECOND_MILLIS);
   }
 
   static void leases(EtcdCall call) {
     call.read(
         Need.on(ObjectKind.LEASE, Verb.READ),
         view -> {
-          List<LeaseView> leases = named(view);
-          JsonWriter json = call.begin(view.revision());
-          if (!leases.isEmpty()) {
-            json.name("leases").beginArray();
-            for (LeaseView lease : leases) {
-              json.begin();
-              ProtoJsonWriter.number(json, "ID", lease.id().nonce());
-              json.end();
-            }
-            json.endArray();
+          LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder();
+          for (LeaseView lease : named(view)) {
+            response.addLeases(LeaseStatus.newBuilder().setID(lease.id().nonce()));
           }
-          call.end(json, view.revision());
+          call.answer(view.revision(), response);
         });
   }
 

@@ -1,69 +1,100 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
+import com.google.protobuf.Message;
+import io.lockstep.http.etcd.proto.LeaseKeepAliveRequest;
+import io.lockstep.http.etcd.proto.LeaseKeepAliveResponse;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.RenewalResult;
 import io.lockstep.kv.command.Result;
-import java.util.Iterator;
+import java.util.ArrayList;
 import java.util.List;
 
-/** Renews leases one after another, and streams one message for each. */
-final class LeaseKeepAlive {
+/**
+ * Renews leases, and answers each request in order. The requests that arrive during a renewal are
+ * renewed together by the next command. Runs only on the call's event loop.
+ */
+final class LeaseKeepAlive implements RequestStream {
+  /** The call reads no more requests while this many wait. */
+  private static final int WAITING_MAX = 256;
+
   private final EtcdCall call;
-  private final Iterator<ProtoJson> messages;
   private final EtcdStream out;
-  private boolean begun;
+  private final List<LeaseId> waiting = new ArrayList<>();
+  private boolean renewing;
+  private boolean requestsEnded;
 
-  private LeaseKeepAlive(EtcdCall call, List<ProtoJson> messages) {
+  LeaseKeepAlive(EtcdCall call) {
     this.call = call;
-    this.messages = messages.iterator();
-    this.out = new EtcdStream(call, () -> {});
+    this.out = new EtcdStream(call, this::renewWaiting);
   }
 
-  static void serve(EtcdCall call, List<ProtoJson> messages) {
-    new LeaseKeepAlive(call, messages).next();
+  @Override
+  public void accept(Message request) {
+    waiting.add(new LeaseId(0, ((LeaseKeepAliveRequest) request).getID()));
+    if (waiting.size() >= WAITING_MAX) {
+      call.transport().pauseRequests();
+    }
+    renewWaiting();
   }
 
-  private void next() {
-    if (messages.hasNext()) {
-      LeaseId id = LeaseCalls.id(messages.next());
-      call.submit(
-          new Command.Renew(List.of(new Renewal.OfLease(id))),
-          Result.Renewed.class,
-          (revision, renewed) -> renewed(revision, id, renewed.results().getFirst()),
-          this::fail);
-    } else {
-      begin();
-      out.end();
+  @Override
+  public void end() {
+    requestsEnded = true;
+    if (renewing || out.hasBegun()) {
+      renewWaiting();
+      return;
+    }
+    // No renewal checks the client, so check here that it is known.
+    call.restartTimeout();
+    call.read(
+        List.of(),
+        view -> {
+          out.begin(view.revision());
+          out.end();
+        });
+  }
+
+  private void renewWaiting() {
+    if (renewing || out.full()) {
+      return;
+    }
+    if (waiting.isEmpty()) {
+      if (requestsEnded) {
+        out.end();
+      }
+      return;
+    }
+    List<LeaseId> leases = List.copyOf(waiting);
+    waiting.clear();
+    renewing = true;
+    Command renew = new Command.Renew(leases.stream().<Renewal>map(Renewal.OfLease::new).toList());
+    call.restartTimeout();
+    call.submit(
+        renew,
+        Result.Renewed.class,
+        (revision, renewed) -> {
+          answer(revision, leases, renewed.results());
+          call.access().noLongerNeeds(renew);
+          renewing = false;
+          renewWaiting();
+        });
+    if (!call.isOver()) {
+      call.transport().resumeRequests();
     }
   }
 
-  private void renewed(long revision, LeaseId id, RenewalResult result) {
-    begin();
-    JsonWriter json = out.message(revision);
-    ProtoJsonWriter.number(json, "ID", id.nonce());
-    // A message without a TTL tells the client that the lease has ended.
-    if (result instanceof RenewalResult.Alive alive) {
-      ProtoJsonWriter.number(json, "TTL", alive.ttlMillis() / LeaseCalls.SECOND_MILLIS);
-    }
-    out.send(json);
-    next();
-  }
-
-  private void fail(EtcdError error) {
-    if (begun) {
-      out.fail(error);
-    } else {
-      call.refuse(error);
-    }
-  }
-
-  private void begin() {
-    if (!begun) {
-      begun = true;
-      out.begin(call.coordinator().view().revision());
+  private void answer(long revision, List<LeaseId> leases, List<RenewalResult> results) {
+    out.begin(revision);
+    for (int i = 0; i < leases.size(); i++) {
+      // The TTL 0 tells the client that the lease has ended.
+      long millis = results.get(i) instanceof RenewalResult.Alive alive ? alive.ttlMillis() : 0;
+      out.send(
+          revision,
+          LeaseKeepAliveResponse.newBuilder()
+              .setID(leases.get(i).nonce())
+              .setTTL(millis / LeaseCalls.SECOND_MILLIS));
     }
   }
 }

@@ -1,6 +1,11 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
+import static io.lockstep.http.etcd.Conversions.toByteString;
+import static io.lockstep.http.etcd.Conversions.toBytes;
+
+import io.lockstep.http.etcd.proto.LockRequest;
+import io.lockstep.http.etcd.proto.LockResponse;
+import io.lockstep.http.etcd.proto.UnlockRequest;
 import io.lockstep.raft.bytes.Bytes;
 
 /** The calls of etcd's lock service. */
@@ -11,29 +16,23 @@ final class LockCalls {
   private LockCalls() {}
 
   /** Responds when the client holds the lock. */
-  static void lock(EtcdCall call, ProtoJson message) {
+  static void lock(EtcdCall call, LockRequest request) {
     contend(
         call,
-        message,
+        toBytes(request.getName()),
+        request.getLease(),
         Bytes.EMPTY,
-        (winner, enqueuedAt, current) -> {
-          JsonWriter json = call.begin(current);
-          ProtoJsonWriter.bytes(json, "key", winner.key());
-          call.end(json, current);
-        });
+        (winner, enqueuedAt, current) ->
+            call.answer(current, LockResponse.newBuilder().setKey(toByteString(winner.key()))));
   }
 
-  static void unlock(EtcdCall call, ProtoJson message) {
-    KvCalls.delete(call, message.bytes("key"));
+  static void unlock(EtcdCall call, UnlockRequest request) {
+    KvCalls.delete(call, toBytes(request.getKey()));
   }
 
-  /**
-   * Waits for the lock or election that {@code message} names. Uses the lease in {@code message},
-   * or grants a new lease if it has none.
-   */
-  static void contend(EtcdCall call, ProtoJson message, Bytes value, Contender.WinHandler onWin) {
-    Bytes name = message.bytes("name");
-    long lease = message.number("lease");
+  /** Waits for the lock or election {@code name}. Grants a new lease if {@code lease} is 0. */
+  static void contend(
+      EtcdCall call, Bytes name, long lease, Bytes value, Contender.WinHandler onWin) {
     if (lease != 0) {
       new Contender(call, name, lease, onWin).enqueue(value);
     } else {

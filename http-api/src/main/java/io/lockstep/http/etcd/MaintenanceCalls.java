@@ -1,35 +1,30 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.cluster.BackupFormat;
-import io.lockstep.http.cluster.Backups;
-import io.lockstep.http.request.Consistency;
-import io.lockstep.http.request.HeaderNames;
-import io.lockstep.http.request.JsonWriter;
+import com.google.protobuf.Message;
+import io.lockstep.http.etcd.proto.AlarmMember;
+import io.lockstep.http.etcd.proto.AlarmRequest;
+import io.lockstep.http.etcd.proto.AlarmResponse;
+import io.lockstep.http.etcd.proto.AlarmType;
+import io.lockstep.http.etcd.proto.DefragmentResponse;
+import io.lockstep.http.etcd.proto.HashKVRequest;
+import io.lockstep.http.etcd.proto.HashKVResponse;
+import io.lockstep.http.etcd.proto.HashResponse;
+import io.lockstep.http.etcd.proto.MoveLeaderRequest;
+import io.lockstep.http.etcd.proto.StatusResponse;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
-import io.lockstep.raft.bytes.Bytes;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of etcd's maintenance service. */
+/** The calls of etcd's maintenance service, except for {@link EtcdSnapshot}. */
 final class MaintenanceCalls {
-  private static final long HASH_MASK = 0xffff_ffffL;
-
   /** The size of the smallest database that etcd can have. */
   private static final long PAGE_BYTES = 4_096;
-
-  private static final String NONE = "NONE";
-  private static final String NO_SPACE = "NOSPACE";
-  private static final String CORRUPT = "CORRUPT";
-  private static final List<String> ALARMS = List.of(NONE, NO_SPACE, CORRUPT);
-  private static final List<String> ACTIONS = List.of("GET", "ACTIVATE", "DEACTIVATE");
 
   private MaintenanceCalls() {}
 
@@ -38,19 +33,20 @@ final class MaintenanceCalls {
     Coordinator coordinator = call.coordinator();
     RaftStatus status = coordinator.status();
     KvView view = coordinator.view();
-    JsonWriter json = call.begin(view.revision()).field("version", EtcdResource.SERVER_VERSION);
     // Never 0: the response would omit the field then, and monitoring tools divide by its value.
     long bytes = Math.max(PAGE_BYTES, view.usedBytes());
-    ProtoJsonWriter.number(json, "dbSize", bytes);
     NodeId leader = status.leader();
-    ProtoJsonWriter.unsigned(json, "leader", leader == null ? 0 : call.node().memberId(leader));
-    ProtoJsonWriter.number(json, "raftIndex", status.commitIndex());
-    ProtoJsonWriter.number(json, "raftTerm", status.term());
-    ProtoJsonWriter.number(json, "raftAppliedIndex", view.appliedIndex());
-    ProtoJsonWriter.number(json, "dbSizeInUse", bytes);
-    boolean learner = status.membership().learner(coordinator.self()) != null;
-    ProtoJsonWriter.flag(json, "isLearner", learner);
-    call.end(json, view.revision());
+    call.answer(
+        view.revision(),
+        StatusResponse.newBuilder()
+            .setVersion(EtcdService.SERVER_VERSION)
+            .setDbSize(bytes)
+            .setLeader(leader == null ? 0 : call.node().memberId(leader))
+            .setRaftIndex(status.commitIndex())
+            .setRaftTerm(status.term())
+            .setRaftAppliedIndex(view.appliedIndex())
+            .setDbSizeInUse(bytes)
+            .setIsLearner(status.membership().learner(coordinator.self()) != null));
   }
 
   /**
@@ -58,116 +54,83 @@ final class MaintenanceCalls {
    * clients cannot activate an alarm, and deactivating one has no effect. As in etcd, the response
    * has no header.
    */
-  static void alarm(EtcdCall call, ProtoJson message) {
-    String wanted = ALARMS.get(message.enumIndex("alarm", ALARMS));
-    String action = ACTIONS.get(message.enumIndex("action", ACTIONS));
-    if (action.equals("ACTIVATE")) {
-      throw new EtcdException(
-          new EtcdError(EtcdError.UNIMPLEMENTED, "etcdserver: clients cannot activate alarms"));
+  static void alarm(EtcdCall call, AlarmRequest request) {
+    AlarmType wanted = request.getAlarm();
+    if (wanted == AlarmType.UNRECOGNIZED) {
+      throw EtcdException.unknownValue("alarm");
     }
     Coordinator coordinator = call.coordinator();
-    SortedSet<String> alarms = new TreeSet<>();
-    if (!coordinator.hasRoom()) {
-      alarms.add(NO_SPACE);
-    }
-    if (!coordinator.mayServe()) {
-      alarms.add(CORRUPT);
-    }
-    alarms.removeIf(alarm -> !wanted.equals(NONE) && !wanted.equals(alarm));
-    JsonWriter json = call.exchange().json().begin();
-    if (action.equals("GET") && !alarms.isEmpty()) {
-      json.name("alarms").beginArray();
-      for (String alarm : alarms) {
-        json.begin();
-        ProtoJsonWriter.unsigned(json, "memberID", call.node().memberId(coordinator.self()));
-        json.field("alarm", alarm).end();
+    List<AlarmType> alarms =
+        switch (request.getAction()) {
+          case GET -> alarms(coordinator);
+          case DEACTIVATE -> List.of();
+          case ACTIVATE ->
+              throw new EtcdException(
+                  new EtcdError(
+                      EtcdError.UNIMPLEMENTED, "etcdserver: clients cannot activate alarms"));
+          case UNRECOGNIZED -> throw EtcdException.unknownValue("action");
+        };
+    AlarmResponse.Builder response = AlarmResponse.newBuilder();
+    for (AlarmType alarm : alarms) {
+      if (wanted == AlarmType.NONE || wanted == alarm) {
+        long member = call.node().memberId(coordinator.self());
+        response.addAlarms(AlarmMember.newBuilder().setMemberID(member).setAlarm(alarm));
       }
-      json.endArray();
     }
-    call.end(json, coordinator.view().revision());
+    call.respond(coordinator.view().revision(), response.build());
+  }
+
+  private static List<AlarmType> alarms(Coordinator coordinator) {
+    List<AlarmType> alarms = new ArrayList<>();
+    if (!coordinator.mayServe()) {
+      alarms.add(AlarmType.CORRUPT);
+    }
+    if (!coordinator.hasRoom()) {
+      alarms.add(AlarmType.NOSPACE);
+    }
+    return alarms;
   }
 
   /** Does nothing: the node frees compacted data by itself. */
   static void defragment(EtcdCall call) {
-    call.end(call.exchange().json().begin(), call.coordinator().view().revision());
-  }
-
-  /**
-   * Streams a backup in etcd's format, with one JSON object in each chunk. The concatenated blobs
-   * form a Lockstep backup for {@code lockstep restore}, not a bbolt file.
-   */
-  static void snapshot(EtcdCall call, Backups backups) {
-    backups.serve(
-        call.exchange(),
-        call.reads(),
-        new Consistency.Linearizable(),
-        revision -> new SnapshotFormat(call, revision));
-  }
-
-  private record SnapshotFormat(EtcdCall call, long revision) implements BackupFormat {
-    @Override
-    public CharSequence contentType() {
-      return HeaderNames.JSON;
-    }
-
-    @Override
-    public boolean needsRemainingBytes() {
-      return true;
-    }
-
-    @Override
-    public byte[] piece(byte[] bytes, long remaining) {
-      JsonWriter json = call.exchange().json().begin().name("result").begin();
-      call.node().header(json, revision);
-      ProtoJsonWriter.number(json, "remaining_bytes", remaining);
-      ProtoJsonWriter.bytes(json, "blob", Bytes.wrap(bytes));
-      json.end().end().plain("\n");
-      return Arrays.copyOf(json.array(), json.size());
-    }
+    call.respond(call.coordinator().view().revision(), DefragmentResponse.getDefaultInstance());
   }
 
   /** Responds with the hash of all current keys. It is equal on all nodes at the same revision. */
   static void hash(EtcdCall call) {
     KvView view = call.coordinator().view();
-    hash(call, view, view.events().keys(), json -> {});
+    hash(call, view, view.events().keys(), HashResponse.newBuilder()::setHash);
   }
 
   /** Responds with the hash of all keys at the requested revision. */
-  static void hashKv(EtcdCall call, ProtoJson message) {
+  static void hashKv(EtcdCall call, HashKVRequest request) {
     KvView view = call.coordinator().view();
     hash(
         call,
         view,
-        KvCalls.keysAt(view, message.number("revision")),
-        json -> ProtoJsonWriter.number(json, "compact_revision", view.compactedRevision() + 1));
+        KvCalls.keysAt(view, request.getRevision()),
+        HashKVResponse.newBuilder().setCompactRevision(view.compactedRevision() + 1)::setHash);
   }
 
   /**
-   * Responds with the hash of {@code keys} and with the fields that {@code more} writes. A worker
-   * thread computes the hash, because hashing a state for the first time reads all its keys.
+   * Responds with the hash of {@code keys}. A worker thread computes the hash, because hashing a
+   * state for the first time reads all its keys.
    */
-  private static void hash(EtcdCall call, KvView view, KeySpace keys, Consumer<JsonWriter> more) {
+  private static void hash(
+      EtcdCall call, KvView view, KeySpace keys, IntFunction<Message.Builder> response) {
     call.offLoop(
-        keys::digest,
-        digest -> {
-          JsonWriter json = call.begin(view.revision());
-          json.field("hash", digest & HASH_MASK);
-          more.accept(json);
-          call.end(json, view.revision());
-        });
+        keys::digest, digest -> call.answer(view.revision(), response.apply(digest.intValue())));
   }
 
-  static void transfer(EtcdCall call, ProtoJson message) {
+  static void transfer(EtcdCall call, MoveLeaderRequest request) {
     Coordinator coordinator = call.coordinator();
-    NodeId to = call.node().member(message.number("targetID"));
+    NodeId to = call.node().member(request.getTargetID());
     if (to == null || !coordinator.status().membership().isVoter(to)) {
       throw new EtcdException(
           new EtcdError(EtcdError.FAILED_PRECONDITION, "etcdserver: bad leader transferee"));
     }
     coordinator.transferLeadership(
-        to,
-        call.exchange().deadlineNanos(0),
-        leader -> call.onLoop(() -> transferred(call, leader)));
+        to, call.deadlineNanos(), leader -> call.onLoop(() -> transferred(call, leader)));
   }
 
   private static void transferred(EtcdCall call, @Nullable NodeId leader) {

@@ -1,5 +1,11 @@
 package io.lockstep.http.etcd;
 
+import static io.lockstep.http.etcd.Conversions.toBytes;
+
+import io.lockstep.http.etcd.proto.DeleteRangeRequest;
+import io.lockstep.http.etcd.proto.PutRequest;
+import io.lockstep.http.etcd.proto.RequestOp;
+import io.lockstep.http.etcd.proto.TxnRequest;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseId;
@@ -15,18 +21,16 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the operations of etcd's KV service. Applies the same checks that etcd makes before it
+ * Reads the operations of etcd's KV service. Applies the same checks that etcd makes before it
  * looks at the store.
  */
 final class OpReader {
   private static final int OPS_MAX = 128;
-  private static final List<String> RESULTS = List.of("EQUAL", "GREATER", "LESS", "NOT_EQUAL");
-  private static final List<String> TARGETS = List.of("VERSION", "CREATE", "MOD", "VALUE", "LEASE");
 
   private OpReader() {}
 
-  static EtcdOp.Put put(ProtoJson message) {
-    Bytes key = message.bytes("key");
+  static EtcdOp.Put put(PutRequest request) {
+    Bytes key = toBytes(request.getKey());
     if (key.isEmpty()) {
       throw new EtcdException(EtcdError.KEY_NOT_PROVIDED);
     }
@@ -36,11 +40,11 @@ final class OpReader {
     EtcdOp.Put put =
         new EtcdOp.Put(
             key,
-            message.bytes("value"),
-            message.number("lease"),
-            message.flag("prev_kv"),
-            message.flag("ignore_value"),
-            message.flag("ignore_lease"));
+            toBytes(request.getValue()),
+            request.getLease(),
+            request.getPrevKv(),
+            request.getIgnoreValue(),
+            request.getIgnoreLease());
     if (put.keepValue() && !put.value().isEmpty()) {
       throw new EtcdException(EtcdError.VALUE_PROVIDED);
     }
@@ -50,12 +54,13 @@ final class OpReader {
     return put;
   }
 
-  static EtcdOp.DeleteRange delete(ProtoJson message) {
-    return new EtcdOp.DeleteRange(EtcdRange.range(message), message.flag("prev_kv"));
+  static EtcdOp.DeleteRange delete(DeleteRangeRequest request) {
+    return new EtcdOp.DeleteRange(
+        EtcdRange.range(request.getKey(), request.getRangeEnd()), request.getPrevKv());
   }
 
-  static EtcdOp.Txn txn(ProtoJson message) {
-    EtcdOp.Txn txn = txn(message, OPS_MAX, 1);
+  static EtcdOp.Txn txn(TxnRequest request) {
+    EtcdOp.Txn txn = txn(request, OPS_MAX, 1);
     if (BranchKeys.overlap(txn.success()) || BranchKeys.overlap(txn.failure())) {
       throw new EtcdException(EtcdError.DUPLICATE_KEY);
     }
@@ -83,75 +88,69 @@ final class OpReader {
    * items. The limit for a nested transaction is {@code opsMax} minus the length of the longest
    * list.
    */
-  private static EtcdOp.Txn txn(ProtoJson message, int opsMax, int depth) {
-    List<ProtoJson> compares = message.messages("compare");
-    List<ProtoJson> success = message.messages("success");
-    List<ProtoJson> failure = message.messages("failure");
-    int longest = Math.max(compares.size(), Math.max(success.size(), failure.size()));
+  private static EtcdOp.Txn txn(TxnRequest request, int opsMax, int depth) {
+    int longest =
+        Math.max(
+            request.getCompareCount(),
+            Math.max(request.getSuccessCount(), request.getFailureCount()));
     if (longest > opsMax || depth > Transaction.DEPTH_MAX) {
       throw new EtcdException(EtcdError.TOO_MANY_OPS);
     }
-    List<Compare> conditions = new ArrayList<>(compares.size());
-    for (ProtoJson compare : compares) {
+    List<Compare> conditions = new ArrayList<>(request.getCompareCount());
+    for (var compare : request.getCompareList()) {
       Compare condition = compare(compare);
       if (condition != null) {
         conditions.add(condition);
       }
     }
     return new EtcdOp.Txn(
-        conditions, ops(success, opsMax - longest, depth), ops(failure, opsMax - longest, depth));
+        conditions,
+        ops(request.getSuccessList(), opsMax - longest, depth),
+        ops(request.getFailureList(), opsMax - longest, depth));
   }
 
-  private static List<EtcdOp> ops(List<ProtoJson> messages, int opsMax, int depth) {
-    List<EtcdOp> ops = new ArrayList<>(messages.size());
-    for (ProtoJson message : messages) {
-      ops.add(op(message, opsMax, depth));
+  private static List<EtcdOp> ops(List<RequestOp> requests, int opsMax, int depth) {
+    List<EtcdOp> ops = new ArrayList<>(requests.size());
+    for (RequestOp request : requests) {
+      ops.add(op(request, opsMax, depth));
     }
     return ops;
   }
 
-  private static EtcdOp op(ProtoJson message, int opsMax, int depth) {
-    ProtoJson range = message.message("request_range");
-    ProtoJson put = message.message("request_put");
-    ProtoJson delete = message.message("request_delete_range");
-    ProtoJson txn = message.message("request_txn");
-    if (range != null) {
-      return new EtcdOp.Range(EtcdRange.query(range));
-    }
-    if (put != null) {
-      return put(put);
-    }
-    if (delete != null) {
-      return delete(delete);
-    }
-    if (txn != null) {
-      return txn(txn, opsMax, depth + 1);
-    }
-    throw new EtcdException(EtcdError.KEY_NOT_FOUND);
+  private static EtcdOp op(RequestOp request, int opsMax, int depth) {
+    return switch (request.getRequestCase()) {
+      case REQUEST_RANGE -> new EtcdOp.Range(EtcdRange.query(request.getRequestRange()));
+      case REQUEST_PUT -> put(request.getRequestPut());
+      case REQUEST_DELETE_RANGE -> delete(request.getRequestDeleteRange());
+      case REQUEST_TXN -> txn(request.getRequestTxn(), opsMax, depth + 1);
+      case REQUEST_NOT_SET -> throw new EtcdException(EtcdError.KEY_NOT_FOUND);
+    };
   }
 
-  /** Parses a comparison. Returns null if it is always true. */
-  private static @Nullable Compare compare(ProtoJson message) {
-    KeyRange range = EtcdRange.range(message);
+  /** Reads a comparison. Returns null if it is always true. */
+  private static @Nullable Compare compare(io.lockstep.http.etcd.proto.Compare compare) {
+    KeyRange range = EtcdRange.range(compare.getKey(), compare.getRangeEnd());
     Operator operator =
-        switch (RESULTS.get(message.enumIndex("result", RESULTS))) {
-          case "GREATER" -> Operator.GREATER;
-          case "LESS" -> Operator.LESS;
-          case "NOT_EQUAL" -> Operator.NOT_EQUAL;
-          default -> Operator.EQUAL;
+        switch (compare.getResult()) {
+          case EQUAL -> Operator.EQUAL;
+          case GREATER -> Operator.GREATER;
+          case LESS -> Operator.LESS;
+          case NOT_EQUAL -> Operator.NOT_EQUAL;
+          case UNRECOGNIZED -> throw EtcdException.unknownValue("result");
         };
-    return switch (TARGETS.get(message.enumIndex("target", TARGETS))) {
-      case "VERSION" -> number(range, operator, message.number("version"), Operand.Version::new);
-      case "CREATE" ->
-          number(range, operator, message.number("create_revision"), Operand.CreateRevision::new);
-      case "MOD" ->
-          number(range, operator, message.number("mod_revision"), Operand.ModRevision::new);
-      case "LEASE" -> {
-        long lease = message.number("lease");
+    return switch (compare.getTarget()) {
+      case VERSION -> number(range, operator, compare.getVersion(), Operand.Version::new);
+      case CREATE ->
+          number(range, operator, compare.getCreateRevision(), Operand.CreateRevision::new);
+      case MOD -> number(range, operator, compare.getModRevision(), Operand.ModRevision::new);
+      case LEASE -> {
+        long lease = compare.getLease();
         yield new Compare.Keys(
             range, new Operand.OfLease(lease == 0 ? null : new LeaseId(0, lease)), operator);
       }
-      default -> new Compare.Keys(range, new Operand.Value(message.bytes("value")), operator);
+      case VALUE ->
+          new Compare.Keys(range, new Operand.Value(toBytes(compare.getValue())), operator);
+      case UNRECOGNIZED -> throw EtcdException.unknownValue("target");
     };
   }
 

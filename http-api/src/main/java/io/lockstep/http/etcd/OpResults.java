@@ -1,8 +1,13 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
+import static io.lockstep.http.etcd.Conversions.toKeyValue;
+
+import io.lockstep.http.etcd.proto.DeleteRangeResponse;
+import io.lockstep.http.etcd.proto.PutResponse;
+import io.lockstep.http.etcd.proto.ResponseHeader;
+import io.lockstep.http.etcd.proto.ResponseOp;
+import io.lockstep.http.etcd.proto.TxnResponse;
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.KeyPut;
 import io.lockstep.kv.command.Result.KeysDeleted;
 import io.lockstep.kv.command.Result.RecordsFound;
@@ -12,19 +17,19 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Writes the results of operations. Each result in a transaction has its own revision. Results
+ * Converts the results of operations. Each result in a transaction has its own revision. Results
  * before the first change to a key get the revision that preceded the transaction. All later
  * results, including that of the change, get the transaction's revision.
  */
 final class OpResults {
-  private final JsonWriter json;
   private final long before;
   private final long after;
   private boolean changed;
 
-  /** Creates a writer for the results of a command that was applied at revision {@code after}. */
-  OpResults(JsonWriter json, long after, List<Success> results) {
-    this.json = json;
+  /**
+   * Creates a converter for the results of a command that was applied at revision {@code after}.
+   */
+  OpResults(long after, List<Success> results) {
     this.after = after;
     this.before = changes(results) ? after - 1 : after;
   }
@@ -42,81 +47,68 @@ final class OpResults {
     return false;
   }
 
-  /** Writes the result of a single operation as fields of the open object. */
-  static void writeSingle(JsonWriter json, EtcdOp op, List<Success> results) {
-    new OpResults(json, 0, results).fields(op, results.iterator());
-  }
-
-  /** Writes the result of a transaction as fields of the open object. */
-  void write(EtcdOp.Txn txn, TxnDone done) {
-    ProtoJsonWriter.flag(json, "succeeded", done.then());
-    List<EtcdOp> ops = done.then() ? txn.success() : txn.failure();
-    if (ops.isEmpty()) {
-      return;
-    }
-    json.name("responses").beginArray();
+  /** The response of a transaction, without its header. */
+  TxnResponse.Builder txn(EtcdOp.Txn txn, TxnDone done) {
+    TxnResponse.Builder response = TxnResponse.newBuilder().setSucceeded(done.then());
     Iterator<Success> results = done.results().iterator();
-    for (EtcdOp op : ops) {
-      json.begin().name(nameOf(op)).begin();
-      write(op, results);
-      json.end().end();
+    for (EtcdOp op : done.then() ? txn.success() : txn.failure()) {
+      response.addResponses(response(op, results));
     }
-    json.endArray();
+    return response;
   }
 
-  private void write(EtcdOp op, Iterator<Success> results) {
-    if (op instanceof EtcdOp.Txn txn) {
-      json.name("header").begin().end();
-      write(txn, Mutations.expect(TxnDone.class, results.next()));
-      return;
-    }
-    List<Success> own =
-        op instanceof EtcdOp.Put put && put.returnPrevious()
-                || op instanceof EtcdOp.DeleteRange delete && delete.returnPrevious()
-            ? List.of(results.next(), results.next())
-            : List.of(results.next());
-    changed |= changes(own);
-    json.name("header").begin();
-    ProtoJsonWriter.number(json, "revision", changed ? after : before);
-    json.end();
-    fields(op, own.iterator());
-  }
-
-  private void fields(EtcdOp op, Iterator<Success> results) {
-    switch (op) {
-      case EtcdOp.Range range -> EtcdRange.write(json, found(results));
-      case EtcdOp.Put put -> {
-        if (put.returnPrevious()) {
-          RecordsFound found = found(results);
-          if (!found.records().isEmpty()) {
-            json.name("prev_kv");
-            ProtoJsonWriter.key(json, found.records().getFirst());
-          }
-        }
-      }
-      case EtcdOp.DeleteRange delete -> {
-        RecordsFound previous = delete.returnPrevious() ? found(results) : null;
-        KeysDeleted deleted = Mutations.expect(KeysDeleted.class, results.next());
-        ProtoJsonWriter.number(json, "deleted", deleted.deleted());
-        if (previous != null) {
-          EtcdRange.keys(json, "prev_kvs", previous.records());
-        }
-      }
-      case EtcdOp.Txn txn ->
-          throw new IllegalStateException("a transaction is not a single operation");
-    }
-  }
-
-  private static RecordsFound found(Iterator<Success> results) {
-    return Mutations.expect(Result.RecordsFound.class, results.next());
-  }
-
-  private static String nameOf(EtcdOp op) {
+  private ResponseOp.Builder response(EtcdOp op, Iterator<Success> results) {
+    ResponseOp.Builder response = ResponseOp.newBuilder();
     return switch (op) {
-      case EtcdOp.Range range -> "response_range";
-      case EtcdOp.Put put -> "response_put";
-      case EtcdOp.DeleteRange delete -> "response_delete_range";
-      case EtcdOp.Txn txn -> "response_txn";
+      case EtcdOp.Txn txn -> {
+        TxnDone done = Mutations.expect(TxnDone.class, results.next());
+        yield response.setResponseTxn(
+            txn(txn, done).setHeader(ResponseHeader.getDefaultInstance()));
+      }
+      case EtcdOp.Range _ ->
+          response.setResponseRange(
+              EtcdRange.response(found(take(results, false))).setHeader(header()));
+      case EtcdOp.Put put ->
+          response.setResponsePut(
+              put(put, take(results, put.returnPrevious())).setHeader(header()));
+      case EtcdOp.DeleteRange delete ->
+          response.setResponseDeleteRange(
+              delete(delete, take(results, delete.returnPrevious())).setHeader(header()));
     };
+  }
+
+  /** Takes the results of one operation. An operation that returns old values has two. */
+  private List<Success> take(Iterator<Success> results, boolean returnPrevious) {
+    List<Success> own =
+        returnPrevious ? List.of(results.next(), results.next()) : List.of(results.next());
+    changed |= changes(own);
+    return own;
+  }
+
+  /** The header for the operation whose results were taken last. */
+  private ResponseHeader.Builder header() {
+    return ResponseHeader.newBuilder().setRevision(changed ? after : before);
+  }
+
+  /** The response of a put, without its header. */
+  static PutResponse.Builder put(EtcdOp.Put put, List<Success> results) {
+    PutResponse.Builder response = PutResponse.newBuilder();
+    if (put.returnPrevious()) {
+      found(results).records().forEach(record -> response.setPrevKv(toKeyValue(record)));
+    }
+    return response;
+  }
+
+  /** The response of a deletion, without its header. */
+  static DeleteRangeResponse.Builder delete(EtcdOp.DeleteRange delete, List<Success> results) {
+    DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
+    if (delete.returnPrevious()) {
+      found(results).records().forEach(record -> response.addPrevKvs(toKeyValue(record)));
+    }
+    return response.setDeleted(Mutations.expect(KeysDeleted.class, results.getLast()).deleted());
+  }
+
+  private static RecordsFound found(List<Success> results) {
+    return Mutations.expect(RecordsFound.class, results.getFirst());
   }
 }

@@ -70,7 +70,7 @@ final class PredecessorWatch implements WatchCallback {
   private void finish(Runnable response) {
     if (!done) {
       cancel();
-      call.exchange().run(response);
+      call.runIfStillAllowed(response);
     }
   }
 
@@ -145,6 +145,6 @@ final class PredecessorWatch implements WatchCallback {
   @Override
   public void abort() {
     cancel();
-    call.exchange().cut();
+    call.cut();
   }
 }

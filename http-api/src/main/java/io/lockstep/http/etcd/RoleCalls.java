@@ -1,12 +1,21 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
+import static io.lockstep.http.etcd.Conversions.toByteString;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.http.etcd.proto.AuthRoleAddRequest;
+import io.lockstep.http.etcd.proto.AuthRoleDeleteRequest;
+import io.lockstep.http.etcd.proto.AuthRoleGetRequest;
+import io.lockstep.http.etcd.proto.AuthRoleGetResponse;
+import io.lockstep.http.etcd.proto.AuthRoleGrantPermissionRequest;
+import io.lockstep.http.etcd.proto.AuthRoleListResponse;
+import io.lockstep.http.etcd.proto.AuthRoleRevokePermissionRequest;
+import io.lockstep.http.etcd.proto.Permission;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.AccessTable;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;
-import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Role;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -19,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * has no other kind.
  */
 final class RoleCalls {
-  private static final List<String> TYPES = List.of("READ", "WRITE", "READWRITE");
-  private static final Bytes ALL_FROM_KEY = Bytes.wrap(new byte[1]);
+  private static final ByteString ALL_FROM_KEY = ByteString.copyFrom(new byte[1]);
   private static final EtcdError NO_ROLE = AuthCalls.precondition("role name not found");
   private static final EtcdError ROLE_EXISTS = AuthCalls.precondition("role name already exists");
   private static final EtcdError NOT_GRANTED =
@@ -34,19 +42,13 @@ final class RoleCalls {
 
   private RoleCalls() {}
 
-  static void serve(EtcdCall call, String name, ProtoJson message) {
-    switch (name) {
-      case "role/list" -> AuthCalls.list(call, "roles", view -> names(call, view));
-      case "role/get" -> get(call, message.text("role"));
-      case "role/add" -> {
-        String role = AuthCalls.newName(message, "role");
-        AuthCalls.change(call, table -> add(table, role));
-      }
-      case "role/delete" -> AuthCalls.change(call, table -> remove(table, message.text("role")));
-      case "role/grant" -> AuthCalls.change(call, table -> grant(table, message));
-      case "role/revoke" -> AuthCalls.change(call, table -> revoke(table, message));
-      default -> throw new EtcdException(EtcdResource.NOT_SERVED);
-    }
+  static void list(EtcdCall call) {
+    AuthCalls.read(
+        call,
+        client -> false,
+        view ->
+            call.answer(
+                view.revision(), AuthRoleListResponse.newBuilder().addAllRoles(names(call, view))));
   }
 
   private static List<String> names(EtcdCall call, KvView view) {
@@ -63,7 +65,12 @@ final class RoleCalls {
 
   /** The role root always exists, but other clients see an empty etcd until there are users. */
   private static boolean showsRoot(EtcdCall call, KvView view) {
-    return view.access().version() > 0 || call.exchange().access().allows(view, AuthCalls.TO_READ);
+    return view.access().version() > 0 || call.access().allows(view, AuthCalls.TO_READ);
+  }
+
+  static void add(EtcdCall call, AuthRoleAddRequest request) {
+    String role = AuthCalls.newName(request.getName(), "role");
+    AuthCalls.change(call, table -> add(table, role));
   }
 
   /** Scripts that set up etcd create the role root, so that succeeds and changes nothing. */
@@ -74,8 +81,9 @@ final class RoleCalls {
     return name.equals(Role.ROOT) ? null : new AccessChange.PutRole(new Role(name, List.of()));
   }
 
-  private static AccessChange remove(AccessTable table, String name) {
-    return new AccessChange.RemoveRole(roleToReduce(table, name).name());
+  static void delete(EtcdCall call, AuthRoleDeleteRequest request) {
+    AuthCalls.change(
+        call, table -> new AccessChange.RemoveRole(roleToReduce(table, request.getRole()).name()));
   }
 
   /** Returns a role from which a call takes permissions. The role root cannot lose any. */
@@ -100,71 +108,90 @@ final class RoleCalls {
     }
   }
 
-  private static void get(EtcdCall call, String name) {
+  static void get(EtcdCall call, AuthRoleGetRequest request) {
+    String name = request.getRole();
     AuthCalls.read(
         call,
         client -> client.roles().contains(name),
         view -> {
           boolean isRoot = name.equals(Role.ROOT) && showsRoot(call, view);
-          List<Permission> permissions =
+          List<io.lockstep.kv.command.Permission> permissions =
               isRoot
-                  ? List.of(new Permission(ObjectKind.KEY, Permission.ALL_NAMES, true, true, true))
+                  ? List.of(
+                      new io.lockstep.kv.command.Permission(
+                          ObjectKind.KEY,
+                          io.lockstep.kv.command.Permission.ALL_NAMES,
+                          true,
+                          true,
+                          true))
                   : role(view.access(), name).permissions();
-          JsonWriter json = call.begin(view.revision());
-          boolean any = permissions.stream().anyMatch(one -> one.on() == ObjectKind.KEY);
-          if (any) {
-            json.name("perm").beginArray();
-            permissions.stream()
-                .filter(permission -> permission.on() == ObjectKind.KEY)
-                .forEach(permission -> write(json, permission));
-            json.endArray();
-          }
-          call.end(json, view.revision());
+          AuthRoleGetResponse.Builder response = AuthRoleGetResponse.newBuilder();
+          permissions.stream()
+              .filter(permission -> permission.on() == ObjectKind.KEY)
+              .forEach(permission -> addTo(response, permission));
+          call.answer(view.revision(), response);
         });
   }
 
-  private static void write(JsonWriter json, Permission permission) {
-    Bytes end = permission.names().end();
-    json.begin();
+  private static void addTo(
+      AuthRoleGetResponse.Builder response, io.lockstep.kv.command.Permission permission) {
+    KeyRange names = permission.names();
+    Bytes end = names.end();
+    var added = response.addPermBuilder().setKey(toByteString(names.from()));
     if (permission.write()) {
-      json.field("permType", permission.read() ? "READWRITE" : "WRITE");
+      added.setPermType(permission.read() ? Permission.Type.READWRITE : Permission.Type.WRITE);
     }
-    ProtoJsonWriter.bytes(json, "key", permission.names().from());
     if (end == null) {
-      ProtoJsonWriter.bytes(json, "range_end", ALL_FROM_KEY);
-    } else if (!permission.names().equals(KeyRange.of(permission.names().from()))) {
-      ProtoJsonWriter.bytes(json, "range_end", end);
+      added.setRangeEnd(ALL_FROM_KEY);
+    } else if (!names.equals(KeyRange.of(names.from()))) {
+      added.setRangeEnd(toByteString(end));
     }
-    json.end();
+  }
+
+  static void grant(EtcdCall call, AuthRoleGrantPermissionRequest request) {
+    AuthCalls.change(call, table -> grant(table, request));
   }
 
   /** Returns null for the role root, which has every permission already. */
-  private static @Nullable AccessChange grant(AccessTable table, ProtoJson message) {
-    String name = message.text("name");
+  private static @Nullable AccessChange grant(
+      AccessTable table, AuthRoleGrantPermissionRequest request) {
+    String name = request.getName();
     requireRole(table, name);
-    ProtoJson wanted = message.message("perm");
-    if (wanted == null) {
+    if (!request.hasPerm()) {
       throw new EtcdException(PERMISSION_MISSING);
     }
-    KeyRange names = EtcdRange.range(wanted);
-    String type = TYPES.get(wanted.enumIndex("permType", TYPES));
+    KeyRange names = EtcdRange.range(request.getPerm().getKey(), request.getPerm().getRangeEnd());
+    Permission.Type type = request.getPerm().getPermType();
+    if (type == Permission.Type.UNRECOGNIZED) {
+      throw EtcdException.unknownValue("permType");
+    }
     if (name.equals(Role.ROOT)) {
       return null;
     }
-    List<Permission> permissions = new ArrayList<>(role(table, name).permissions());
+    List<io.lockstep.kv.command.Permission> permissions =
+        new ArrayList<>(role(table, name).permissions());
     permissions.removeIf(one -> one.on() == ObjectKind.KEY && one.names().equals(names));
     permissions.add(
-        new Permission(ObjectKind.KEY, names, !type.equals("WRITE"), !type.equals("READ"), false));
+        new io.lockstep.kv.command.Permission(
+            ObjectKind.KEY,
+            names,
+            type != Permission.Type.WRITE,
+            type != Permission.Type.READ,
+            false));
     if (permissions.size() > Role.PERMISSIONS_MAX) {
       throw new EtcdException(TOO_MANY_PERMISSIONS);
     }
     return new AccessChange.PutRole(new Role(name, permissions));
   }
 
-  private static AccessChange revoke(AccessTable table, ProtoJson message) {
-    Role role = roleToReduce(table, message.text("role"));
-    KeyRange names = EtcdRange.range(message);
-    List<Permission> permissions = new ArrayList<>(role.permissions());
+  static void revoke(EtcdCall call, AuthRoleRevokePermissionRequest request) {
+    AuthCalls.change(call, table -> revoke(table, request));
+  }
+
+  private static AccessChange revoke(AccessTable table, AuthRoleRevokePermissionRequest request) {
+    Role role = roleToReduce(table, request.getRole());
+    KeyRange names = EtcdRange.range(request.getKey(), request.getRangeEnd());
+    List<io.lockstep.kv.command.Permission> permissions = new ArrayList<>(role.permissions());
     if (!permissions.removeIf(one -> one.on() == ObjectKind.KEY && one.names().equals(names))) {
       throw new EtcdException(NOT_GRANTED);
     }

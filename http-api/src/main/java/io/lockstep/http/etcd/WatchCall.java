@@ -1,172 +1,188 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.service.RequestRefusal;
+import com.google.protobuf.Message;
+import io.lockstep.http.etcd.proto.WatchRequest;
+import io.lockstep.http.etcd.proto.WatchResponse;
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.command.KeyRange;
-import io.lockstep.kv.command.Need;
-import io.lockstep.kv.command.ObjectKind;
-import io.lockstep.kv.command.Verb;
-import io.lockstep.kv.watch.Selection;
-import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A stream with the events of one or more watches, each with an id. Ends when its client
- * disconnects. Runs only on the request's event loop.
+ * A stream with the events of any number of watches, each with an id. It handles the client's
+ * requests in order, in batches: one linearizable read precedes all requests of a batch. Runs only
+ * on the call's event loop.
  */
-final class WatchCall {
-  /** The smallest key. As in etcd, a watch without a key starts there. */
-  private static final Bytes SMALLEST_KEY = Bytes.wrap(new byte[1]);
-
-  private static final List<String> FILTERS = List.of("NOPUT", "NODELETE");
-
+final class WatchCall implements RequestStream {
   /** The watch id of a message that belongs to no watch. */
-  private static final long NO_WATCH = -1;
+  static final long NO_WATCH = -1;
+
+  /** The call reads no more requests while this many wait. */
+  private static final int WAITING_MAX = 64;
 
   private static final String FORBIDDEN =
       "rpc error: code = PermissionDenied desc = " + EtcdError.FORBIDDEN.message();
+  private static final String NO_MEMORY =
+      "rpc error: code = ResourceExhausted desc = " + EtcdError.TOO_MANY_REQUESTS.message();
+
+  private sealed interface Request {
+    record Create(WatchSpec spec) implements Request {}
+
+    record Cancel(long id) implements Request {}
+
+    record Progress() implements Request {}
+
+    /** The client has sent its last request. */
+    record End() implements Request {}
+  }
 
   private final EtcdCall call;
-
   private final EtcdStream out;
   private final TreeMap<Long, EtcdWatch> watches = new TreeMap<>();
+  private final Set<EtcdWatch> paused = new LinkedHashSet<>();
+  private final WatchProgress progress;
+  private final List<Request> waiting = new ArrayList<>();
+  private boolean handling;
+  private boolean anyForbidden;
   private long nextId;
-  private int progressRequests;
-  private boolean done;
 
-  private WatchCall(EtcdCall call) {
+  /** The memory of the open watches. */
+  private long weightBytes;
+
+  WatchCall(EtcdCall call) {
     this.call = call;
     this.out = new EtcdStream(call, this::drained);
+    this.progress = new WatchProgress(call, out, watches.values());
   }
 
-  /** Serves the requests in the body. A client cannot send more of them later. */
-  static void serve(EtcdCall call, List<ProtoJson> messages) {
-    List<WatchRequest> requests = messages.stream().map(WatchCall::parse).toList();
-    call.exchange().serverContext().requestMemory().moveToWatches(call.exchange());
-    call.read(List.of(), view -> new WatchCall(call).start(requests, view));
-  }
-
-  private sealed interface WatchRequest {
-    record Create(
-        KeyRange range, long start, long id, boolean returnPrevious, List<Integer> filters)
-        implements WatchRequest {}
-
-    record Cancel(long id) implements WatchRequest {}
-
-    record Progress() implements WatchRequest {}
-
-    record Nothing() implements WatchRequest {}
-  }
-
-  private static WatchRequest parse(ProtoJson message) {
-    ProtoJson create = message.message("create_request");
-    ProtoJson cancel = message.message("cancel_request");
-    if (create != null) {
-      Bytes key = create.bytes("key");
-      return new WatchRequest.Create(
-          EtcdRange.range(key.isEmpty() ? SMALLEST_KEY : key, create.bytes("range_end")),
-          create.number("start_revision"),
-          create.number("watch_id"),
-          create.flag("prev_kv"),
-          create.enumIndexes("filters", FILTERS));
+  @Override
+  public void accept(Message message) {
+    WatchRequest request = (WatchRequest) message;
+    switch (request.getRequestUnionCase()) {
+      case CREATE_REQUEST -> add(new Request.Create(WatchSpec.of(request.getCreateRequest())));
+      case CANCEL_REQUEST -> add(new Request.Cancel(request.getCancelRequest().getWatchId()));
+      case PROGRESS_REQUEST -> add(new Request.Progress());
+      case REQUESTUNION_NOT_SET -> {}
     }
-    if (cancel != null) {
-      return new WatchRequest.Cancel(cancel.number("watch_id"));
-    }
-    return message.has("progress_request")
-        ? new WatchRequest.Progress()
-        : new WatchRequest.Nothing();
   }
 
-  private void start(List<WatchRequest> requests, KvView view) {
-    Set<WatchRequest> forbidden = forbidden(requests, view);
-    call.exchange().onDisconnect(this::cancelAll);
-    call.exchange().waitForClients();
-    out.begin(view.revision());
-    for (WatchRequest request : requests) {
+  @Override
+  public void end() {
+    add(new Request.End());
+  }
+
+  private void add(Request request) {
+    waiting.add(request);
+    if (waiting.size() >= WAITING_MAX) {
+      call.transport().pauseRequests();
+    }
+    scheduleBatch();
+  }
+
+  /** Starts the next batch in a later turn, so that it has all requests that arrive together. */
+  private void scheduleBatch() {
+    if (!handling && !waiting.isEmpty() && !out.full()) {
+      handling = true;
+      call.later(this::startBatch);
+    }
+  }
+
+  private void startBatch() {
+    List<Request> batch = List.copyOf(waiting);
+    waiting.clear();
+    call.restartTimeout();
+    if (!out.hasBegun()) {
+      call.read(List.of(), view -> handle(batch, view));
+    } else if (batch.stream().anyMatch(WatchCall::needsRead)) {
+      call.readPublic(view -> handle(batch, view));
+    } else {
+      handle(batch, call.coordinator().view());
+    }
+    if (!call.isOver()) {
+      call.transport().resumeRequests();
+    }
+  }
+
+  private static boolean needsRead(Request request) {
+    return request instanceof Request.Create || request instanceof Request.Progress;
+  }
+
+  private void handle(List<Request> batch, KvView view) {
+    Set<Request> forbidden = forbidden(batch, view);
+    anyForbidden |= !forbidden.isEmpty();
+    if (!out.hasBegun()) {
+      call.onEnd(() -> List.copyOf(watches.values()).forEach(this::remove));
+      out.begin(view.revision());
+    }
+    for (Request request : batch) {
+      if (call.isOver()) {
+        return;
+      }
       switch (request) {
-        case WatchRequest.Create create when forbidden.contains(create) -> refuse(view, FORBIDDEN);
-        case WatchRequest.Create create -> create(create, view);
-        case WatchRequest.Cancel(long id) -> {
-          EtcdWatch watch = watches.remove(id);
-          if (watch != null) {
-            watch.cancel();
-            send(message(view.revision(), id).field("canceled", true));
-            answerProgress();
+        case Request.Create create when forbidden.contains(create) -> refuse(view, FORBIDDEN);
+        case Request.Create(WatchSpec spec) -> create(spec, view);
+        case Request.Cancel(long id) -> cancel(id, view);
+        case Request.Progress _ -> progress.request(view.revision());
+        case Request.End _ -> {
+          if (anyForbidden && watches.isEmpty()) {
+            out.end(); // Some clients ignore the field "canceled", and would wait for ever.
           }
         }
-        case WatchRequest.Progress progress -> {
-          progressRequests++;
-          answerProgress();
-        }
-        case WatchRequest.Nothing nothing -> {}
       }
     }
-    if (!forbidden.isEmpty() && watches.isEmpty()) {
-      out.end(); // Some clients ignore the field "canceled", and would wait for ever.
-    }
+    handling = false;
+    scheduleBatch();
   }
 
   /** The watches that the client may not create. Throws if it has no valid credentials. */
-  private Set<WatchRequest> forbidden(List<WatchRequest> requests, KvView view) {
-    Set<WatchRequest> forbidden = Collections.newSetFromMap(new IdentityHashMap<>());
-    for (WatchRequest request : requests) {
-      if (request instanceof WatchRequest.Create create) {
-        Need need = new Need.OnRange(ObjectKind.KEY, Verb.READ, create.range());
-        if (!call.exchange().access().admitsPart(view, need)) {
-          forbidden.add(create);
-        }
+  private Set<Request> forbidden(List<Request> batch, KvView view) {
+    Set<Request> forbidden = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (Request request : batch) {
+      if (request instanceof Request.Create(WatchSpec spec)
+          && !call.access().admitsPart(view, spec.need())) {
+        forbidden.add(request);
       }
     }
     return forbidden;
   }
 
-  /**
-   * Answers the pending progress requests, unless a watch still has unsent events. The answer
-   * contains a revision, and promises that every event up to this revision was sent.
-   */
-  void answerProgress() {
-    if (progressRequests == 0) {
+  private void create(WatchSpec spec, KvView view) {
+    String refusal = null;
+    if (spec.hasEmptyRange()) {
+      refusal = "mvcc: watcher range is empty";
+    } else if (spec.id() != 0 && watches.containsKey(spec.id())) {
+      refusal = "mvcc: duplicate watch ID provided on the WatchStream";
+    } else if (!call.memory().resizeWatches(weightBytes, weightBytes + spec.weightBytes())) {
+      refusal = NO_MEMORY;
+    }
+    if (refusal != null) {
+      call.access().noLongerNeeds(spec.need());
+      refuse(view, refusal);
       return;
     }
-    long complete = call.coordinator().view().revision();
-    for (EtcdWatch watch : watches.values()) {
-      complete = Math.min(complete, watch.completeRevision());
-    }
-    if (complete >= 0) {
-      for (; progressRequests > 0; progressRequests--) {
-        send(message(complete, NO_WATCH));
-      }
-    }
-  }
-
-  private void create(WatchRequest.Create create, KvView view) {
-    Bytes end = create.range().end();
-    if (end != null && end.compareTo(create.range().from()) <= 0) {
-      refuse(view, "mvcc: watcher range is empty");
-    } else if (create.id() != 0 && watches.containsKey(create.id())) {
-      refuse(view, "mvcc: duplicate watch ID provided on the WatchStream");
-    } else {
-      long id = create.id() == 0 ? freeId() : create.id();
-      JsonWriter json = message(view.revision(), id);
-      json.field("created", true);
-      send(json);
-      EtcdWatch watch = new EtcdWatch(this, id, create.returnPrevious(), create.filters());
-      watches.put(id, watch);
-      long start = create.start() > 0 ? create.start() : view.revision() + 1;
-      watch.open(call.hub(), selection(create.range()), start - 1);
+    weightBytes += spec.weightBytes();
+    long id = spec.id() == 0 ? freeId() : spec.id();
+    EtcdWatch watch = new EtcdWatch(this, id, spec);
+    watches.put(id, watch);
+    watch.open(spec.start() > 0 ? spec.start() - 1 : view.revision());
+    out.send(view.revision(), WatchResponse.newBuilder().setWatchId(id).setCreated(true));
+    if (spec.notifiesProgress()) {
+      progress.startNotifying();
     }
   }
 
   private void refuse(KvView view, String reason) {
-    JsonWriter json = message(view.revision(), NO_WATCH);
-    json.field("created", true).field("canceled", true).field("cancel_reason", reason);
-    send(json);
+    out.send(
+        view.revision(),
+        WatchResponse.newBuilder()
+            .setWatchId(NO_WATCH)
+            .setCreated(true)
+            .setCanceled(true)
+            .setCancelReason(reason));
   }
 
   private long freeId() {
@@ -176,59 +192,51 @@ final class WatchCall {
     return nextId++;
   }
 
-  /**
-   * Returns the most specific selection for {@code range}, because more specific selections are
-   * faster to match.
-   */
-  private static Selection selection(KeyRange range) {
-    if (range.equals(KeyRange.of(range.from()))) {
-      return new Selection.OneKey(range.from());
+  private void cancel(long id, KvView view) {
+    EtcdWatch watch = watches.get(id);
+    if (watch != null) {
+      cancel(watch, view.revision(), WatchResponse.newBuilder());
     }
-    if (range.equals(KeyRange.prefix(range.from()))) {
-      return new Selection.KeyPrefix(range.from());
-    }
-    return new Selection.KeysIn(range);
+  }
+
+  /** Ends a watch, and sends {@code response} as its last message. */
+  void cancel(EtcdWatch watch, long revision, WatchResponse.Builder response) {
+    remove(watch);
+    call.access().noLongerNeeds(watch.spec().need());
+    out.send(revision, response.setWatchId(watch.id()).setCanceled(true));
+    progress.check();
+  }
+
+  private void remove(EtcdWatch watch) {
+    watches.remove(watch.id());
+    paused.remove(watch);
+    watch.cancel();
+    long remaining = weightBytes - watch.spec().weightBytes();
+    call.memory().resizeWatches(weightBytes, remaining);
+    weightBytes = remaining;
   }
 
   EtcdCall call() {
     return call;
   }
 
-  /** Starts a message of a watch. The header has no revision if {@code revision} is 0. */
-  JsonWriter message(long revision, long id) {
-    JsonWriter json = out.message(revision);
-    ProtoJsonWriter.number(json, "watch_id", id);
-    return json;
+  EtcdStream out() {
+    return out;
   }
 
-  /** Sends a message. Returns its size in bytes. */
-  int send(JsonWriter json) {
-    return out.send(json);
+  WatchProgress progress() {
+    return progress;
   }
 
-  boolean full() {
-    return out.full();
-  }
-
-  void remove(long id) {
-    watches.remove(id);
-  }
-
-  /** Ends all watches with an error. */
-  void fail(RequestRefusal refusal) {
-    if (!done) {
-      cancelAll();
-      out.fail(EtcdError.of(refusal));
-    }
+  /** Resumes {@code watch} when the client has read enough. */
+  void resumeLater(EtcdWatch watch) {
+    paused.add(watch);
   }
 
   private void drained() {
-    List.copyOf(watches.values()).forEach(EtcdWatch::resume);
-  }
-
-  private void cancelAll() {
-    done = true;
-    List.copyOf(watches.values()).forEach(EtcdWatch::cancel);
-    watches.clear();
+    paused.forEach(EtcdWatch::resume);
+    paused.clear();
+    progress.check();
+    scheduleBatch();
   }
 }

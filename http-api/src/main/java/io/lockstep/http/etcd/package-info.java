@@ -1,6 +1,6 @@
 /**
- * The HTTP/JSON gateway of etcd's v3 API. It reads and writes the same state as the {@code /v1}
- * API.
+ * The operations of etcd's v3 API. They take and return protobuf messages, and read and write the
+ * same state as the {@code /v1} API.
  */
 @NullMarked
 package io.lockstep.http.etcd;

@@ -52,6 +52,7 @@ public final class Exchange {
   private boolean over;
   private boolean waitsForClients;
   private long errorRevision;
+  private long timeoutDelayNanos;
   private int leaderLoad;
   private @Nullable Runnable onDisconnect;
   private @Nullable ErrorFormat errorFormat;
@@ -199,7 +200,14 @@ public final class Exchange {
             ? TIMEOUT_MILLIS_DEFAULT
             : Durations.millis("Request-Timeout", text, TIMEOUT_MILLIS_MIN, TIMEOUT_MILLIS_MAX);
     record.waitsFor(TimeUnit.MILLISECONDS.toNanos(waitMillis));
-    return record.startedNanos() + TimeUnit.MILLISECONDS.toNanos(millis + waitMillis);
+    return record.startedNanos()
+        + timeoutDelayNanos
+        + TimeUnit.MILLISECONDS.toNanos(millis + waitMillis);
+  }
+
+  /** Counts the timeout from now on. For a request whose body is a stream of further requests. */
+  public void restartTimeout() {
+    timeoutDelayNanos = serverContext.nodeInfo().nanoTime() - record.startedNanos();
   }
 
   /** The time from the arrival of the request until {@code nanos}, rounded down; at least 0. */

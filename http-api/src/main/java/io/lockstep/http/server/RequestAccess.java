@@ -208,6 +208,16 @@ public final class RequestAccess {
     checks.add(check);
   }
 
+  /** Undoes one successful check of {@code need}, because that part of a stream has ended. */
+  public void noLongerNeeds(Need need) {
+    checks.remove(new AccessCheck.ForNeed(need));
+  }
+
+  /** Undoes one successful check of {@code command}, because the stream has sent its result. */
+  public void noLongerNeeds(Command command) {
+    checks.remove(new AccessCheck.ForCommand(command));
+  }
+
   /**
    * Records for the audit log that {@code check} ends the request.
    *

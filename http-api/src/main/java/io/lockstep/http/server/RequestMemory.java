@@ -95,6 +95,19 @@ public final class RequestMemory {
     }
   }
 
+  /**
+   * Changes the memory that the open watches of one stream are charged with. Returns false, and
+   * changes nothing, if their budget has no room for an increase.
+   */
+  public boolean resizeWatches(long fromBytes, long toBytes) {
+    long change = Math.max(SMALL_BYTES, toBytes) - Math.max(SMALL_BYTES, fromBytes);
+    if (waitingBytes.addAndGet(change) > bytesMax && change > 0) {
+      waitingBytes.addAndGet(-change);
+      return false;
+    }
+    return true;
+  }
+
   private boolean moveToWaiting(Exchange exchange) {
     Reservation held = reservations.get(exchange);
     release(exchange);

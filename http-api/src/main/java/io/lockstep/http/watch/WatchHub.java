@@ -162,6 +162,11 @@ public final class WatchHub {
     return view;
   }
 
+  /** The interval between progress messages. */
+  public long progressMillis() {
+    return progressMillis;
+  }
+
   FrameCache frames() {
     return frames;
   }
@@ -287,7 +292,7 @@ public final class WatchHub {
    * data is current. So a node must not send progress messages while it is disconnected from the
    * cluster, or after it was removed.
    */
-  boolean isCurrent() {
+  public boolean isCurrent() {
     return coordinator.local().within(progressMillis);
   }
 

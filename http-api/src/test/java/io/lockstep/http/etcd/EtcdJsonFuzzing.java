@@ -1,38 +1,59 @@
 package io.lockstep.http.etcd;
 
+import com.google.protobuf.Message;
+import io.lockstep.http.etcd.gateway.ProtoJsonReader;
+import io.lockstep.http.etcd.proto.DeleteRangeRequest;
+import io.lockstep.http.etcd.proto.PutRequest;
+import io.lockstep.http.etcd.proto.RangeRequest;
+import io.lockstep.http.etcd.proto.TxnRequest;
 import io.lockstep.http.fuzz.CheckedApplier;
 import io.lockstep.http.fuzz.Parsing;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
-import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The fuzz target for etcd's JSON. It reads the input as each request of the KV service. */
+/** The fuzz target for etcd's JSON. It reads the input as the request of each method. */
 public final class EtcdJsonFuzzing {
-  private static final List<Function<ProtoJson, Transaction>> READERS =
-      List.of(
-          message -> OpReader.txn(message).transaction(),
-          message -> single(OpReader.put(message)),
-          message -> single(OpReader.delete(message)),
-          message -> single(new EtcdOp.Range(EtcdRange.query(message))));
-
   private EtcdJsonFuzzing() {}
 
   public static void check(byte[] input) {
     Bytes body = Bytes.wrap(input);
-    Parsing.attempt(input, EtcdException.class, () -> ProtoJson.stream(body));
-    ProtoJson message = Parsing.attempt(input, EtcdException.class, () -> ProtoJson.parse(body));
-    if (message == null) {
-      return;
-    }
-    for (Function<ProtoJson, Transaction> reader : READERS) {
-      Transaction accepted =
-          Parsing.attempt(input, EtcdException.class, () -> reader.apply(message));
-      if (accepted != null) {
-        CheckedApplier.submit(new Command.Txn(accepted, List.of()));
+    for (EtcdMethod method : EtcdMethods.all()) {
+      if (method.kind() == EtcdMethod.Kind.BIDIRECTIONAL) {
+        Parsing.attempt(
+            input, EtcdException.class, () -> ProtoJsonReader.stream(body, method.request()));
+        continue;
+      }
+      Message request =
+          Parsing.attempt(
+              input, EtcdException.class, () -> ProtoJsonReader.parse(body, method.request()));
+      if (request != null) {
+        submit(input, request);
       }
     }
+  }
+
+  /** Applies {@code request} if it is a valid request of the KV service. */
+  private static void submit(byte[] input, Message request) {
+    List<Transaction> accepted =
+        Parsing.attempt(
+            input, EtcdException.class, () -> Stream.ofNullable(transaction(request)).toList());
+    if (accepted != null) {
+      accepted.forEach(one -> CheckedApplier.submit(new Command.Txn(one, List.of())));
+    }
+  }
+
+  private static @Nullable Transaction transaction(Message request) {
+    return switch (request) {
+      case TxnRequest txn -> OpReader.txn(txn).transaction();
+      case PutRequest put -> single(OpReader.put(put));
+      case DeleteRangeRequest delete -> single(OpReader.delete(delete));
+      case RangeRequest range -> single(new EtcdOp.Range(EtcdRange.query(range)));
+      default -> null;
+    };
   }
 
   private static Transaction single(EtcdOp op) {

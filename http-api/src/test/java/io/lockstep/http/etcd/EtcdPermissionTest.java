@@ -16,13 +16,9 @@ import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Verb;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -183,17 +179,9 @@ class EtcdPermissionTest {
 
   /** A new call needs a line in {@link #CALLS}. */
   @Test
-  void allCallsAreListed() throws Exception {
+  void allCallsAreListed() {
     TreeSet<String> served = new TreeSet<>();
-    for (String file : List.of("EtcdResource", "AuthCalls", "RoleCalls")) {
-      String source =
-          Files.readString(Path.of("src/main/java/io/lockstep/http/etcd", file + ".java"));
-      Pattern.compile("case (\"[a-z/\", -]+\") ->")
-          .matcher(source)
-          .results()
-          .flatMap(found -> Arrays.stream(found.group(1).replace("\"", "").split(", ", -1)))
-          .forEach(name -> served.add(file.equals("EtcdResource") ? name : "auth/" + name));
-    }
+    EtcdMethods.all().forEach(method -> served.addAll(method.paths()));
     TreeSet<String> listed = new TreeSet<>();
     CALLS.forEach(line -> listed.add(Call.of(line).name()));
     assertEquals(listed, served);
