@@ -326,7 +326,7 @@ public final class HttpService {
         .exact(LeadershipTransferResource.PATH, new LeadershipTransferResource(coordinator))
         .exact(ClusterSettingsResource.PATH, new ClusterSettingsResource(coordinator, directory))
         .exact(UpgradeResource.PATH, upgrade)
-        .exact(LimitsResource.PATH, new LimitsResource(mutations, reads))
+        .exact(LimitsResource.PATH, new LimitsResource(coordinator, mutations, reads))
         .prefix(UsersResource.PATH, new UsersResource(access, reads))
         .prefix(RolesResource.PATH, new RolesResource(access, reads))
         .exact(AuthResource.PATH, new AuthResource(access, reads, accessControl.refused()))

@@ -45,7 +45,8 @@ class ReleasedBytesTest {
   @Test
   void commandsOfLaterReleasesAreListed() throws IOException {
     assertEquals(
-        Set.of("ChangeAccess", "RaiseLevel"), typesOfLaterReleases("requests.txt", Command.class));
+        Set.of("ChangeAccess", "EtcdCompact", "RaiseLevel"),
+        typesOfLaterReleases("requests.txt", Command.class));
   }
 
   /**

@@ -34,6 +34,8 @@ public final class AuditChanges {
       json.end().end();
     } else if (command instanceof Command.Compact(long revision)) {
       begin(json, "compact").field("revision", revision).end();
+    } else if (command instanceof Command.EtcdCompact(long revision)) {
+      begin(json, "compact").field("revision", revision).end();
     } else if (command instanceof Command.RaiseLevel(int level)) {
       begin(json, "raise_level").field("level", level).end();
     }

@@ -14,7 +14,9 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limit;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Need;
@@ -37,10 +39,12 @@ public final class LimitsResource implements Resource {
   private record Range(long min, long max) {}
 
   private final Mutations mutations;
+  private final Coordinator coordinator;
   private final Reads reads;
 
-  public LimitsResource(Mutations mutations, Reads reads) {
+  public LimitsResource(Coordinator coordinator, Mutations mutations, Reads reads) {
     this.mutations = mutations;
+    this.coordinator = coordinator;
     this.reads = reads;
   }
 
@@ -67,7 +71,7 @@ public final class LimitsResource implements Resource {
               JsonBody json = JsonBody.parse(body);
               mutations.submit(
                   exchange,
-                  new Command.SetLimits(changes(json)),
+                  new Command.SetLimits(changes(json, coordinator.view().level())),
                   json,
                   (x, applied, result) ->
                       show(
@@ -88,7 +92,7 @@ public final class LimitsResource implements Resource {
     exchange.answer(200, revision, json.field("revision", revision).end());
   }
 
-  private static SortedMap<Limit, Long> changes(JsonBody json) {
+  private static SortedMap<Limit, Long> changes(JsonBody json, int level) {
     SortedMap<Limit, Long> changes = new TreeMap<>();
     for (Limit limit : Limit.values()) {
       String name = limit.text();
@@ -101,7 +105,7 @@ public final class LimitsResource implements Resource {
     if (changes.isEmpty()) {
       throw JsonBody.bad(Limit.QUOTA_BYTES.text(), "or another limit is required");
     }
-    changes.forEach(LimitsResource::requireInRange);
+    changes.forEach((limit, value) -> requireInRange(limit, value, level));
     return changes;
   }
 
@@ -109,8 +113,8 @@ public final class LimitsResource implements Resource {
     return name.contains("bytes") ? json.size(name, ABSENT) : json.number(name, 0, ABSENT);
   }
 
-  private static void requireInRange(Limit limit, long value) {
-    Range range = rangeOf(limit);
+  private static void requireInRange(Limit limit, long value, int level) {
+    Range range = rangeOf(limit, level);
     if (value >= range.min && value <= range.max) {
       return;
     }
@@ -125,9 +129,12 @@ public final class LimitsResource implements Resource {
             .with("limit", value < range.min ? range.min : range.max));
   }
 
-  private static Range rangeOf(Limit limit) {
+  private static Range rangeOf(Limit limit, int level) {
     return switch (limit) {
-      case VALUE_BYTES_MAX -> new Range(1 << 10, 512 << 10);
+      case VALUE_BYTES_MAX ->
+          new Range(
+              1 << 10,
+              level < Level.THIRD ? Limits.SMALL_VALUE_BYTES_MAX : Limits.LARGE_VALUE_BYTES_MAX);
       case HISTORY_REVISIONS_MIN -> new Range(10_000, 1_000_000_000);
       case HISTORY_AGE_MAX, IDLE_LOCK_AGE_MAX -> new Range(MINUTE, 30 * DAY);
       case QUOTA_BYTES -> new Range(1 << 20, 1L << 40);

@@ -61,9 +61,8 @@ final class KvPut {
     AcceptHeader.json(exchange);
     List<LockGuard> guards = GuardHeaders.parse(exchange::headers);
     String declared = contentType(exchange.single(HttpHeaders.CONTENT_TYPE));
-    int valueBytesMax = (int) coordinator.view().limits().valueBytesMax();
     exchange.body(
-        valueBytesMax,
+        coordinator.view().limits().smallValueBytesMax(),
         ProblemCode.VALUE_TOO_LARGE,
         value ->
             mutations.submit(

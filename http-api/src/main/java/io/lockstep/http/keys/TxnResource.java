@@ -5,6 +5,7 @@ import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Problems;
 import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
@@ -14,12 +15,15 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Transaction;
 import io.vertx.core.http.HttpHeaders;
 import java.util.List;
+import java.util.Objects;
 
 /** {@code POST /v1/txn}: runs one of two lists of operations, depending on conditions. */
 public final class TxnResource implements Resource {
@@ -55,12 +59,25 @@ public final class TxnResource implements Resource {
         body -> {
           JsonBody json = JsonBody.parse(body);
           Transaction transaction = TxnBody.parse(json, coordinator::nonce);
+          requireSmallValues(true, transaction.then());
+          requireSmallValues(false, Objects.requireNonNullElse(transaction.otherwise(), List.of()));
           mutations.submit(
               exchange,
               new Command.Txn(transaction, guards),
               json,
               (x, applied, result) -> done(x, transaction, applied, result));
         });
+  }
+
+  /** Refuses the values that the state machine accepts only for etcd's API. */
+  private void requireSmallValues(boolean then, List<Operation> branch) {
+    for (int i = 0; i < branch.size(); i++) {
+      if (branch.get(i) instanceof Operation.Put put
+          && put.value().length() > Limits.SMALL_VALUE_BYTES_MAX) {
+        Failure cause = new Failure.ValueTooLarge(coordinator.view().limits().smallValueBytesMax());
+        throw new ProblemException(Problems.of(new Failure.OperationRefused(then, i, cause), null));
+      }
+    }
   }
 
   private static void done(

@@ -64,8 +64,11 @@ public record PeerOptions(
       long outgoingBytesMax,
       int writeBytesMax,
       int incomingMax) {
-    /** The default limits. A frame has room for a batch of 1 MiB and one more entry of 512 KiB. */
-    public static final Limits DEFAULT = new Limits(4 << 20, 2 << 20, 32L << 20, 256 << 10, 64);
+    /**
+     * The default limits. A frame has room for a batch of 1 MiB and one more entry of the largest
+     * size. Earlier releases accept service messages of only 2 MiB.
+     */
+    public static final Limits DEFAULT = new Limits(4 << 20, 3_840 << 10, 32L << 20, 256 << 10, 64);
 
     public Limits {
       Invariant.check(

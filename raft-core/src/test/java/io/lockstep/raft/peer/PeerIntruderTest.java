@@ -164,7 +164,7 @@ class PeerIntruderTest {
         RejectionReason.OVERSIZED,
         peer ->
             peer.frame(
-                FrameKind.SERVICE, bytes -> bytes.bytes(Bytes.wrap(new byte[(2 << 20) + 1]))));
+                FrameKind.SERVICE, bytes -> bytes.bytes(Bytes.wrap(new byte[(3_840 << 10) + 1]))));
     assertLinkEnds(
         RejectionReason.MALFORMED, peer -> peer.frame(FrameKind.MESSAGE, bytes -> bytes.u8(1)));
     assertLinkEnds(

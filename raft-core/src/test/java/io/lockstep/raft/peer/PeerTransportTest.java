@@ -205,9 +205,9 @@ class PeerTransportTest {
       }
       Message batch = new Message.Append(1, EntryId.NONE, entries, 0, 0);
       one.transport.send(N2, batch);
-      Bytes longest = Bytes.wrap(new byte[2 << 20]);
+      Bytes longest = Bytes.wrap(new byte[3_840 << 10]);
       assertTrue(one.transport.sendService(N2, longest));
-      assertFalse(one.transport.sendService(N2, Bytes.wrap(new byte[(2 << 20) + 1])));
+      assertFalse(one.transport.sendService(N2, Bytes.wrap(new byte[(3_840 << 10) + 1])));
       until(() -> two.messages.size() == 1 && two.services.size() == 1);
       assertEquals(List.of(batch), two.messages);
       assertEquals(List.of(longest), two.services);

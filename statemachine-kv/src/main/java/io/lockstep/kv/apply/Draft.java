@@ -165,14 +165,14 @@ final class Draft {
     return log.latest().number();
   }
 
-  /** The keys at {@code revision}; null if it does not exist or is compacted. */
+  /** The keys at {@code revision}; null if it does not exist or etcd's API cannot read it. */
   @Nullable KeySpace keysAt(long revision) {
-    return log.contains(revision) ? log.keysAt(revision) : null;
+    return revision >= oldestRevision() && revision <= revision() ? log.keysAt(revision) : null;
   }
 
-  /** The oldest revision that can be read. */
+  /** The oldest revision that etcd's API can read. */
   long oldestRevision() {
-    return log.compacted() + 1;
+    return log.oldestForEtcd();
   }
 
   /** The revision that the next changes will get. */
@@ -220,6 +220,10 @@ final class Draft {
 
   void compact(long upTo) {
     log = log.compact(upTo);
+  }
+
+  void compactForEtcd(long revision) {
+    log = log.withEtcdCompaction(revision);
   }
 
   void keyChanged(

@@ -28,7 +28,7 @@ final class ElectionCommands {
     if (lock == null || grant == null) {
       return draft.results().missingGrantFailure(proclaim.name(), proclaim.claim());
     }
-    long valueBytesMax = draft.limits.valueBytesMax();
+    long valueBytesMax = draft.limits.smallValueBytesMax();
     if (proclaim.value().length() > valueBytesMax) {
       return new ValueTooLarge(valueBytesMax);
     }

@@ -11,6 +11,7 @@ import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FirstQuota;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -147,10 +148,8 @@ public final class EntryApplier {
         LockGrants.endRequestsOf(draft, gone.server());
         yield new Done();
       }
-      case Compact compact -> {
-        draft.compact(Math.min(compact.revision(), draft.state().compactionLimit()));
-        yield new Done();
-      }
+      case Compact compact -> CompactCommands.compact(draft, compact.revision());
+      case EtcdCompact compact -> CompactCommands.compactForEtcd(draft, compact.revision());
       case SetLimits set -> {
         Limits changed = draft.limits.with(set.changes());
         Limit contradiction = changed.contradiction();
@@ -167,14 +166,19 @@ public final class EntryApplier {
         }
         yield new Done();
       }
-      case RaiseLevel raise -> {
-        if (raise.level() > Level.NEWEST) {
-          throw new UnknownLevel(raise.level());
-        }
-        draft.level = Math.max(draft.level, raise.level());
-        yield new Done();
-      }
+      case RaiseLevel raise -> raiseLevel(draft, raise.level());
     };
+  }
+
+  private static Result raiseLevel(Draft draft, int level) {
+    if (level > Level.NEWEST) {
+      throw new UnknownLevel(level);
+    }
+    if (draft.level < Level.THIRD && level >= Level.THIRD) {
+      draft.limits = draft.limits.withLargeValues();
+    }
+    draft.level = Math.max(draft.level, level);
+    return new Done();
   }
 
   private static AppliedResult applied(Draft draft, Result result) {

@@ -61,7 +61,7 @@ final class LockCommands {
     if (KeyCommands.lengthInvalid(acquire.name().text())) {
       return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
     }
-    long valueBytesMax = draft.limits.valueBytesMax();
+    long valueBytesMax = draft.limits.smallValueBytesMax();
     if (acquire.request().value().length() > valueBytesMax) {
       return new ValueTooLarge(valueBytesMax);
     }

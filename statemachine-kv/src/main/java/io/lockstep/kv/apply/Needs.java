@@ -12,6 +12,7 @@ import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
 import io.lockstep.kv.command.Command.LeaseGrant;
@@ -153,7 +154,7 @@ public final class Needs {
       case LockForce force -> lock(Verb.ADMIN, force.name());
       case OfIds ids -> ids(ids);
       case OfLatchesAndPeriods latchOrPeriod -> latchOrPeriod(latchOrPeriod);
-      case Compact _, SetLimits _, RaiseLevel _ ->
+      case Compact _, EtcdCompact _, SetLimits _, RaiseLevel _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
       case ChangeAccess _ -> out.accept(Need.on(ObjectKind.USER, Verb.ADMIN));
       case ConfirmWaiter _, ServerAlive _, ServerGone _ -> out.accept(new Need.OnlyNodes());

@@ -53,6 +53,9 @@ public record State(
    */
   private static final long WATCH_LAG_MILLIS_MAX = 5_000;
 
+  /** Kubernetes compacts every five minutes, up to the revision of five minutes earlier. */
+  private static final long ETCD_HISTORY_MILLIS = 600_000;
+
   /** An empty cluster. */
   public static final State EMPTY =
       new State(
@@ -146,7 +149,24 @@ public record State(
             log.floorByWeight(Math.max(kept, recentHistoryBytesMax())),
             Math.min(log.floorByWeight(kept), recent));
     long byAge = log.floorByAge(clusterTimeMillis - limits.historyMillisMax());
-    return Math.max(byWeight, Math.min(byAge, floorByCount()));
+    return Math.max(Math.min(byWeight, floorForEtcd()), Math.min(byAge, floorByCount()));
+  }
+
+  /**
+   * The last revision that a client which compacts through etcd's API does not need. Its revisions
+   * of the last ten minutes may use all space that the quota leaves free.
+   */
+  private long floorForEtcd() {
+    if (log.etcdCompaction() == 0) {
+      return revision();
+    }
+    long byAge = log.floorByAge(clusterTimeMillis - ETCD_HISTORY_MILLIS);
+    return Math.max(log.floorByWeight(historySpace()), Math.max(byAge, log.etcdCompaction() - 1));
+  }
+
+  /** Whether less than an eighth of the quota is free. */
+  boolean isNearlyFull() {
+    return limits.quotaBytes() > 0 && log.weightBytes() > historySpace();
   }
 
   /**

@@ -14,6 +14,7 @@ import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.Operation;
@@ -43,7 +44,7 @@ final class Transactions {
   private final Draft draft;
   private final TxnEvaluator evaluator;
   private long deletesLeft;
-  private long answerBytesLeft = Transaction.ANSWER_BYTES_MAX;
+  private long answerBytes;
   private long readsLeft = Transaction.READ_KEYS_MAX;
 
   private Transactions(Draft draft) {
@@ -143,8 +144,9 @@ final class Transactions {
           get.keysOnly()
               ? new KeyRecord(record.key(), Bytes.EMPTY, record.contentType(), record.meta())
               : record;
-      answerBytesLeft -= shown.weightBytes();
-      if (answerBytesLeft < 0) {
+      boolean isFirst = answerBytes == 0;
+      answerBytes += shown.weightBytes();
+      if (answerBytes > Transaction.ANSWER_BYTES_MAX && !isFirst) {
         return new TxnTooLarge(TxnBound.ANSWER_BYTES, Transaction.ANSWER_BYTES_MAX);
       }
       records.add(shown);
@@ -161,13 +163,15 @@ final class Transactions {
     if (readsLeft < 0) {
       return new TxnTooLarge(TxnBound.KEYS_READ, Transaction.READ_KEYS_MAX);
     }
+    long bytesMax =
+        draft.level >= Level.THIRD ? Transaction.FOUND_BYTES_MAX : Transaction.ANSWER_BYTES_MAX;
     RecordsFound found =
-        QueryEvaluator.find(query, keys, Transaction.READ_KEYS_MAX, answerBytesLeft);
+        QueryEvaluator.find(query, keys, Transaction.READ_KEYS_MAX, bytesMax - answerBytes);
     if (found == null) {
-      return new TxnTooLarge(TxnBound.ANSWER_BYTES, Transaction.ANSWER_BYTES_MAX);
+      return new TxnTooLarge(TxnBound.ANSWER_BYTES, bytesMax);
     }
     for (KeyRecord record : found.records()) {
-      answerBytesLeft -= record.weightBytes();
+      answerBytes += record.weightBytes();
     }
     return found;
   }

@@ -335,6 +335,13 @@ public sealed interface Command {
   record Compact(long revision) implements Command {}
 
   /**
+   * Makes {@code revision} the oldest one that etcd's API can read. The history itself stays,
+   * unless the quota is nearly full. Refused if the revision does not exist yet, or is not above
+   * that of an earlier such command.
+   */
+  record EtcdCompact(long revision) implements Command {}
+
+  /**
    * Changes some of the limits. Changes nothing if the new limits would contradict each other. A
    * limit may be lowered below current usage: the existing state stays, and only additions are
    * refused.

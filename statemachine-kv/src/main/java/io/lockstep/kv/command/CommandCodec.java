@@ -8,6 +8,7 @@ import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FirstQuota;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -64,6 +65,7 @@ final class CommandCodec {
   private static final int RENEW_GUARDED = 55;
   private static final int RAISE_LEVEL = 58;
   private static final int CHANGE_ACCESS = 59;
+  private static final int ETCD_COMPACT = 60;
 
   private CommandCodec() {}
 
@@ -102,6 +104,7 @@ final class CommandCodec {
       case PublishKey(NodeId member, Bytes publicKey) ->
           out.u8(PUBLISH).text(member.text()).bytes(publicKey);
       case Compact compact -> out.u8(11).varint(compact.revision());
+      case EtcdCompact compact -> out.u8(ETCD_COMPACT).varint(compact.revision());
       case SetLimits set -> {
         if (set.changesAll()) {
           LimitsCodec.write(out.u8(12), Limits.DEFAULT.with(set.changes()));
@@ -137,6 +140,7 @@ final class CommandCodec {
       case 9 -> new CancelWait(LockName.lock(in.bytes()), FieldCodec.ticketId(in));
       case 10 -> new ServerAlive(FieldCodec.server(in));
       case 11 -> new Compact(in.varint());
+      case ETCD_COMPACT -> new EtcdCompact(in.varint());
       case 12 -> new SetLimits(LimitsCodec.read(in));
       case 13 ->
           new Add(in.bytes(), in.i64(), readCondition(in), GuardCodec.readList(in), in.bool());

@@ -23,6 +23,7 @@ import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
 import io.lockstep.kv.command.Command.LeaseGrant;
@@ -108,6 +109,7 @@ public record CommandTraits(int format, int level, RequestPriority priority, Gro
       case RemovePool _, RemoveOnce _ -> row(8, FIRST, REMOVE, BOUNDED);
       case SetLimits c when !c.changesAll() -> row(8, FIRST, SERVICE, BOUNDED);
       case SetLimits _, Compact _, ServerAlive _ -> row(1, FIRST, SERVICE, BOUNDED);
+      case EtcdCompact _ -> row(13, THIRD, SERVICE, BOUNDED);
       case ServerGone _, FirstQuota _ -> row(8, FIRST, SERVICE, BOUNDED);
       case AnnounceAddress _ -> row(4, FIRST, SERVICE, BOUNDED);
       case PublishKey _ -> row(5, FIRST, SERVICE, BOUNDED);

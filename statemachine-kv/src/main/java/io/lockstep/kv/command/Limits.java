@@ -45,6 +45,15 @@ public record Limits(
    */
   public static final int KEY_BYTES_MAX = 1024;
 
+  /** The upper bound of a key's value from {@link Level#THIRD} on: etcd's limit for a request. */
+  public static final int LARGE_VALUE_BYTES_MAX = 1_536 << 10;
+
+  /**
+   * The upper bound of all other values: those of locks and elections, those that a client writes
+   * under {@code /v1}, and all values below {@link Level#THIRD}.
+   */
+  public static final int SMALL_VALUE_BYTES_MAX = 512 << 10;
+
   /** The upper bound of a lease's time to live, whatever the configured limits are. */
   public static final long LEASE_TTL_MILLIS_HIGHEST = 86_400_000;
 
@@ -62,10 +71,10 @@ public record Limits(
 
   private static final long HISTORY_BYTES_WITHOUT_QUOTA = 64L << 20;
 
-  /** The limits of a new cluster. */
+  /** The limits of a new cluster, before its level is raised. */
   public static final Limits DEFAULT =
       new Limits(
-          512 << 10,
+          SMALL_VALUE_BYTES_MAX,
           10_000,
           3_600_000,
           0,
@@ -82,6 +91,18 @@ public record Limits(
           60_000,
           4096,
           10_000);
+
+  /** The limit for the values that {@link #SMALL_VALUE_BYTES_MAX} bounds. */
+  public int smallValueBytesMax() {
+    return (int) Math.min(valueBytesMax, SMALL_VALUE_BYTES_MAX);
+  }
+
+  /** Returns these limits with the largest values, unless an operator has lowered that limit. */
+  public Limits withLargeValues() {
+    return valueBytesMax == SMALL_VALUE_BYTES_MAX
+        ? with(Limit.VALUE_BYTES_MAX, LARGE_VALUE_BYTES_MAX)
+        : this;
+  }
 
   /** The size above which the history is compacted: a quarter of the quota. */
   public long historyBytesMax() {
@@ -111,11 +132,15 @@ public record Limits(
     return of(values);
   }
 
+  private Limits with(Limit limit, long value) {
+    SortedMap<Limit, Long> changed = new TreeMap<>();
+    changed.put(limit, value);
+    return with(changed);
+  }
+
   /** Returns these limits with another quota. */
   public Limits withQuotaBytes(long bytes) {
-    SortedMap<Limit, Long> changed = new TreeMap<>();
-    changed.put(Limit.QUOTA_BYTES, bytes);
-    return with(changed);
+    return with(Limit.QUOTA_BYTES, bytes);
   }
 
   /** Returns all values by name. */

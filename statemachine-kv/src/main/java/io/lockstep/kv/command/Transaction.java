@@ -26,8 +26,17 @@ public record Transaction(
   /** The maximum number of keys that conditions on ranges can read. Part of the format. */
   public static final int COMPARED_KEYS_MAX = 10_000;
 
-  /** The maximum total size of keys and values in the result. Part of the format. */
+  /**
+   * The maximum total size of keys and values in the result, unless it has only one key. Part of
+   * the format.
+   */
   public static final int ANSWER_BYTES_MAX = 1 << 20;
+
+  /**
+   * Replaces {@link #ANSWER_BYTES_MAX} for {@link Operation.Find} from {@link Level#THIRD} on. The
+   * result has room for two of the largest values, and fits into a message between members.
+   */
+  public static final int FOUND_BYTES_MAX = 3_584 << 10;
 
   /** The maximum number of keys that operations can read for their results. Part of the format. */
   public static final int READ_KEYS_MAX = 10_000;

@@ -2,6 +2,7 @@ package io.lockstep.kv.snapshot;
 
 import io.lockstep.kv.access.AccessStateCodec;
 import io.lockstep.kv.apply.State;
+import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LimitsCodec;
 import io.lockstep.kv.key.KeySpaceCodec;
@@ -115,12 +116,14 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               (state, out) -> AccessStateCodec.write(out, state.access()),
               (in, state) -> state.access = AccessStateCodec.read(in)),
           new Section(
-              13,
-              "lost grants",
+              13, "lost grants", 1, Level.THIRD, LostGrantsSection::write, LostGrantsSection::read),
+          new Section(
+              14,
+              "compaction of etcd's API",
               1,
               Level.THIRD,
-              LostGrantsSection::write,
-              LostGrantsSection::read));
+              Section::writeEtcdCompaction,
+              Section::readEtcdCompaction));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {
@@ -135,6 +138,17 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
   private static void readLimits(ItemReader in, StateBuilder state) throws IOException {
     ByteReader item = in.next();
     state.limits = LimitsCodec.read(item);
+    item.end();
+  }
+
+  private static void writeEtcdCompaction(State state, ItemWriter out) throws IOException {
+    out.begin().varint(state.log().etcdCompaction());
+    out.end();
+  }
+
+  private static void readEtcdCompaction(ItemReader in, StateBuilder state) throws IOException {
+    ByteReader item = in.next();
+    state.log = state.log.withEtcdCompaction(FieldCodec.number(item, state.log.latest().number()));
     item.end();
   }
 

@@ -35,15 +35,19 @@ public final class EventLog {
   /** The {@link Revision#weightSum} of the last compacted revision. */
   private final long compactedWeightSum;
 
+  private final long etcdCompaction;
+
   private EventLog(
       OrderedMap<Long, RevisionChunk> closed,
       RevisionChunk open,
       long compacted,
-      long compactedWeightSum) {
+      long compactedWeightSum,
+      long etcdCompaction) {
     this.closed = closed;
     this.open = open;
     this.compacted = compacted;
     this.compactedWeightSum = compactedWeightSum;
+    this.etcdCompaction = etcdCompaction;
   }
 
   /** The log of an empty cluster, at revision 1. */
@@ -65,7 +69,7 @@ public final class EventLog {
     Revision first = new Revision(number, clusterTimeMillis, events, weight);
     OrderedMap<Long, RevisionChunk> none =
         OrderedMap.natural((last, chunk) -> chunk.sumOfDigests());
-    return new EventLog(none, RevisionChunk.of(first, keys), number - 1, 0);
+    return new EventLog(none, RevisionChunk.of(first, keys), number - 1, 0, 0);
   }
 
   /** The latest revision. */
@@ -81,6 +85,24 @@ public final class EventLog {
   /** The last compacted revision; the next one is the oldest in the log. */
   public long compacted() {
     return compacted;
+  }
+
+  /**
+   * The revision of the latest compaction that a client of etcd's API has requested; 0 for none.
+   * That API treats earlier revisions as compacted, even if the log still contains them.
+   */
+  public long etcdCompaction() {
+    return etcdCompaction;
+  }
+
+  /** The oldest revision that etcd's API can read, and from which it can start a watch. */
+  public long oldestForEtcd() {
+    return Math.max(compacted + 1, etcdCompaction);
+  }
+
+  /** Returns this log with another {@link #etcdCompaction}. */
+  public EventLog withEtcdCompaction(long revision) {
+    return new EventLog(closed, open, compacted, compactedWeightSum, revision);
   }
 
   /** Whether {@code revision} exists and is not compacted. */
@@ -146,13 +168,15 @@ public final class EventLog {
     long weightSum = before.weightSum() + weightOf(events);
     Revision next = new Revision(before.number() + 1, clusterTimeMillis, events, weightSum);
     if (open.hasRoomFor(next.events())) {
-      return new EventLog(closed, open.with(next, keys), compacted, compactedWeightSum);
+      return new EventLog(
+          closed, open.with(next, keys), compacted, compactedWeightSum, etcdCompaction);
     }
     return new EventLog(
         closed.put(before.number(), open),
         RevisionChunk.of(next, keys),
         compacted,
-        compactedWeightSum);
+        compactedWeightSum,
+        etcdCompaction);
   }
 
   /**
@@ -168,11 +192,15 @@ public final class EventLog {
     long weightSum = at(floor).weightSum();
     OrderedMap<Long, RevisionChunk> later = closed.from(oldest);
     if (isInOpenChunk(oldest)) {
-      return new EventLog(later, open.from(oldest), floor, weightSum);
+      return new EventLog(later, open.from(oldest), floor, weightSum, etcdCompaction);
     }
     RevisionChunk first = chunkOf(oldest);
     return new EventLog(
-        later.put(first.last().number(), first.from(oldest)), open, floor, weightSum);
+        later.put(first.last().number(), first.from(oldest)),
+        open,
+        floor,
+        weightSum,
+        etcdCompaction);
   }
 
   /**
@@ -215,7 +243,8 @@ public final class EventLog {
   /** A hash of all revisions and events. */
   public long digest() {
     long sum = closed.sumOfDigests() + open.sumOfDigests();
-    return new Digest(latest().number() - compacted).add(sum).value();
+    Digest digest = new Digest(latest().number() - compacted).add(sum);
+    return (etcdCompaction == 0 ? digest : digest.add(etcdCompaction)).value();
   }
 
   private static long weightOf(List<Event> events) {

@@ -37,6 +37,7 @@ import io.lockstep.kv.command.Result.Done;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -156,10 +157,9 @@ public final class KvModel {
         yield new Done();
       }
       case SetLimits set -> changeLimits(set.changes());
-      case Command.RaiseLevel raise -> {
-        level = Math.max(level, raise.level());
-        yield new Done();
-      }
+      case Command.EtcdCompact compact ->
+          level < 3 ? new LevelTooLow(3) : history.compactForEtcd(compact.revision());
+      case Command.RaiseLevel raise -> raiseLevel(raise.level());
       case Command.ChangeAccess change -> access.change(change);
       case Command.FirstQuota first -> {
         boolean none = limits.quotaBytes() == 0;
@@ -167,6 +167,14 @@ public final class KvModel {
         yield new Done();
       }
     };
+  }
+
+  private Result raiseLevel(int to) {
+    if (level < 3 && to >= 3 && limits.valueBytesMax() == 512 << 10) {
+      limits = limits.with(new TreeMap<>(Map.of(Limit.VALUE_BYTES_MAX, 1_536L << 10)));
+    }
+    level = Math.max(level, to);
+    return new Done();
   }
 
   private Result changeLimits(SortedMap<Limit, Long> changes) {

@@ -49,6 +49,7 @@ public final class ModelComparison {
     assertEquals(model.now, view.clusterTimeMillis(), "cluster time");
     assertEquals(model.revision(), view.revision(), "revision");
     assertEquals(model.history.compacted, view.compactedRevision(), "compacted revision");
+    assertEquals(model.history.etcdCompaction, view.events().etcdCompaction());
     assertEquals(model.level, view.level(), "level");
     assertEquals(model.limits, view.limits(), "limits");
     assertEquals(model.nextDueMillis(), view.metrics().nextDueMillis(), "next due");

@@ -27,8 +27,8 @@ final class ModelElections {
     if (grant == null) {
       return model.locks.results.lost(proclaim.name(), proclaim.claim());
     }
-    if (proclaim.value().length() > model.limits.valueBytesMax()) {
-      return new ValueTooLarge(model.limits.valueBytesMax());
+    if (proclaim.value().length() > Math.min(model.limits.valueBytesMax(), 512 << 10)) {
+      return new ValueTooLarge(Math.min(model.limits.valueBytesMax(), 512 << 10));
     }
     Failure growth = model.quotaRefusal(proclaim.value().length());
     if (growth != null) {

@@ -1,9 +1,11 @@
 package io.lockstep.kv.model;
 
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
+import io.lockstep.kv.command.Result;
 import io.lockstep.kv.member.MemberRole;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Event.ElectionChange;
@@ -50,6 +52,9 @@ public final class ModelHistory {
 
   public long compacted;
 
+  /** The revision of the latest compaction through etcd's API. */
+  long etcdCompaction;
+
   ModelHistory(KvModel model) {
     this.model = model;
     add(new RevisionState(1, 0, new TreeMap<>(), List.of()));
@@ -79,12 +84,12 @@ public final class ModelHistory {
 
   /** The keys at a revision; null if it is compacted or in the future. */
   @Nullable Map<Bytes, KeyRecord> keysAt(long revision) {
-    return revision > compacted && revision <= revision() ? at(revision).keys() : null;
+    return revision >= oldest() && revision <= revision() ? at(revision).keys() : null;
   }
 
-  /** The oldest readable revision. */
+  /** The oldest revision that etcd's API can read. */
   long oldest() {
-    return compacted + 1;
+    return Math.max(compacted + 1, etcdCompaction);
   }
 
   void key(KeyChange change, Bytes key, @Nullable KeyRecord current, @Nullable KeyRecord previous) {
@@ -202,6 +207,18 @@ public final class ModelHistory {
         && (compacted < allowed || weight() > model.limits.historyBytesMax())) {
       compacted++;
     }
+  }
+
+  Result compactForEtcd(long revision) {
+    if (revision > revision() || revision <= etcdCompaction) {
+      return new Failure.RevisionUnreadable(revision, oldest(), revision());
+    }
+    etcdCompaction = revision;
+    long quota = model.limits.quotaBytes();
+    if (quota > 0 && quota - model.usedBytes() < quota / 8) {
+      compact(revision - 1);
+    }
+    return new Result.Done();
   }
 
   /** The number of bytes by which the history exceeds its share of the quota. */

@@ -184,8 +184,8 @@ public final class ModelLocks {
     if (!ModelKeys.lengthAllowed(acquire.name().text())) {
       return new KeyLengthInvalid(1024);
     }
-    if (acquire.request().value().length() > model.limits.valueBytesMax()) {
-      return new ValueTooLarge(model.limits.valueBytesMax());
+    if (acquire.request().value().length() > model.limits.smallValueBytesMax()) {
+      return new ValueTooLarge(model.limits.smallValueBytesMax());
     }
     if (acquire.names().size() > 1) {
       return multiLocks.acquire(acquire);

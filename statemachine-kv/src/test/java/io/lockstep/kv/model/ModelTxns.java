@@ -138,7 +138,7 @@ final class ModelTxns {
               ? new KeyRecord(record.key(), Bytes.EMPTY, record.contentType(), record.meta())
               : record;
       bytesRead += ModelKeys.weight(shown);
-      if (bytesRead > 1 << 20) {
+      if (bytesRead > 1 << 20 && bytesRead > ModelKeys.weight(shown)) {
         return new TxnTooLarge(TxnBound.ANSWER_BYTES, 1 << 20);
       }
       found.add(shown);
@@ -192,8 +192,9 @@ final class ModelTxns {
               : record);
     }
     bytesRead += found.stream().mapToLong(ModelKeys::weight).sum();
-    return bytesRead > 1 << 20
-        ? new TxnTooLarge(TxnBound.ANSWER_BYTES, 1 << 20)
+    long bytesMax = model.level >= 3 ? 3_584 << 10 : 1 << 20;
+    return bytesRead > bytesMax
+        ? new TxnTooLarge(TxnBound.ANSWER_BYTES, bytesMax)
         : new RecordsFound(found, all.size(), matching.size() > found.size());
   }
 

@@ -80,7 +80,9 @@ public final class CommandGenerator {
     revisions.add(1L);
   }
 
-  /** Also generates the guards of the third level, which earlier releases cannot read. */
+  /**
+   * Also generates the guards and commands of the third level, which earlier releases cannot read.
+   */
   public CommandGenerator withAllGuards() {
     allGuards = true;
     return this;
@@ -221,7 +223,10 @@ public final class CommandGenerator {
 
   private Command administration(int kind) {
     return switch (kind) {
-      case 100, 101, 102 -> new Compact(revisions.any() + random.nextInt(3));
+      case 100, 101, 102 -> {
+        long revision = revisions.any() + random.nextInt(3);
+        yield allGuards && kind == 102 ? new Command.EtcdCompact(revision) : new Compact(revision);
+      }
       default ->
           switch (random.nextInt(9)) {
             case 0, 1 -> new SetLimits(Limits.DEFAULT);
