@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +37,8 @@ class PackageIT {
   private static final Pattern NOTICE_ENTRY =
       Pattern.compile("(?m)^[^:\\s]+:(\\S+):(\\S+)\\n  License: .+\\n  Text: (\\S+)$");
 
-  private static final String OWN_MODULE = "(raft-core|statemachine-kv|http-api|ops)-\\d.*";
+  private static final String OWN_MODULE =
+      "(raft-core|statemachine-kv|http-api|ops|lockstep-client|lockstep-cli)-\\d.*";
   private static final String JAR_SUFFIX = "(-native|-linux-\\w+)?\\.jar$";
 
   /** The shell creates the folder, because this JVM may run in the C locale. */
@@ -66,13 +68,15 @@ class PackageIT {
 
   @Test
   void packageRunsForAUserWhoCannotWriteToIt(@TempDir Path directory) throws Exception {
-    String unpacked = end(0, bash(UNPACK, directory.toString(), archive().toString()));
+    String unpacked = end(0, bash(UNPACK, directory.toString(), archive("target").toString()));
     for (String file :
         List.of(
             "README.md",
             "LICENSE",
             "CHANGELOG.md",
             "systemd/lockstep@.service",
+            "share/man/man1/lockstep.1",
+            "share/bash-completion/completions/lockstep",
             "docs/how-to/install.md")) {
       assertTrue(unpacked.contains("./" + file + "\n"), unpacked);
     }
@@ -99,6 +103,9 @@ class PackageIT {
           Http.send("PUT", address.resolve("/v1/kv/color"), "blue", Duration.ofSeconds(20));
       assertEquals(201, written.status(), written.body());
       assertEquals("blue", get(address.resolve("/v1/kv/color?raw")).body());
+      assertEquals(
+          "blue", end(0, lockstep(directory, "kv", "get", "color", "--endpoints=" + address)));
+      runCommandLineArchive(Files.createDirectory(directory.resolve("only-cli")), address);
       assertTrue(loadedLibraries(node).contains("/native/"), "loads the package's own libraries");
       List<String> files = openFiles(node);
       assertTrue(files.stream().anyMatch(file -> file.contains("/ops-")), files::toString);
@@ -111,6 +118,29 @@ class PackageIT {
     }
   }
 
+  /** Runs the small archive through a link, in the C locale, and with the default JDK. */
+  private static void runCommandLineArchive(Path directory, URI node) throws Exception {
+    String script =
+        """
+        set -e
+        cd "$1"
+        mkdir 'the program'
+        tar -xzf "$2" -C 'the program' --strip-components 1
+        ln -s 'the program/bin/lockstep' lockstep
+        unset JAVA_HOME XDG_CACHE_HOME LOCKSTEP_CACHE
+        export LC_ALL=C HOME=$1 LOCKSTEP_ENDPOINTS=$3
+        ./lockstep lock archive -- sh -c 'echo "$LC_ALL $0"' $'gr\\xc3\\xbcn'
+        [ -s .cache/lockstep/cli-*.classes ]
+        JAVA_TOOL_OPTIONS=-Xlog:class+load:file=loaded ./lockstep kv get color 2> /dev/null
+        grep -q 'io.lockstep.cli.Main source: shared objects file' loaded
+        ./lockstep node || echo "status $?"
+        """;
+    Path archive = archive("../clients/cli/target");
+    String said = end(0, bash(script, directory.toString(), archive.toString(), node.toString()));
+    assertTrue(said.startsWith("C grün\nblue"), said);
+    assertTrue(said.endsWith("Install the server's package for it\nstatus 2\n"), said);
+  }
+
   @Test
   void eachLibraryHasALicenseWhoseTextIsInThePackage(@TempDir Path directory) throws Exception {
     end(
@@ -118,18 +148,19 @@ class PackageIT {
         bash(
             "tar -xzf \"$2\" -C \"$1\" --strip-components 1",
             directory.toString(),
-            archive().toString()));
+            archive("target").toString()));
     Map<String, Path> texts = new TreeMap<>();
     Matcher entry = NOTICE_ENTRY.matcher(Files.readString(directory.resolve("THIRD-PARTY.txt")));
     while (entry.find()) {
       texts.put(entry.group(1) + "-" + entry.group(2), directory.resolve(entry.group(3)));
     }
     Set<String> shipped = new TreeSet<>();
-    try (DirectoryStream<Path> jars = Files.newDirectoryStream(directory.resolve("lib"))) {
-      jars.forEach(jar -> shipped.add(jar.getFileName().toString().replaceAll(JAR_SUFFIX, "")));
+    try (Stream<Path> files = Files.walk(directory.resolve("lib"))) {
+      files
+          .filter(Files::isRegularFile)
+          .forEach(jar -> shipped.add(jar.getFileName().toString().replaceAll(JAR_SUFFIX, "")));
     }
     shipped.removeIf(name -> name.matches(OWN_MODULE));
-    texts.keySet().removeIf(name -> name.matches(OWN_MODULE));
     assertFalse(shipped.isEmpty());
     assertEquals(shipped, texts.keySet());
     for (Map.Entry<String, Path> text : texts.entrySet()) {
@@ -146,9 +177,9 @@ class PackageIT {
     return Http.get(uri, Duration.ofSeconds(20));
   }
 
-  private static Path archive() throws IOException {
+  private static Path archive(String folder) throws IOException {
     try (DirectoryStream<Path> found =
-        Files.newDirectoryStream(Path.of("target").toAbsolutePath(), "lockstep-*.tar.gz")) {
+        Files.newDirectoryStream(Path.of(folder).toAbsolutePath(), "lockstep-*.tar.gz")) {
       List<Path> archives = new ArrayList<>();
       found.forEach(archives::add);
       assertEquals(1, archives.size(), "run mvn package first: " + archives);
