@@ -169,10 +169,26 @@ class GuardsTest {
   @EnumSource
   void malformedGuardIsRefusedWithTheNameOfItsHeader(Kind kind) throws IOException {
     for (String value :
-        List.of("a", "a;token=0", "a;token=1;token=2", "a;token=1;lease=x", "a;token=1;")) {
+        List.of(
+            "a",
+            "a;token=0",
+            "a;token=1;token=2",
+            "a;token=1;lease=x",
+            "a;token=1;",
+            "a;token=1;kind=key")) {
       JsonNode problem = assertRefused("bad-header", put(kind.header + ": " + value));
       assertEquals(kind.header, problem.get("header").asText());
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void ifLockWithAKindGuardsLikeTheHeaderOfThatKind(Kind kind) throws IOException {
+    JsonNode grant = kind.acquire("with-kind", "");
+    String guard = "If-Lock: with-kind;token=" + grant.get("token") + ";kind=" + kind.field;
+    assertApplied(put(guard));
+    endLease(grant);
+    assertEquals("with-kind", assertRefused("stale-token", put(guard)).get(kind.field).asText());
   }
 
   @Test

@@ -25,7 +25,8 @@ public final class Rehearsal {
 
   private static final String BODY =
       "{\"key\":\"a\",\"value\":\"b\",\"revision\":1,\"create_revision\":1,\"mod_revision\":1,"
-          + "\"version\":1,\"items\":[],\"count\":0,\"more\":false,\"name\":\"a\",\"state\":\"held\","
+          + "\"version\":1,\"items\":[],\"count\":0,\"more\":false,"
+          + "\"name\":\"a\",\"state\":\"held\","
           + "\"token\":1,\"lease\":\"1\",\"ttl_ms\":60000,\"expires_in_ms\":60000,"
           + "\"renew_after_ms\":20000}";
 

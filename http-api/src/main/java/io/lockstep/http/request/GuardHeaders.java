@@ -12,6 +12,9 @@ import java.util.function.Function;
  * Reads {@code If-Lock}, {@code If-Leader}, {@code If-Permit} and {@code If-Claim}. A guard has the
  * form {@code name;token=47} or {@code name;token=47;lease=ID}. One header may contain several
  * guards, separated by commas.
+ *
+ * <p>{@code If-Lock} also takes the other guards, with {@code ;kind=election} and so on. Released
+ * nodes refuse that form, whereas they ignore the other three headers and write without a guard.
  */
 public final class GuardHeaders {
   /** All kinds, in the order in which their guards are checked. */
@@ -20,6 +23,7 @@ public final class GuardHeaders {
   private static final int GUARDS_MAX = 16;
   private static final String TOKEN = "token=";
   private static final String LEASE = "lease=";
+  private static final String KIND = "kind=";
   private static final CharSequence IF_LOCK = HttpHeaders.createOptimized("If-Lock");
   private static final CharSequence IF_LEADER = HttpHeaders.createOptimized("If-Leader");
   private static final CharSequence IF_PERMIT = HttpHeaders.createOptimized("If-Permit");
@@ -74,11 +78,14 @@ public final class GuardHeaders {
     String[] parts = text.split(";", -1);
     long token = 0;
     LeaseId lease = null;
+    GuardKind guarded = kind;
     for (int i = 1; i < parts.length; i++) {
       String parameter = parts[i].trim();
       if (token == 0 && parameter.startsWith(TOKEN)) {
         token = Digits.parse(parameter, TOKEN.length(), parameter.length());
         require(token > 0, kind);
+      } else if (guarded == GuardKind.LOCK && parameter.startsWith(KIND)) {
+        guarded = kindNamed(parameter.substring(KIND.length()));
       } else {
         require(lease == null && parameter.startsWith(LEASE), kind);
         lease = LeaseId.parse(parameter.substring(LEASE.length()));
@@ -90,10 +97,21 @@ public final class GuardHeaders {
     }
     require(token > 0 && !parts[0].isEmpty(), kind);
     try {
-      return new LockGuard(kind, PercentDecoding.bytes(text, 0, parts[0].length()), token, lease);
+      return new LockGuard(
+          guarded, PercentDecoding.bytes(text, 0, parts[0].length()), token, lease);
     } catch (ProblemException e) {
       throw new ProblemException(bad(kind, "must have a percent-encoded name"));
     }
+  }
+
+  private static GuardKind kindNamed(String name) {
+    for (GuardKind kind : KINDS) {
+      if (kind.object().text().equalsIgnoreCase(name)) {
+        return kind;
+      }
+    }
+    throw new ProblemException(
+        bad(GuardKind.LOCK, "must have lock, election, semaphore or once after kind="));
   }
 
   private static void require(boolean wellFormed, GuardKind kind) {

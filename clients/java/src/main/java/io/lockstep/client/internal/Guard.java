@@ -3,6 +3,7 @@ package io.lockstep.client.internal;
 import io.lockstep.client.Comparison;
 import io.lockstep.client.Condition;
 import io.lockstep.client.Grant;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,29 +18,24 @@ public record Guard(Grant.Kind kind, String name, long token, @Nullable String l
     return new Guard(grant.kind(), grant.name(), grant.token(), lease);
   }
 
-  /** Returns the guard as a header. */
+  /**
+   * Returns the guard as a header. A node of an older release would ignore If-Leader and write
+   * without the guard, but it refuses an If-Lock with a kind.
+   */
   public Condition condition() {
-    String header =
-        switch (kind) {
-          case LOCK -> "If-Lock";
-          case ELECTION -> "If-Leader";
-          case SEMAPHORE -> "If-Permit";
-          case ONCE -> "If-Claim";
-        };
     String holder = lease == null ? "" : ";lease=" + lease;
-    return RequestOption.header(header, Request.escape(name) + ";token=" + token + holder);
+    String ofKind = kind == Grant.Kind.LOCK ? "" : ";kind=" + kindName();
+    return RequestOption.header(
+        "If-Lock", Request.escape(name) + ";token=" + token + holder + ofKind);
   }
 
   /** Returns the guard as a condition of a transaction. */
   public Comparison comparison() {
-    String field =
-        switch (kind) {
-          case LOCK -> "lock";
-          case ELECTION -> "election";
-          case SEMAPHORE -> "semaphore";
-          case ONCE -> "once";
-        };
     return new TransactionPart(
-        Json.object().put(field, name).put("token", token).put("lease", lease));
+        Json.object().put(kindName(), name).put("token", token).put("lease", lease));
+  }
+
+  private String kindName() {
+    return kind.name().toLowerCase(Locale.ROOT);
   }
 }

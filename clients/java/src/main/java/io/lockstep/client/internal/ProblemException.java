@@ -39,6 +39,8 @@ public final class ProblemException extends LockstepException {
           default -> Outcome.UNKNOWN;
         };
     String message = problem.text("detail", problem.text("title", problem.text("code")));
+    // The client manages the keys, so this advice means nothing to its user.
+    message = message.replace("; a new attempt needs a new Idempotency-Key", "");
     return new ProblemException(response, problem, outcome, message);
   }
 
