@@ -16,12 +16,17 @@ public final class Await {
 
   public static void until(String expectation, Condition condition)
       throws IOException, InterruptedException {
+    until(expectation, BOUND, condition);
+  }
+
+  static void until(String expectation, Duration bound, Condition condition)
+      throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (!condition.holds()) {
-      if (System.nanoTime() - start > BOUND.toNanos()) {
-        throw new IOException("waited " + BOUND.toSeconds() + " s in vain for " + expectation);
+      if (System.nanoTime() - start > bound.toNanos()) {
+        throw new IOException("waited " + bound.toSeconds() + " s in vain for " + expectation);
       }
-      Thread.sleep(25);
+      Thread.sleep(50);
     }
   }
 }

@@ -11,6 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,9 @@ public final class Cluster implements AutoCloseable {
   /** Ports below the range of outgoing connections stay free while their node is down. */
   private static final AtomicInteger NEXT_PORT =
       new AtomicInteger(ThreadLocalRandom.current().nextInt(10_000, 30_000));
+
+  /** The first start after a build creates the class cache. */
+  private static final Duration START_BOUND = Duration.ofMinutes(5);
 
   private final Path launcher;
   private final Path folder;
@@ -112,7 +116,8 @@ public final class Cluster implements AutoCloseable {
       }
     }
     for (int node : processes.keySet()) {
-      Await.until("the start of " + id(node) + ": see " + log(node), () -> isReady(node));
+      Await.until(
+          "the start of " + id(node) + ": see " + log(node), START_BOUND, () -> isReady(node));
     }
   }
 
@@ -163,12 +168,15 @@ public final class Cluster implements AutoCloseable {
             "--client=" + endpoints.get(node).getAuthority(),
             "--peer=" + peers.get(node),
             "--cluster=" + members,
+            "--quota-mib=16",
             "--segment-mib=12");
     if (certificates != null) {
       builder.command().add("--tls=" + certificates.node());
     }
     builder.environment().keySet().removeIf(name -> name.matches("LOCKSTEP_(?!CACHE$).*"));
     builder.environment().put("LOCKSTEP_HEAP", "256m");
+    // The nodes live too briefly to earn back the time of the optimizing compiler.
+    builder.environment().put("LOCKSTEP_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
     builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log(node).toFile()));
     return builder.start();
   }

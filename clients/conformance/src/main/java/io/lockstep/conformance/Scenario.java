@@ -32,6 +32,7 @@ record Scenario(String name, Content content) {
   static final class Content {
     @JsonProperty String requires = "";
     @JsonProperty boolean slow;
+    @JsonProperty boolean timed;
     @JsonProperty ClusterType cluster = ClusterType.SHARED;
     @JsonProperty List<String> kinds = List.of();
     @JsonProperty Map<String, JsonNode> clients = Map.of();

@@ -128,7 +128,7 @@ final class ScenarioRun implements AutoCloseable {
     DrivenClient client =
         new DrivenClient(scenario.name() + "/" + name, driver, FaultProxy.start(nodes));
     clients.put(name, client);
-    connect.put("do", "connect").put("timeout_ms", options.path("timeout_ms").asLong(30_000));
+    connect.put("do", "connect").put("timeout_ms", options.path("timeout_ms").asLong(120_000));
     for (URI endpoint : certificates.isPresent() ? nodes : client.proxy.endpoints()) {
       connect.withArrayProperty("endpoints").add(endpoint.toString());
     }

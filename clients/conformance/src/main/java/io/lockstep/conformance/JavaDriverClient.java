@@ -1,0 +1,232 @@
+package io.lockstep.conformance;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lockstep.client.Bytes;
+import io.lockstep.client.Grant;
+import io.lockstep.client.Lockstep;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
+import io.lockstep.client.Watch;
+import io.lockstep.client.WatchEvent;
+import io.lockstep.client.internal.Client;
+import io.lockstep.client.internal.Clock;
+import io.lockstep.client.internal.Settings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Performs the commands of the driver protocol on one Java client. */
+final class JavaDriverClient {
+  private final Lockstep lockstep;
+  private final Consumer<ObjectNode> events;
+  private final AtomicLong jumpedNanos = new AtomicLong();
+  private final Map<String, Grant> grants = new ConcurrentHashMap<>();
+  private final Map<String, Thread> callers = new ConcurrentHashMap<>();
+  private final CountDownLatch workFinished = new CountDownLatch(1);
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+
+  JavaDriverClient(JsonNode connect, Consumer<ObjectNode> events) {
+    Settings.Builder settings =
+        Settings.builder()
+            .endpoints(connect.required("endpoints").valueStream().map(JsonNode::asText).toList())
+            .timeout(duration(connect, "timeout_ms"))
+            .clock(() -> Clock.system().nanos() + jumpedNanos.get());
+    if (connect.has("certificates")) {
+      settings.certificates(Path.of(connect.get("certificates").asText()));
+    }
+    this.lockstep = new Client(settings.build(Map.of()));
+    this.events = events;
+  }
+
+  void perform(JsonNode command, ObjectNode result) throws InterruptedException {
+    String handle = command.path("handle").asText();
+    switch (command.required("do").asText()) {
+      case "acquire" -> {
+        callers.put(handle, Thread.currentThread());
+        Grant grant = acquire(command);
+        observe(handle, grant, command.path("block_callbacks").asBoolean());
+        result.put("state", state(grant));
+      }
+      case "state" -> result.put("state", state(find(grants, handle)));
+      case "release" -> {
+        events.accept(event(handle, "stopped"));
+        find(grants, handle).close();
+      }
+      case "jump_clock" -> {
+        Grant grant = grants.get(handle);
+        jumpedNanos.addAndGet(duration(command, "ms").toNanos());
+        result.put("state", grant == null ? null : state(grant));
+      }
+      case "lead" -> lead(handle, command);
+      case "finish_work" -> workFinished.countDown();
+      case "cancel" -> find(callers, handle).interrupt();
+      case "put" -> lockstep.kv().put(bytes(command, "key"), bytes(command, "value"));
+      case "put_many" -> putMany(command.required("key").asText(), command.path("count").asInt());
+      case "get" -> get(bytes(command, "key"), result);
+      case "add" ->
+          result.put(
+              "value",
+              lockstep.kv().add(command.required("key").asText(), command.path("delta").asLong()));
+      case "watch" -> watch(handle, command.required("prefix").asText());
+      case "close" -> {
+        closed.complete(true);
+        workFinished.countDown();
+        callers.values().forEach(Thread::interrupt);
+        lockstep.close();
+      }
+      default -> throw new IllegalArgumentException("unknown command " + command);
+    }
+  }
+
+  private Grant acquire(JsonNode command) throws InterruptedException {
+    String name = command.required("name").asText();
+    Duration ttl = duration(command, "ttl_ms");
+    Duration wait = Duration.ofMillis(command.path("wait_ms").asLong());
+    return switch (command.required("kind").asText()) {
+      case "lock" -> {
+        var lock = lockstep.lock(name).ttl(ttl);
+        yield wait.isZero() ? orBusy(lock.tryAcquire()) : lock.acquire(wait);
+      }
+      case "semaphore" -> {
+        var semaphore = lockstep.semaphore(name, 1).ttl(ttl);
+        yield wait.isZero() ? orBusy(semaphore.tryAcquire()) : semaphore.acquire(wait);
+      }
+      case "election" -> {
+        var election = lockstep.election(name).ttl(ttl);
+        yield wait.isZero() ? orBusy(election.tryCampaign()) : election.campaign(wait);
+      }
+      case "once" -> orBusy(lockstep.once(name, Duration.ofHours(24)).ttl(ttl).tryClaim());
+      default -> throw new IllegalArgumentException("unknown kind in " + command);
+    };
+  }
+
+  private void observe(String handle, Grant grant, boolean blockCallbacks) {
+    grants.put(handle, grant);
+    grant.onRenewed(
+        () -> {
+          reportDeadline(handle, "renewed", grant);
+          if (blockCallbacks) {
+            closed.join();
+          }
+        });
+    reportDeadline(handle, "held", grant);
+    grant.onDoubt(
+        () -> {
+          if (grant.state() != Grant.State.LOST) {
+            events.accept(event(handle, "doubt"));
+          }
+        });
+    grant.onLost(() -> events.accept(event(handle, "lost")));
+  }
+
+  /** A pause between the readings of the two clocks would falsify the deadline. */
+  private void reportDeadline(String handle, String type, Grant grant) {
+    long now;
+    long left;
+    do {
+      now = BootClock.millis();
+      left = grant.remaining().toMillis();
+    } while (BootClock.millis() != now);
+    events.accept(event(handle, type).put("at_ms", now).put("deadline_ms", now + left));
+  }
+
+  private void lead(String handle, JsonNode command) throws InterruptedException {
+    callers.put(handle, Thread.currentThread());
+    lockstep
+        .election(command.required("name").asText())
+        .ttl(duration(command, "ttl_ms"))
+        .run(
+            leadership -> {
+              observe(handle, leadership, false);
+              while (workFinished.getCount() > 0) {
+                try {
+                  workFinished.await();
+                } catch (InterruptedException e) {
+                  events.accept(event(handle, "interrupted"));
+                }
+              }
+              events.accept(event(handle, "stopped"));
+            });
+  }
+
+  private void putMany(String key, int count) {
+    IntStream.range(0, count)
+        .mapToObj(i -> lockstep.kv().putAsync(key, Integer.toString(i)))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  private void get(Bytes key, ObjectNode result) {
+    Bytes value = lockstep.kv().get(key).orElseThrow().value();
+    result.put("value_base64", value.toArray()).put("value", value.isText() ? value.text() : null);
+  }
+
+  private void watch(String handle, String prefix) throws InterruptedException {
+    Watch watch = lockstep.watch(prefix).prefix().initial().open();
+    callers.put(handle, Thread.ofPlatform().daemon().start(() -> forward(handle, watch)));
+  }
+
+  private void forward(String handle, Watch watch) {
+    try (watch) {
+      while (true) {
+        events.accept(
+            switch (watch.take()) {
+              case WatchEvent.State state ->
+                  withKeys(event(handle, "state"), state.items().stream().map(i -> i.key()));
+              case WatchEvent.Changes frame ->
+                  withKeys(event(handle, "changes"), frame.changes().stream().map(c -> c.key()));
+              case WatchEvent.Reset _ -> event(handle, "reset");
+            });
+      }
+    } catch (InterruptedException | LockstepException e) {
+      events.accept(event(handle, "ended").put("error", e.toString()));
+    }
+  }
+
+  private static ObjectNode withKeys(ObjectNode event, Stream<Bytes> keys) {
+    ArrayNode list = event.putArray("keys");
+    keys.forEach(key -> list.add(key.text()));
+    return event;
+  }
+
+  private static ObjectNode event(String handle, String type) {
+    ObjectNode event = JsonNodeFactory.instance.objectNode();
+    return event.put("handle", handle).put("event", type).put("at_ms", BootClock.millis());
+  }
+
+  private static Grant orBusy(Optional<? extends Grant> grant) {
+    return grant.orElseThrow(() -> new LockstepException("busy", Outcome.NOT_APPLIED, "Busy."));
+  }
+
+  private static <T> T find(Map<String, T> objects, String handle) {
+    return Objects.requireNonNull(objects.get(handle), "unknown handle");
+  }
+
+  private static String state(Grant grant) {
+    return grant.state().name().toLowerCase(Locale.ROOT);
+  }
+
+  private static Duration duration(JsonNode command, String field) {
+    return Duration.ofMillis(command.required(field).asLong());
+  }
+
+  private static Bytes bytes(JsonNode command, String field) {
+    return command.has(field)
+        ? Bytes.of(command.get(field).asText())
+        : Bytes.of(Base64.getDecoder().decode(command.required(field + "_base64").asText()));
+  }
+}
