@@ -72,12 +72,16 @@ public final class LeaseClient implements Leases {
     }
   }
 
-  /** Tries briefly to end something that nobody uses or renews. */
+  /** Ends something that nobody uses or renews. The caller waits only briefly for that. */
+  @SuppressWarnings("FutureReturnValueIgnored") // If that fails too, the lease expires.
   void cleanUp(Request request) {
     try {
       release(request.timeout(CLEANUP_TIMEOUT));
-    } catch (LockstepException ignored) {
-      // The lease has ended, or it expires after its ttl.
+    } catch (LockstepException e) {
+      if (Call.isTemporary(e)) {
+        // An abandoned position in a queue could get the grant, and block others for its ttl.
+        api.callAsync(request.timeout(api.settings().timeout()));
+      }
     }
   }
 
