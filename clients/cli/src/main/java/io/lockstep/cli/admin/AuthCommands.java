@@ -1,6 +1,7 @@
 package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Permissions;
 import io.lockstep.cli.common.Table;
 import io.lockstep.client.internal.Json;
 import io.lockstep.client.internal.Request.Retry;

@@ -4,7 +4,6 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Text;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -28,8 +27,13 @@ final class BackupCheck {
   private static final int PART_BYTES_MAX = 1 << 20;
   private static final int TRAILER_BYTES = 52;
 
+  /** Takes the bytes of a backup. */
+  interface Sink {
+    void write(byte[] bytes) throws IOException;
+  }
+
   private final InputStream in;
-  private final OutputStream copy;
+  private final Sink copy;
   private final String name;
   private final MessageDigest digest = sha256();
   private final AtomicLong position = new AtomicLong();
@@ -40,7 +44,7 @@ final class BackupCheck {
    * @param copy gets all bytes that are read
    * @param name names the backup in messages
    */
-  BackupCheck(InputStream in, OutputStream copy, String name) {
+  BackupCheck(InputStream in, Sink copy, String name) {
     this.in = in;
     this.copy = copy;
     this.name = name;

@@ -16,7 +16,6 @@ import io.lockstep.client.internal.ResponseStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,11 +66,11 @@ public final class BackupCommands {
         if (output().isTerminal()) {
           throw CommandException.usage("a backup is binary: give a file, or redirect the output");
         }
-        download(invocation().out());
+        download(output()::bytes);
         return ExitStatus.OK;
       }
       try (PrivateFile out = PrivateFile.create(file)) {
-        Json saved = download(out.stream()).put("file", file.toString());
+        Json saved = download(out.stream()::write).put("file", file.toString());
         out.commit();
         output()
             .result(
@@ -87,7 +86,7 @@ public final class BackupCommands {
       return ExitStatus.OK;
     }
 
-    private Json download(OutputStream out) throws IOException, InterruptedException {
+    private Json download(BackupCheck.Sink out) throws IOException, InterruptedException {
       try (ResponseStream response = open()) {
         String node = response.header("Lockstep-Node").orElse(response.endpoint());
         BackupCheck check =
@@ -147,7 +146,7 @@ public final class BackupCommands {
         throw CommandException.usage(file + " is a directory: give the file of a backup");
       }
       try (InputStream in = decompressed(piped ? invocation().in() : Files.newInputStream(file))) {
-        BackupCheck check = new BackupCheck(in, OutputStream.nullOutputStream(), name);
+        BackupCheck check = new BackupCheck(in, bytes -> {}, name);
         BackupCommands.run(check, output());
         output().line("The backup is intact (" + Text.size(check.position()) + ").");
       } catch (ZipException | EOFException e) {

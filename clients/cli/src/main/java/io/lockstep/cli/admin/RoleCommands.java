@@ -2,6 +2,7 @@ package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Permissions;
 import io.lockstep.cli.common.SmallFiles;
 import io.lockstep.cli.common.Table;
 import io.lockstep.client.internal.Json;

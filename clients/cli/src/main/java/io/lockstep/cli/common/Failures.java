@@ -2,6 +2,8 @@ package io.lockstep.cli.common;
 
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.ProblemException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -11,7 +13,7 @@ public final class Failures {
   private Failures() {}
 
   public static CommandException of(LockstepException failure) {
-    StringBuilder line = new StringBuilder(failure.getMessage().replaceFirst("\\.$", ""));
+    StringBuilder line = new StringBuilder(cause(failure));
     String remedy = remedy(failure.code());
     if (!remedy.isEmpty()) {
       line.append(". ").append(remedy);
@@ -34,6 +36,25 @@ public final class Failures {
         failure.getMessage() == null ? failure.toString() : failure.getMessage());
   }
 
+  /** The messages of the server address users of curl, who also see the other fields. */
+  private static String cause(LockstepException failure) {
+    Json needs = failure instanceof ProblemException e ? e.problem().get("needs") : Json.NULL;
+    if (failure.code().equals("forbidden") && needs.isObject()) {
+      return "your user lacks the permission "
+          + needs.text("on", "")
+          + ":"
+          + needs.text("may", "")
+          + " ("
+          + Permissions.names(needs)
+          + ")";
+    }
+    if (failure.code().equals("https-required")) {
+      return "the node uses TLS";
+    }
+    String message = failure.getMessage().replaceFirst("\\.$", "");
+    return failure.status() == 401 ? message.replaceFirst(": curl .*", "") : message;
+  }
+
   private static int status(LockstepException failure) {
     return switch (failure.code()) {
       case "unreachable", "bad-response" -> ExitStatus.UNREACHABLE;
@@ -53,7 +74,7 @@ public final class Failures {
     return switch (code) {
       case "unauthenticated" -> "Give a token with --auth-token-file or LOCKSTEP_AUTH_TOKEN";
       case "certificate-required" -> "Give the folder of 'lockstep certs user' with --certs";
-      case "https-required" -> "Begin the endpoints with https://";
+      case "https-required" -> "Begin the endpoints with https://, and give --certs";
       case "forbidden" -> "An administrator can add the permission with 'lockstep role put'";
       case "level-too-low" -> "Raise the level with 'lockstep upgrade'";
       case "no-leader", "not-confirmed", "quorum-would-be-lost", "member-not-found" ->

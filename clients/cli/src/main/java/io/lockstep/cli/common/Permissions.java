@@ -1,17 +1,16 @@
-package io.lockstep.cli.admin;
+package io.lockstep.cli.common;
 
-import io.lockstep.cli.common.CommandException;
 import io.lockstep.client.internal.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
 /** Converts permissions between the command line and the HTTP API. */
-final class Permissions {
+public final class Permissions {
   private Permissions() {}
 
   /** Parses {@code KIND:VERBS[:NAME]}. The cluster checks the kind and the verbs. */
-  static Json parse(String text) {
+  public static Json parse(String text) {
     String[] parts = text.split(":", 3);
     if (parts.length < 2) {
       throw CommandException.usage(
@@ -22,7 +21,7 @@ final class Permissions {
     Json permission =
         Json.object()
             .put("on", parts[0].strip().toLowerCase(Locale.ROOT))
-            .put("may", AdminCommand.split(parts[1].toLowerCase(Locale.ROOT)));
+            .put("may", List.of(parts[1].strip().toLowerCase(Locale.ROOT).split("\\s*,\\s*", -1)));
     String name = parts.length == 2 ? "*" : parts[2];
     if (name.isEmpty()) { // usually an unset variable of the shell
       throw CommandException.usage(
@@ -37,7 +36,7 @@ final class Permissions {
   }
 
   /** Describes the names for which a permission is valid, such as {@code prefix app/}. */
-  static String names(Json permission) {
+  public static String names(Json permission) {
     List<String> bounds = new ArrayList<>();
     permission
         .fields()
@@ -47,6 +46,6 @@ final class Permissions {
                 bounds.add(field + " " + value.asText());
               }
             });
-    return bounds.isEmpty() ? "all" : String.join(" ", bounds);
+    return bounds.isEmpty() ? "all names" : String.join(" ", bounds);
   }
 }
