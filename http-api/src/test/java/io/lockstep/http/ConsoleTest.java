@@ -137,7 +137,9 @@ class ConsoleTest {
   @Test
   void dashboardRoleOfTheHowToCanUseTheWholePage() throws Exception {
     String howTo = Files.readString(Path.of("../docs/how-to/control-access.md"));
-    String role = matches("/v1/roles/dashboard -d '([^']*)'", howTo).getFirst();
+    String kinds = matches("role put dashboard --allow=\\{([a-z,]+)}:read\n", howTo).getFirst();
+    String permissions = kinds.replaceAll("[a-z]+", "{\"on\":\"$0\",\"may\":[\"read\"]}");
+    String role = "{\"permissions\":[" + permissions + "]}";
     TestUsers users = new TestUsers(trio.follower);
     String administrator = users.administrator();
     assertEquals(201, http.put("/v1/roles/dashboard", role, administrator).status());
