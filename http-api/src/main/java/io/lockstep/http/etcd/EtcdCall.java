@@ -39,6 +39,9 @@ public final class EtcdCall {
   /** The number of the field {@code header} in every response. */
   private static final int HEADER_FIELD = 1;
 
+  /** The memory of the objects for the 10,000 keys that the result of a command may have. */
+  private static final long KEY_MESSAGES_BYTES = 4 << 20;
+
   private final EtcdService service;
   private final EtcdMethod method;
   private final Exchange exchange;
@@ -212,10 +215,14 @@ public final class EtcdCall {
     respond(revision, withHeader(revision, response));
   }
 
-  /** Responds to a unary call. Sends a large response in parts, while the client reads it. */
+  /**
+   * Responds to a unary call. Sends a large response in parts while the client reads it, if there
+   * is memory to keep it that long. Otherwise it counts towards the node's limit of unsent bytes,
+   * because the result of a change must not be refused.
+   */
   void respond(long revision, Message response) {
     MessageParts parts = MessageParts.ofLarge(response);
-    if (parts != null) {
+    if (parts != null && reserve((long) parts.size() + KEY_MESSAGES_BYTES)) {
       respondInParts(revision, revision, parts);
       return;
     }
@@ -223,6 +230,16 @@ public final class EtcdCall {
     if (!isOver()) {
       transport.respond(revision, response);
     }
+  }
+
+  /** Reserves memory for a large response until this call ends. False if there is not enough. */
+  boolean reserve(long bytes) {
+    LargeResponseLimit limit = node().largeResponses();
+    boolean reserved = limit.reserve(bytes);
+    if (reserved) {
+      onEnd(() -> limit.release(bytes));
+    }
+    return reserved;
   }
 
   /** Responds to a unary call with parts that keep the state of {@code stateRevision} in memory. */

@@ -2,6 +2,7 @@ package io.lockstep.http.etcd;
 
 import static io.lockstep.http.etcd.Conversions.toByteString;
 
+import com.google.protobuf.ByteString;
 import io.lockstep.http.etcd.proto.LeaseGrantRequest;
 import io.lockstep.http.etcd.proto.LeaseGrantResponse;
 import io.lockstep.http.etcd.proto.LeaseLeasesResponse;
@@ -18,9 +19,10 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.LeaseGranted;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.lease.LeaseView;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The calls of etcd's lease service, except for {@link LeaseKeepAlive}. */
 final class LeaseCalls {
@@ -82,19 +84,34 @@ final class LeaseCalls {
         new Need.OnLease(id, Verb.READ),
         view -> {
           LeaseView lease = view.lease(id, keysMax, call.access().reader(view));
-          call.answer(view.revision(), timeToLive(lease).setID(id.nonce()));
+          LeaseTimeToLiveResponse.Builder response =
+              LeaseTimeToLiveResponse.newBuilder().setID(id.nonce());
+          if (lease == null) {
+            call.answer(view.revision(), response.setTTL(-1));
+          } else {
+            response
+                .setTTL(lease.expiresInMillis() / SECOND_MILLIS)
+                .setGrantedTTL(lease.ttlMillis() / SECOND_MILLIS);
+            answerWithKeys(call, view.revision(), response, lease.keys());
+          }
         });
   }
 
-  private static LeaseTimeToLiveResponse.Builder timeToLive(@Nullable LeaseView lease) {
-    LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder();
-    if (lease == null) {
-      return response.setTTL(-1);
+  private static void answerWithKeys(
+      EtcdCall call, long revision, LeaseTimeToLiveResponse.Builder response, List<Bytes> keys) {
+    int field = LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER;
+    long bytes =
+        keys.stream().mapToLong(key -> MessageParts.sizeOf(field, toByteString(key))).sum();
+    Iterator<ByteString> items = keys.stream().map(Conversions::toByteString).iterator();
+    if (bytes <= MessageParts.PART_BYTES) {
+      items.forEachRemaining(response::addKeys);
+      call.answer(revision, response);
+    } else {
+      call.respondInParts(
+          revision,
+          revision,
+          new MessageParts(call.withHeader(revision, response), field, items, bytes));
     }
-    lease.keys().forEach(key -> response.addKeys(toByteString(key)));
-    return response
-        .setTTL(lease.expiresInMillis() / SECOND_MILLIS)
-        .setGrantedTTL(lease.ttlMillis() / SECOND_MILLIS);
   }
 
   static void leases(EtcdCall call) {

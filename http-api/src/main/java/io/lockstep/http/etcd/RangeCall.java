@@ -72,19 +72,18 @@ final class RangeCall {
     if (isInKeyOrder()) {
       long count = keys.count(query.range());
       long length = query.limit() > 0 ? Math.min(query.limit(), count) : count;
-      if (length > KEYS_READ_ON_LOOP_MAX) {
-        call.offLoop(() -> found(() -> first(length), count, length < count), this::respond);
-      } else {
-        respond(first(length), count, length < count);
-      }
-      return;
-    }
-    long read = QueryEvaluator.keysRead(query, keys);
-    if (read > KEYS_READ_ON_LOOP_MAX) {
-      reserve(read * LISTED_KEY_BYTES, () -> call.offLoop(this::searchLarge, this::respond));
+      search(length, () -> found(() -> first(length), count, length < count));
     } else {
-      RecordsFound found = list();
-      respond(found.records().stream(), found.count(), found.more());
+      long read = QueryEvaluator.keysRead(query, keys);
+      reserve(read * LISTED_KEY_BYTES, () -> search(read, this::filterAndSort));
+    }
+  }
+
+  private void search(long keysRead, Supplier<Found> search) {
+    if (keysRead <= KEYS_READ_ON_LOOP_MAX) {
+      respond(search.get());
+    } else {
+      call.offLoop(search::get, this::respond);
     }
   }
 
@@ -101,8 +100,8 @@ final class RangeCall {
     return LongStream.range(0, length).mapToObj(_ -> Objects.requireNonNull(cursor.nextValue()));
   }
 
-  /** Filters and sorts the keys. The list has the records of the state, with their values. */
-  private RecordsFound list() {
+  /** Lists the records of the state, with their values, so that it copies none of them. */
+  private Found filterAndSort() {
     KeyQuery withValues =
         new KeyQuery(
             query.range(),
@@ -113,12 +112,9 @@ final class RangeCall {
             query.bounds(),
             /* keysOnly= */ false,
             query.countOnly());
-    return Objects.requireNonNull(
-        QueryEvaluator.find(withValues, keys, Integer.MAX_VALUE, Long.MAX_VALUE));
-  }
-
-  private Found searchLarge() {
-    RecordsFound found = list();
+    RecordsFound found =
+        Objects.requireNonNull(
+            QueryEvaluator.find(withValues, keys, Integer.MAX_VALUE, Long.MAX_VALUE));
     return found(found.records()::stream, found.count(), found.more());
   }
 
@@ -136,42 +132,25 @@ final class RangeCall {
     return toKeyValue(record, query.keysOnly() ? Bytes.EMPTY : record.value());
   }
 
-  /** Responds with few keys. */
-  private void respond(Stream<KeyRecord> records, long count, boolean more) {
-    RangeResponse.Builder builder = head(count, more);
-    records.forEachOrdered(record -> builder.addKvs(convert(record)));
-    RangeResponse response = builder.build();
-    reserve(response.getSerializedSize(), () -> send(response));
-  }
-
-  private void send(RangeResponse response) {
-    MessageParts parts = MessageParts.ofLarge(response);
-    if (parts == null) {
-      call.respond(revision, response);
-    } else {
-      send(parts);
-    }
-  }
-
   private void respond(Found found) {
+    RangeResponse.Builder response =
+        RangeResponse.newBuilder()
+            .setHeader(call.node().header(revision))
+            .setCount(found.count())
+            .setMore(found.more());
+    if (found.bytes() <= MessageParts.PART_BYTES) {
+      found.records().get().forEachOrdered(response::addKvs);
+      call.respond(revision, response.build());
+      return;
+    }
     MessageParts parts =
         new MessageParts(
-            head(found.count(), found.more()).build(),
+            response.build(),
             RangeResponse.KVS_FIELD_NUMBER,
             found.records().get().iterator(),
             found.bytes());
-    reserve(found.bytes(), () -> send(parts));
-  }
-
-  private void send(MessageParts parts) {
-    call.respondInParts(revision, query.revision() > 0 ? query.revision() : revision, parts);
-  }
-
-  private RangeResponse.Builder head(long count, boolean more) {
-    return RangeResponse.newBuilder()
-        .setHeader(call.node().header(revision))
-        .setCount(count)
-        .setMore(more);
+    long stateRevision = query.revision() > 0 ? query.revision() : revision;
+    reserve(found.bytes(), () -> call.respondInParts(revision, stateRevision, parts));
   }
 
   /**
@@ -179,12 +158,8 @@ final class RangeCall {
    * if that does not happen by its deadline. A small amount needs no reservation.
    */
   private void reserve(long wanted, Runnable then) {
-    LargeResponseLimit limit = call.node().largeResponses();
     long bytes = Math.min(wanted, RESERVED_BYTES_MAX);
-    if (bytes <= MessageParts.PART_BYTES) {
-      then.run();
-    } else if (limit.reserve(bytes)) {
-      call.onEnd(() -> limit.release(bytes));
+    if (bytes <= MessageParts.PART_BYTES || call.reserve(bytes)) {
       then.run();
     } else if (call.isPastDeadline()) {
       call.refuse(EtcdError.TOO_MANY_REQUESTS);

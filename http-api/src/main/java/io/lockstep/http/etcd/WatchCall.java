@@ -1,6 +1,7 @@
 package io.lockstep.http.etcd;
 
 import com.google.protobuf.Message;
+import io.lockstep.http.etcd.proto.WatchCreateRequest;
 import io.lockstep.http.etcd.proto.WatchRequest;
 import io.lockstep.http.etcd.proto.WatchResponse;
 import io.lockstep.kv.KvView;
@@ -31,6 +32,8 @@ final class WatchCall implements RequestStream {
 
   private sealed interface Request {
     record Create(WatchSpec spec) implements Request {}
+
+    record Invalid(String reason) implements Request {}
 
     record Cancel(long id) implements Request {}
 
@@ -63,10 +66,22 @@ final class WatchCall implements RequestStream {
   public void accept(Message message) {
     WatchRequest request = (WatchRequest) message;
     switch (request.getRequestUnionCase()) {
-      case CREATE_REQUEST -> add(new Request.Create(WatchSpec.of(request.getCreateRequest())));
+      case CREATE_REQUEST -> add(read(request.getCreateRequest()));
       case CANCEL_REQUEST -> add(new Request.Cancel(request.getCancelRequest().getWatchId()));
       case PROGRESS_REQUEST -> add(new Request.Progress());
       case REQUESTUNION_NOT_SET -> {}
+    }
+  }
+
+  /** An invalid request fails a new stream. On a running one, it must not end other watches. */
+  private Request read(WatchCreateRequest create) {
+    try {
+      return new Request.Create(WatchSpec.of(create));
+    } catch (EtcdException e) {
+      if (!out.hasBegun()) {
+        throw e;
+      }
+      return new Request.Invalid(e.error().message());
     }
   }
 
@@ -125,6 +140,7 @@ final class WatchCall implements RequestStream {
       switch (request) {
         case Request.Create create when forbidden.contains(create) -> refuse(view, FORBIDDEN);
         case Request.Create(WatchSpec spec) -> create(spec, view);
+        case Request.Invalid(String reason) -> refuse(view, reason);
         case Request.Cancel(long id) -> cancel(id, view);
         case Request.Progress _ -> progress.request(view.revision());
         case Request.End _ -> {

@@ -2,9 +2,11 @@ package io.lockstep.http.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Connection;
@@ -15,13 +17,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests ranges that are sent in chunks. */
+/** Tests responses that are sent in chunks. */
 @Timeout(60)
 class EtcdLargeRangeTest {
   private static final int REFUSED = 429;
@@ -62,8 +65,8 @@ class EtcdLargeRangeTest {
   @Test
   void rangeOfLongAndShortValuesIsComplete() throws IOException {
     http.post("/v3/lease/grant", "{\"TTL\":600,\"ID\":5}");
-    // Try lengths near the threshold for sending a value in parts.
-    int part = 48 << 10;
+    // Try lengths near the size of a part.
+    int part = MessageParts.PART_BYTES;
     int[] lengths = {0, 1, part - 1, part, part + 1, 2 * part, 2 * part + 1, 500_000, 7, 120_000};
     List<String> values = new ArrayList<>();
     for (int length : lengths) {
@@ -82,6 +85,62 @@ class EtcdLargeRangeTest {
       assertEquals("r" + i, textOf(record.get("key")));
       assertEquals(values.get(i), textOf(record.path("value")));
       assertEquals(i % 2 == 0 ? "5" : "", record.path("lease").asText());
+    }
+  }
+
+  @Test
+  void rangeOfManyKeysIsCompleteInEachOrder() throws IOException {
+    int count = 2_500;
+    for (int first = 0; first < count; first += 125) {
+      StringJoiner puts = new StringJoiner(",", "{\"success\":[", "]}");
+      for (int i = first; i < first + 125; i++) {
+        puts.add(
+            "{\"request_put\":{\"key\":\"%s\",\"value\":\"MQ==\"}}"
+                .formatted(base64("k%04d".formatted(i))));
+      }
+      assertEquals(200, http.post("/v3/kv/txn", puts.toString()).status());
+    }
+    String reversed =
+        allKeys(count - 1).replace("}", ",\"sort_order\":\"DESCEND\",\"keys_only\":true}");
+
+    JsonNode ascending = http.post("/v3/kv/range", allKeys(0)).json();
+    JsonNode descending = http.post("/v3/kv/range", reversed).json();
+
+    assertEquals(count, ascending.get("kvs").size());
+    assertFalse(ascending.has("more"));
+    assertEquals(count - 1, descending.get("kvs").size());
+    assertEquals(
+        "true 2500", descending.get("more").asText() + " " + descending.get("count").asText());
+    for (int i = 0; i < count - 1; i++) {
+      JsonNode record = descending.get("kvs").get(i);
+      assertEquals("k%04d".formatted(count - 1 - i), textOf(record.get("key")));
+      assertFalse(record.has("value"));
+      assertEquals("k%04d".formatted(i), textOf(ascending.get("kvs").get(i).get("key")));
+    }
+  }
+
+  @Test
+  void largeRevisionOfAWatchIsOneLine() throws IOException {
+    String value = "v".repeat(500_000);
+    for (int i = 0; i < 10; i++) {
+      put("k" + i, value, 0);
+    }
+    http.post("/v3/kv/deleterange", allKeys(0));
+    String create =
+        "{\"create_request\":"
+            + allKeys(0).replace("}", ",\"start_revision\":12,\"prev_kv\":true}}");
+    try (Connection watch = http.connect()) {
+      watch.send("POST", "/v3/watch", create.getBytes(UTF_8));
+      assertEquals(200, watch.head().status());
+      assertTrue(new String(watch.chunk(), UTF_8).contains("\"created\":true"));
+      StringBuilder line = new StringBuilder();
+      while (line.isEmpty() || line.charAt(line.length() - 1) != '\n') {
+        line.append(new String(watch.chunk(), UTF_8));
+      }
+      JsonNode result = new ObjectMapper().readTree(line.toString()).get("result");
+      assertEquals("12", result.at("/header/revision").asText());
+      assertEquals(10, result.get("events").size());
+      assertEquals(value, textOf(result.at("/events/9/prev_kv/value")));
     }
   }
 

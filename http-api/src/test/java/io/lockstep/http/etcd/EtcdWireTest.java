@@ -85,6 +85,14 @@ class EtcdWireTest {
   }
 
   @Test
+  void comparisonWithSeveralOperandsUsesThatOfItsTarget() throws IOException {
+    post("/v3/kv/put", key("YQ=="));
+    String compare = "{'key':'YQ==','target':'MOD','version':7,'mod_revision':2,'lease':7}";
+    String response = post("/v3/kv/txn", ("{'compare':[" + compare + "]}").replace('\'', '"'));
+    assertEquals("200 {'header':{'revision':'2'},'succeeded':true}", singleQuoted(response));
+  }
+
+  @Test
   void errorHasItsTextTwiceAndItsCode() throws IOException {
     assertEquals(
         "400 {'error':'etcdserver: key is not provided',"
@@ -136,7 +144,8 @@ class EtcdWireTest {
 
   @Test
   void messagesOfAStreamAreLimited() throws IOException {
-    assertEquals(200, http.post("/v3/lease/keepalive", "{}".repeat(3)).status());
+    assertEquals(
+        1_000, http.post("/v3/lease/keepalive", "{}".repeat(1_000)).text().lines().count());
     assertEquals(429, http.post("/v3/lease/keepalive", "{}".repeat(1_001)).status());
   }
 
