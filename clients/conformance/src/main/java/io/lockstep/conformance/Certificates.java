@@ -13,14 +13,16 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** The folders that {@code lockstep certs} writes for one node and one user. */
-record Certificates(Path node, Path user, SSLContext trust) {
-  static Certificates create(Path launcher, Path folder) throws IOException, InterruptedException {
+/** The folders that {@code lockstep certs} writes for the nodes and one user. */
+public record Certificates(Path user, SSLContext trust) {
+  static Certificates create(Path launcher, Path folder, int nodes)
+      throws IOException, InterruptedException {
     run(launcher, folder, "ca", "--cluster=conformance");
-    run(launcher, folder, "node", "n1", "--host=127.0.0.1");
+    for (int node = 0; node < nodes; node++) {
+      run(launcher, folder, "node", Cluster.id(node), "--host=127.0.0.1");
+    }
     run(launcher, folder, "user", "alice");
-    return new Certificates(
-        folder.resolve("n1"), folder.resolve("alice"), trusting(folder.resolve("ca/ca.crt")));
+    return new Certificates(folder.resolve("alice"), trusting(folder.resolve("ca/ca.crt")));
   }
 
   private static void run(Path launcher, Path folder, String... arguments)
@@ -34,7 +36,8 @@ record Certificates(Path node, Path user, SSLContext trust) {
     }
   }
 
-  private static SSLContext trusting(Path authority) throws IOException {
+  /** Returns a context that trusts the first certificate of a PEM file. */
+  public static SSLContext trusting(Path authority) throws IOException {
     try (InputStream in = Files.newInputStream(authority)) {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);

@@ -65,10 +65,15 @@ public final class Cluster implements AutoCloseable {
     return start(new Cluster(launcher, Files.createDirectories(folder), size, null));
   }
 
-  /** Starts one node that needs TLS and a client certificate. */
-  static Cluster startWithTls(Path launcher, Path folder) throws IOException, InterruptedException {
-    Certificates certificates = Certificates.create(launcher, Files.createDirectories(folder));
-    return start(new Cluster(launcher, folder, 1, certificates));
+  /**
+   * Starts nodes that need TLS and a client certificate. The folder gets the certificates of the
+   * members in {@code n1}, {@code n2} and so on, and that of a user in {@code alice}.
+   */
+  public static Cluster startWithTls(Path launcher, Path folder, int size)
+      throws IOException, InterruptedException {
+    Certificates certificates =
+        Certificates.create(launcher, Files.createDirectories(folder), size);
+    return start(new Cluster(launcher, folder, size, certificates));
   }
 
   private static Cluster start(Cluster cluster) throws IOException, InterruptedException {
@@ -171,7 +176,7 @@ public final class Cluster implements AutoCloseable {
             "--quota-mib=16",
             "--segment-mib=12");
     if (certificates != null) {
-      builder.command().add("--tls=" + certificates.node());
+      builder.command().add("--tls=" + folder.resolve(id(node)));
     }
     builder.environment().keySet().removeIf(name -> name.matches("LOCKSTEP_(?!CACHE$).*"));
     builder.environment().put("LOCKSTEP_HEAP", "256m");
@@ -205,11 +210,12 @@ public final class Cluster implements AutoCloseable {
     return folder.resolve(id(node) + ".log");
   }
 
-  private static String id(int node) {
+  static String id(int node) {
     return "n" + (node + 1);
   }
 
-  private static int freePort() {
+  /** Returns a free loopback port that no earlier call has returned. */
+  public static int freePort() {
     int port = NEXT_PORT.getAndIncrement();
     try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();

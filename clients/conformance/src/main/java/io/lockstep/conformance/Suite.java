@@ -71,7 +71,7 @@ final class Suite {
     return switch (scenario.content().cluster) {
       case SHARED, THREE_NODES -> Cluster.start(launcher, own, 3);
       case ONE_NODE -> Cluster.start(launcher, own, 1);
-      case TLS -> Cluster.startWithTls(launcher, own);
+      case TLS -> Cluster.startWithTls(launcher, own, 1);
     };
   }
 

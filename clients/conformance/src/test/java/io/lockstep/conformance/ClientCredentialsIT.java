@@ -38,7 +38,7 @@ class ClientCredentialsIT {
   @BeforeAll
   static void start() throws Exception {
     cluster =
-        Cluster.startWithTls(Path.of(System.getProperty("lockstep.home"), "bin/lockstep"), root);
+        Cluster.startWithTls(Path.of(System.getProperty("lockstep.home"), "bin/lockstep"), root, 1);
     try (Api admin = new Api(settings().certificates(root.resolve("n1")).build(Map.of()))) {
       change(admin, Request.put("/v1/roles/r"), "{'permissions':[{'on':'lock','may':['write']}]}");
       change(admin, Request.put("/v1/users/alice"), "{'roles':['r']}");
