@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
     name = "lockstep-bench",
     subcommands = {
       CompareCommand.class,
+      GrpcCommand.class,
       LibrariesCommand.class,
       OverheadCommand.class,
       GrowthCommand.class
