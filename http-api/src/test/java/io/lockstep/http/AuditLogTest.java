@@ -116,7 +116,10 @@ class AuditLogTest {
     assertEquals("POST /v3/kv/put", put.get("route").asText());
     Response added = http.post("/v3/auth/role/add", "{\"name\":\"e\"}", boss);
     assertEquals("POST /v3/auth/role/add", lineOf(added).get("route").asText());
-    assertChange("{'action':'put_role','role':'e','permissions':[]}", added);
+    assertChange(
+        "{'action':'put_role','role':'e','permissions':[{'on':'lease','may':['read','write']},"
+            + "{'on':'cluster','may':['read']}]}",
+        added);
   }
 
   @Test
@@ -125,7 +128,7 @@ class AuditLogTest {
         "{'action':'remove_member','member':'n9'}", http.delete("/v1/cluster/members/n9", boss));
     http.put("/v1/kv/a", "1");
     assertChange(
-        "{'action':'compact','revision':1}", http.post("/v3/kv/compaction", "{\"revision\":2}"));
+        "{'action':'compact','revision':2}", http.post("/v3/kv/compaction", "{\"revision\":2}"));
   }
 
   @Test

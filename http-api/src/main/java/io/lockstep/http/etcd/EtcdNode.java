@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * member ids that etcd clients expect.
  */
 final class EtcdNode {
+  private static final long MEMBER_ID_MASK = (1L << 53) - 1;
+
   private final Coordinator coordinator;
   private final ClusterDirectory directory;
   private final LargeResponseLimit largeResponses;
@@ -52,8 +54,13 @@ final class EtcdNode {
     return known;
   }
 
-  /** The id of a member, computed from its name. */
+  /** The id of a member, computed from its name. It is below 2^53, so jq keeps all its digits. */
   long memberId(NodeId id) {
+    return longMemberId(id) & MEMBER_ID_MASK;
+  }
+
+  /** The id that earlier releases report for a member. */
+  private long longMemberId(NodeId id) {
     return idOf("member " + clusterId() + " " + id.text());
   }
 
@@ -71,7 +78,7 @@ final class EtcdNode {
   /** The member with this id; null if there is none. */
   @Nullable NodeId member(long number) {
     for (NodeId id : coordinator.status().membership().members()) {
-      if (memberId(id) == number) {
+      if (memberId(id) == number || longMemberId(id) == number) {
         return id;
       }
     }

@@ -189,7 +189,8 @@ final class EtcdWatch implements WatchCallback {
    */
   @Override
   public void gap(long oldestRevision) {
-    stream.cancel(this, 0, WatchResponse.newBuilder().setCompactRevision(oldestRevision));
+    long oldest = Math.max(oldestRevision, call.coordinator().view().events().etcdCompaction());
+    stream.cancel(this, 0, WatchResponse.newBuilder().setCompactRevision(oldest));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.lockstep.http.etcd.proto.PutRequest;
 import io.lockstep.http.etcd.proto.TxnRequest;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Operation;
@@ -17,6 +18,7 @@ import io.lockstep.kv.key.KeySpace;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The calls of etcd's KV service, except for {@link RangeCall}. */
 final class KvCalls {
@@ -33,7 +35,7 @@ final class KvCalls {
     if (revision <= 0) {
       return view.events().keys();
     }
-    if (!view.readable(revision)) {
+    if (revision < view.events().oldestForEtcd()) {
       throw new EtcdException(EtcdError.COMPACTED);
     }
     return view.events().keysAt(revision);
@@ -80,31 +82,38 @@ final class KvCalls {
             call.answer(revision, new OpResults(revision, done.results()).txn(txn, done)));
   }
 
-  /**
-   * Discards the history before the requested revision. In etcd that revision remains readable, but
-   * a Lockstep compaction also removes the revision that it names. So this method compacts up to
-   * {@code revision - 1}.
-   */
+  /** Makes the revisions before the requested one unreadable. */
   static void compact(EtcdCall call, CompactionRequest request) {
     long revision = request.getRevision();
     call.read(
         Need.on(ObjectKind.CLUSTER, Verb.ADMIN),
         view -> {
-          if (revision > view.revision()) {
-            throw new EtcdException(EtcdError.FUTURE);
-          }
-          long compacted = view.compactedRevision();
-          if (compacted > 0 && revision <= compacted + 1) {
-            throw new EtcdException(EtcdError.COMPACTED);
-          }
-          if (revision <= 1) {
+          Command command = compaction(view, revision);
+          if (command == null) {
             call.answerHeader(view.revision());
           } else {
             call.submit(
-                new Command.Compact(revision - 1),
-                Result.Success.class,
-                (at, result) -> call.answerHeader(view.revision()));
+                command, Result.Success.class, (at, result) -> call.answerHeader(view.revision()));
           }
         });
+  }
+
+  /** Returns the command for a compaction; null if there is nothing to compact. */
+  private static @Nullable Command compaction(KvView view, long revision) {
+    if (revision > view.revision()) {
+      throw new EtcdException(EtcdError.FUTURE);
+    }
+    if (view.level() >= Level.THIRD) {
+      long earlier = view.events().etcdCompaction();
+      if (revision < 0 || earlier > 0 && revision <= earlier) {
+        throw new EtcdException(EtcdError.COMPACTED);
+      }
+      return revision == 0 ? null : new Command.EtcdCompact(revision);
+    }
+    // A Compact command also removes the revision that it names, which must stay readable.
+    if (view.compactedRevision() > 0 && revision <= view.compactedRevision() + 1) {
+      throw new EtcdException(EtcdError.COMPACTED);
+    }
+    return revision <= 1 ? null : new Command.Compact(revision - 1);
   }
 }

@@ -12,6 +12,7 @@ import io.lockstep.http.etcd.proto.HashResponse;
 import io.lockstep.http.etcd.proto.MoveLeaderRequest;
 import io.lockstep.http.etcd.proto.StatusResponse;
 import io.lockstep.http.service.Coordinator;
+import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.raft.NodeId;
@@ -45,8 +46,23 @@ final class MaintenanceCalls {
             .setRaftIndex(status.commitIndex())
             .setRaftTerm(status.term())
             .setRaftAppliedIndex(view.appliedIndex())
+            .addAllErrors(errors(call, leader != null))
             .setDbSizeInUse(bytes)
+            .setDbSizeQuota(view.limits().quotaBytes())
             .setIsLearner(status.membership().learner(coordinator.self()) != null));
+  }
+
+  /** The problems of this node, in etcd's words. */
+  private static List<String> errors(EtcdCall call, boolean hasLeader) {
+    List<String> errors = new ArrayList<>();
+    if (!hasLeader) {
+      errors.add(EtcdError.of(RequestRefusal.NO_LEADER).message());
+    }
+    for (AlarmType alarm : alarms(call.coordinator())) {
+      long member = call.node().memberId(call.coordinator().self());
+      errors.add("memberID:" + member + " alarm:" + alarm + " ");
+    }
+    return errors;
   }
 
   /**
@@ -105,11 +121,13 @@ final class MaintenanceCalls {
   /** Responds with the hash of all keys at the requested revision. */
   static void hashKv(EtcdCall call, HashKVRequest request) {
     KvView view = call.coordinator().view();
-    hash(
-        call,
-        view,
-        KvCalls.keysAt(view, request.getRevision()),
-        HashKVResponse.newBuilder().setCompactRevision(view.compactedRevision() + 1)::setHash);
+    long revision = request.getRevision();
+    boolean compacted = view.compactedRevision() > 0 || view.events().etcdCompaction() > 0;
+    HashKVResponse.Builder response =
+        HashKVResponse.newBuilder()
+            .setCompactRevision(compacted ? view.events().oldestForEtcd() : -1)
+            .setHashRevision(revision > 0 ? revision : view.revision());
+    hash(call, view, KvCalls.keysAt(view, revision), response::setHash);
   }
 
   /**

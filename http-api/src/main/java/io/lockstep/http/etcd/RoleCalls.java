@@ -40,7 +40,16 @@ final class RoleCalls {
       AuthCalls.precondition(
           "a role has at most " + Role.PERMISSIONS_MAX + " permissions: use a second role");
 
+  /** In etcd, every user may use leases, list the members and read their status. */
+  private static final List<io.lockstep.kv.command.Permission> OF_NEW_ROLE =
+      List.of(readable(ObjectKind.LEASE, true), readable(ObjectKind.CLUSTER, false));
+
   private RoleCalls() {}
+
+  private static io.lockstep.kv.command.Permission readable(ObjectKind kind, boolean writable) {
+    return new io.lockstep.kv.command.Permission(
+        kind, io.lockstep.kv.command.Permission.ALL_NAMES, true, writable, false);
+  }
 
   static void list(EtcdCall call) {
     AuthCalls.read(
@@ -78,7 +87,7 @@ final class RoleCalls {
     if (table.role(name) != null) {
       throw new EtcdException(ROLE_EXISTS);
     }
-    return name.equals(Role.ROOT) ? null : new AccessChange.PutRole(new Role(name, List.of()));
+    return name.equals(Role.ROOT) ? null : new AccessChange.PutRole(new Role(name, OF_NEW_ROLE));
   }
 
   static void delete(EtcdCall call, AuthRoleDeleteRequest request) {

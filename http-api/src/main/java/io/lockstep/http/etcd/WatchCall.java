@@ -186,7 +186,9 @@ final class WatchCall implements RequestStream {
     watches.put(id, watch);
     watch.open(spec.start() > 0 ? spec.start() - 1 : view.revision());
     out.send(view.revision(), WatchResponse.newBuilder().setWatchId(id).setCreated(true));
-    if (spec.notifiesProgress()) {
+    if (spec.start() > 0 && spec.start() < view.events().etcdCompaction()) {
+      watch.gap(view.events().oldestForEtcd());
+    } else if (spec.notifiesProgress()) {
       progress.startNotifying();
     }
   }

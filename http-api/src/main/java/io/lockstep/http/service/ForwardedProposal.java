@@ -6,6 +6,7 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.Timing;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +18,15 @@ final class ForwardedProposal extends Proposal {
   /** How long an unsent answer is kept. Clients rarely wait longer. */
   private static final long ANSWER_KEPT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** While the unsent answers exceed this size, further ones become an unknown outcome. */
+  private static final long KEPT_BYTES_MAX = 32 << 20;
+
   private final NodeId from;
   private final ServiceMessage.Forward message;
   private final CoordinatorParts parts;
   private final Admission admission;
   private final Sweeper sweeper;
+  private final AtomicLong keptBytes;
 
   ForwardedProposal(
       NodeId from,
@@ -29,13 +34,15 @@ final class ForwardedProposal extends Proposal {
       @Nullable Request decoded,
       CoordinatorParts parts,
       Admission admission,
-      Sweeper sweeper) {
+      Sweeper sweeper,
+      AtomicLong keptBytes) {
     super(message.payload(), message.priority(), decoded);
     this.from = from;
     this.message = message;
     this.parts = parts;
     this.admission = admission;
     this.sweeper = sweeper;
+    this.keptBytes = keptBytes;
   }
 
   @Override
@@ -60,7 +67,11 @@ final class ForwardedProposal extends Proposal {
 
   @Override
   void unknown() {
-    reply(new ServiceMessage.OutcomeUnknown(message.startNumber(), message.id()));
+    reply(outcomeUnknown());
+  }
+
+  private ServiceMessage outcomeUnknown() {
+    return new ServiceMessage.OutcomeUnknown(message.startNumber(), message.id());
   }
 
   private void reply(ServiceMessage answer) {
@@ -68,7 +79,11 @@ final class ForwardedProposal extends Proposal {
     Bytes encoded = ServiceCodec.encode(answer);
     if (!parts.transport().sendService(from, encoded)) {
       long deadlineNanos = parts.clock().nanoTime() + ANSWER_KEPT_NANOS;
-      sweeper.add(new DelayedAnswer(parts.transport(), from, encoded, deadlineNanos));
+      Bytes kept =
+          answer instanceof ServiceMessage.Answered && keptBytes.get() > KEPT_BYTES_MAX
+              ? ServiceCodec.encode(outcomeUnknown())
+              : encoded;
+      sweeper.add(new DelayedAnswer(parts.transport(), from, kept, deadlineNanos, keptBytes));
     }
   }
 }

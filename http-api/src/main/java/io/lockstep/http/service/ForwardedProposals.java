@@ -5,6 +5,7 @@ import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Proposes the requests that other nodes forward to this leader, or refuses them. */
@@ -13,6 +14,7 @@ final class ForwardedProposals {
   private final Admission admission;
   private final ProposalRouter router;
   private final Sweeper sweeper;
+  private final AtomicLong delayedAnswerBytes = new AtomicLong();
 
   ForwardedProposals(
       CoordinatorParts parts, Admission admission, ProposalRouter router, Sweeper sweeper) {
@@ -33,7 +35,14 @@ final class ForwardedProposals {
       refuse(from, message, RequestRefusal.OVERLOADED);
     } else {
       router.propose(
-          new ForwardedProposal(from, message, decodeIfNeeded(message), parts, admission, sweeper));
+          new ForwardedProposal(
+              from,
+              message,
+              decodeIfNeeded(message),
+              parts,
+              admission,
+              sweeper,
+              delayedAnswerBytes));
     }
   }
 

@@ -193,6 +193,20 @@ class EtcdPermissionTest {
     return response.json();
   }
 
+  /** Makes the calls for which a user of etcd needs only permissions on keys. */
+  private void useLeasesLocksAndMembers(String token) throws IOException {
+    ok("lease/grant", "{'ID':77,'TTL':600}", token);
+    assertEquals("600", ok("lease/keepalive", "{'ID':77}", token).at("/result/TTL").asText());
+    JsonNode lock = ok("lock/lock", "{'name':'YTI=','lease':77}", token);
+    ok("lock/unlock", "{'key':" + lock.get("key") + "}", token);
+    ok("election/campaign", "{'name':'YTM=','lease':77,'value':'MQ=='}", token);
+    ok("lease/timetolive", "{'ID':77,'keys':true}", token);
+    ok("lease/leases", "{}", token);
+    ok("lease/revoke", "{'ID':77}", token);
+    ok("cluster/member/list", "{}", token);
+    ok("maintenance/status", "{}", token);
+  }
+
   @Test
   void passwordGivesATokenWithTheRolesOfTheUser() throws Exception {
     ok("auth/role/add", "{'name':'app'}", administrator);
@@ -210,6 +224,7 @@ class EtcdPermissionTest {
     String token = "Authorization: " + ok("auth/authenticate", login).get("token").asText();
     ok("kv/put", "{'key':'YTE=','value':'MQ=='}", token);
     assertEquals(403, http.post("/v3/kv/put", "{\"key\":\"Yg==\"}", token).status());
+    useLeasesLocksAndMembers(token);
     assertEquals(
         400,
         http.post("/v3/auth/authenticate", "{\"name\":\"app\",\"password\":\"wrong\"}").status());

@@ -145,10 +145,11 @@ final class EtcdSide {
     return information && message.has("header") ? shape(message) : relative(message, "").toString();
   }
 
-  /** Returns the fields of a message without their values. */
+  /** Returns the fields of a message without their values, and without the fields of etcd 3.6. */
   private static String shape(JsonNode message) {
     return message
         .toString()
+        .replaceAll(",\"(dbSizeQuota|hash_revision)\":\"\\d+\"", "")
         .replaceAll("\"http:[^\"]*\"", "\"URL\"")
         .replaceAll(":(\"[^\"]*\"|\\d+)", "");
   }

@@ -115,7 +115,7 @@ class EtcdWireTest {
   /** This also holds when the HTTP server refuses the request before the gateway reads it. */
   @Test
   void tooLargeBodyIsRefusedInTheSameFormat() throws IOException {
-    String response = post("/v3/kv/put", "x".repeat((1_536 << 10) + 1));
+    String response = post("/v3/kv/put", "x".repeat((2_304 << 10) + 1));
     assertTrue(
         response.endsWith("\"message\":\"etcdserver: request is too large\",\"code\":3}"),
         response);
@@ -170,6 +170,7 @@ class EtcdWireTest {
     JsonNode status = http.post("/v3/maintenance/status", "{}").json();
     assertEquals("4096", status.get("dbSize").asText());
     assertEquals("4096", status.get("dbSizeInUse").asText());
+    assertTrue(status.get("leader").asLong() < 1L << 53);
     assertEquals(
         "200 {'header':{'revision':'1'},'authRevision':'1'}",
         singleQuoted(post("/v3/auth/status", "{}")));

@@ -11,16 +11,22 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.http.service.CoordinatorFixture.Answers;
+import io.lockstep.kv.TestMachine;
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.Timing;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -139,6 +145,30 @@ class ForwardingTest {
     assertInstanceOf(ServiceMessage.Answered.class, node.sent.getFirst().message());
     node.time.advance(10_000);
     assertEquals(1, node.sent.size(), "sent once");
+  }
+
+  @Test
+  void unsentAnswersAboveTheirLimitBecomeUnknownOutcomes() {
+    node.applyElsewhere(TestMachine.put("large", "x".repeat(500 << 10)));
+    Operation get = new Operation.Get(KeyRange.of(Bytes.utf8("large")), 1, false);
+    Command read = new Command.Txn(new Transaction(List.of(), List.of(get, get), null), List.of());
+    Bytes payload = RequestCodec.encode(new Request("t", null, read));
+    for (int round = 0; round < 2; round++) {
+      node.sent.clear();
+      for (int id = 0; id < 40; id++) {
+        node.arrive(OTHER, new ServiceMessage.Forward(round, id, RequestPriority.WRITE, payload));
+      }
+      node.connected = false;
+      node.commit();
+      node.connected = true;
+      node.time.advance(100);
+      assertEquals(40, node.sent.size());
+      assertEquals(
+          7,
+          node.sent.stream()
+              .filter(sent -> sent.message() instanceof ServiceMessage.OutcomeUnknown)
+              .count());
+    }
   }
 
   @Test

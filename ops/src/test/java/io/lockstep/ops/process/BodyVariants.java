@@ -1,6 +1,5 @@
 package io.lockstep.ops.process;
 
-import static io.lockstep.ops.process.Variant.BODY_BYTES_MAX;
 import static io.lockstep.ops.process.Variant.NAME_BYTES_MAX;
 import static io.lockstep.ops.process.Variant.padded;
 
@@ -165,11 +164,11 @@ final class BodyVariants {
     boolean isBound = isEtcd || at.toString().startsWith("/permissions");
     int max = schema.path("maxLength").asInt(isBound ? NAME_BYTES_MAX + 1 : NAME_BYTES_MAX);
     boolean limited = schema.has("maxLength") || NAME.matcher(field).matches();
-    int room = BODY_BYTES_MAX - encode(root).length() - 100;
+    int room = base.bodyBytesMax() - encode(root).length() - 100;
     int longest = given.startsWith("b64:") ? room / 4 * 3 : room;
     for (int length :
         new TreeSet<>(
-            List.of(256, Math.min(max, NAME_BYTES_MAX), max + 1, VALUE_BYTES_MAX, longest))) {
+            List.of(256, Math.min(max, NAME_BYTES_MAX), max + 1, valueBytesMax(), longest))) {
       set(
           at,
           length + " bytes",
@@ -188,18 +187,22 @@ final class BodyVariants {
       }
     }
     List<JsonNode> withValue = full.findParents("value");
-    int room = (BODY_BYTES_MAX - encode(full).length()) / 4 * 3;
+    int room = (base.bodyBytesMax() - encode(full).length()) / 4 * 3;
     for (JsonNode parent : withValue) {
-      int length = Math.min(VALUE_BYTES_MAX, room / withValue.size());
+      int length = Math.min(valueBytesMax(), room / withValue.size());
       ((ObjectNode) parent).put("value", padded(parent.get("value").asText(), length, 0));
     }
     add("everything at once", false, encode(full));
   }
 
+  private int valueBytesMax() {
+    return base.writesLargeValues() ? 1_536 << 10 : VALUE_BYTES_MAX;
+  }
+
   private void wholeBodies() {
     String plain = encode(root);
-    add("longest body", false, plain + " ".repeat(BODY_BYTES_MAX - plain.length()));
-    add("body past the limit", true, plain + " ".repeat(BODY_BYTES_MAX - plain.length() + 1));
+    add("longest body", false, plain + " ".repeat(base.bodyBytesMax() - plain.length()));
+    add("body past the limit", true, plain + " ".repeat(base.bodyBytesMax() - plain.length() + 1));
     String rest = root.isEmpty() ? "}" : "," + plain.substring(1);
     for (int count : List.of(45_000, 500_000)) {
       add(count + " unknown objects", false, "{\"x\":[" + "{},".repeat(count) + "{}]" + rest);

@@ -29,6 +29,16 @@ record Variant(
         UNCHANGED, false, method, target, List.of(), body.getBytes(StandardCharsets.UTF_8));
   }
 
+  /** Whether the request writes values through etcd's API, which has higher limits. */
+  boolean writesLargeValues() {
+    return target.matches("/v3/kv/(put|txn)");
+  }
+
+  /** The documented limit of this request's body. */
+  int bodyBytesMax() {
+    return writesLargeValues() ? 2_304 << 10 : BODY_BYTES_MAX;
+  }
+
   Variant withTarget(String description, boolean past, String other) {
     return new Variant(description, past, method, other, headers, body);
   }
@@ -40,7 +50,7 @@ record Variant(
   Variant withBody(String description, boolean past, String other) {
     byte[] bytes = other.getBytes(StandardCharsets.UTF_8);
     return new Variant(
-        description, past || bytes.length > BODY_BYTES_MAX, method, target, headers, bytes);
+        description, past || bytes.length > bodyBytesMax(), method, target, headers, bytes);
   }
 
   /** Extends {@code text} to {@code length} bytes. Different numbers give different texts. */

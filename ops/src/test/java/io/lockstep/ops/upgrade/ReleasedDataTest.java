@@ -57,7 +57,7 @@ class ReleasedDataTest {
           assertSameResponses(client, recorded);
           client.post("/v1/cluster:upgrade", "");
           assertLevel(Level.NEWEST, client);
-          assertSameResponses(client, recorded);
+          assertSameResponses(client, withLargeValues(recorded));
         });
   }
 
@@ -81,7 +81,7 @@ class ReleasedDataTest {
         client -> {
           Client administrator = client.with(credentials.administrator());
           assertLevel(Level.NEWEST, administrator);
-          assertSameResponses(administrator, recorded);
+          assertSameResponses(administrator, withLargeValues(recorded));
           // A restore ends all grants.
           assertTeamsWork(client, credentials, !name.equals(BACKUP));
         });
@@ -96,6 +96,11 @@ class ReleasedDataTest {
           assertTeamsWork(client, credentials, true);
           assertLevel(Level.SECOND, client.with(credentials.administrator()));
         });
+  }
+
+  /** The third level raises the limit for values. */
+  private static String withLargeValues(String recorded) {
+    return recorded.replace("\"value_bytes_max\":524288", "\"value_bytes_max\":1572864");
   }
 
   private static void assertTeamsWork(Client client, Credentials credentials, boolean withLocks) {

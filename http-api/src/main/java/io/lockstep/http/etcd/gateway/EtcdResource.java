@@ -8,6 +8,7 @@ import io.lockstep.http.etcd.EtcdMethods;
 import io.lockstep.http.etcd.EtcdService;
 import io.lockstep.http.etcd.proto.WatchRequest;
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ErrorFormat;
@@ -103,9 +104,18 @@ public final class EtcdResource implements Resource {
         UNSUPPORTED.check(exchange);
         String name = path.substring(path.indexOf('/', 1) + 1);
         exchange.record().operation("POST /v3/" + name);
-        exchange.body(body -> attempt(exchange, () -> call(exchange, name, body)));
+        exchange.body(
+            bodyBytesMax(exchange, name),
+            ProblemCode.BODY_TOO_LARGE,
+            body -> attempt(exchange, () -> call(exchange, name, body)));
       }
     }
+  }
+
+  /** The calls that write values get half as much room again, because base64 expands a value. */
+  private static int bodyBytesMax(Exchange exchange, String name) {
+    int usual = exchange.loop().options().sizes().bodyBytesMax();
+    return name.equals("kv/put") || name.equals("kv/txn") ? usual + usual / 2 : usual;
   }
 
   /** Reports the health of the cluster. With {@code ?serializable=true}, checks only this node. */
