@@ -2,8 +2,8 @@ package io.lockstep.http;
 
 import io.lockstep.http.cluster.HealthResource;
 import io.lockstep.http.cluster.MetricsResource;
+import io.lockstep.http.connection.ClientLimits;
 import io.lockstep.http.dispatch.CertificateCheck;
-import io.lockstep.http.dispatch.ConnectionLimit;
 import io.lockstep.http.dispatch.OriginCheck;
 import io.lockstep.http.dispatch.RequestDispatcher;
 import io.lockstep.http.etcd.gateway.EtcdResource;
@@ -51,7 +51,7 @@ final class HttpServerVerticle implements Deployable {
 
   private final HttpOptions options;
   private final ServerContext parts;
-  private final ConnectionLimit connections;
+  private final ClientLimits limits;
   private final Function<HttpLoop, Router> routes;
   private final Supplier<String> clientUrl;
   private final SocketAddress address;
@@ -71,13 +71,13 @@ final class HttpServerVerticle implements Deployable {
   HttpServerVerticle(
       HttpOptions options,
       ServerContext parts,
-      ConnectionLimit connections,
+      ClientLimits limits,
       Supplier<String> clientUrl,
       SocketAddress address,
       Function<HttpLoop, Router> routes) {
     this.options = options;
     this.parts = parts;
-    this.connections = connections;
+    this.limits = limits;
     this.clientUrl = clientUrl;
     this.address = address;
     this.routes = routes;
@@ -93,7 +93,7 @@ final class HttpServerVerticle implements Deployable {
             parts,
             routes.apply(httpLoop),
             new OriginCheck(options.originsAllowed(), clientUrl),
-            connections,
+            limits,
             MONITORING,
             new CertificateCheck(WITHOUT_CERTIFICATE, EtcdResource::errorsAt));
     HttpServer httpServer =
@@ -105,7 +105,7 @@ final class HttpServerVerticle implements Deployable {
                   listeningSocket.accepted(client);
                   dispatcher.connected(client);
                 })
-            .invalidRequestHandler(dispatcher::malformed)
+            .invalidRequestHandler(dispatcher::request)
             .requestHandler(dispatcher::request);
     loop = httpLoop;
     server = httpServer;
@@ -185,6 +185,7 @@ final class HttpServerVerticle implements Deployable {
         .setMaxInitialLineLength(options.sizes().targetBytesMax())
         .setMaxHeaderSize(options.sizes().headerBytesMax())
         .setHandle100ContinueAutomatically(false)
+        // Http2Detector starts HTTP/2, after the limits on handshakes and connections have applied.
         .setHttp2ClearTextEnabled(false)
         .setPerFrameWebSocketCompressionSupported(false)
         .setPerMessageWebSocketCompressionSupported(false)

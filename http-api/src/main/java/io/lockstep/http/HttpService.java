@@ -12,7 +12,8 @@ import io.lockstep.http.cluster.MembersResource;
 import io.lockstep.http.cluster.MetricsPage;
 import io.lockstep.http.cluster.MetricsResource;
 import io.lockstep.http.cluster.UpgradeResource;
-import io.lockstep.http.dispatch.ConnectionLimit;
+import io.lockstep.http.connection.ClientLimits;
+import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.etcd.EtcdService;
 import io.lockstep.http.etcd.LargeResponseLimit;
 import io.lockstep.http.etcd.gateway.EtcdResource;
@@ -47,7 +48,6 @@ import io.lockstep.http.server.RequestListener;
 import io.lockstep.http.server.RequestMemory;
 import io.lockstep.http.server.RetainedStateLimit;
 import io.lockstep.http.server.ServerContext;
-import io.lockstep.http.server.UnsentLimit;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.users.AccessChanges;
 import io.lockstep.http.users.AuthResource;
@@ -90,7 +90,7 @@ public final class HttpService {
   private final MetricsPage metrics;
   private final AccessControl accessControl;
   private final ServerContext parts;
-  private final ConnectionLimit connections;
+  private final ClientLimits limits;
   private final Backups backups;
   private final LargeResponseLimit largeResponses;
   private final AtomicInteger watches = new AtomicInteger();
@@ -134,8 +134,8 @@ public final class HttpService {
             false);
     this.backups = new Backups(vertx, coordinator);
     this.largeResponses = new LargeResponseLimit(vertx);
-    this.connections =
-        new ConnectionLimit(
+    this.limits =
+        ClientLimits.of(
             options.sizes().connectionsMax(), options.sizes().connectionsPerAddressMax());
   }
 
@@ -168,7 +168,7 @@ public final class HttpService {
     DeploymentOptions deploymentOptions = new DeploymentOptions().setInstances(options.loops());
     return vertx
         .deployVerticle(
-            () -> newVerticle(options, parts, connections, options.address()), deploymentOptions)
+            () -> newVerticle(options, parts, limits, options.address()), deploymentOptions)
         .map(
             id -> {
               deployments.add(id);
@@ -184,7 +184,7 @@ public final class HttpService {
     AdminSocket socket = new AdminSocket(path);
     HttpOptions local = options.forLocalSocket();
     // A separate limit lets an administrator connect even when clients have used up theirs.
-    ConnectionLimit ownLimit = new ConnectionLimit(ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_MAX);
+    ClientLimits ownLimit = ClientLimits.of(ADMIN_CONNECTIONS_MAX, ADMIN_CONNECTIONS_MAX);
     return vertx
         .executeBlocking(socket::prepare)
         .compose(
@@ -231,7 +231,7 @@ public final class HttpService {
 
   /** The current numbers of connections, watches and unsent bytes. */
   public Stats stats() {
-    return new Stats(connections.count(), watches.get(), parts.unsent().count());
+    return new Stats(limits.connections().count(), watches.get(), parts.unsent().count());
   }
 
   /**
@@ -242,7 +242,7 @@ public final class HttpService {
   public record Stats(int connections, int watches, long unsentBytes) {}
 
   private HttpServerVerticle newVerticle(
-      HttpOptions serverOptions, ServerContext context, ConnectionLimit limit, SocketAddress at) {
+      HttpOptions serverOptions, ServerContext context, ClientLimits limit, SocketAddress at) {
     HttpServerVerticle verticle =
         new HttpServerVerticle(serverOptions, context, limit, this::clientUrl, at, this::newRouter);
     verticles.add(verticle);

@@ -1,7 +1,8 @@
 package io.lockstep.http;
 
 import io.lockstep.http.cluster.HealthResource;
-import io.lockstep.http.dispatch.ConnectionLimit;
+import io.lockstep.http.connection.ClientLimits;
+import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.etcd.gateway.EtcdResource;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
@@ -16,7 +17,6 @@ import io.lockstep.http.server.NodeInfo;
 import io.lockstep.http.server.RequestMemory;
 import io.lockstep.http.server.RetainedStateLimit;
 import io.lockstep.http.server.ServerContext;
-import io.lockstep.http.server.UnsentLimit;
 import io.lockstep.raft.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -67,13 +67,12 @@ public final class StartingService {
             null,
             null,
             false);
-    ConnectionLimit connections =
-        new ConnectionLimit(
+    ClientLimits limits =
+        ClientLimits.of(
             options.sizes().connectionsMax(), options.sizes().connectionsPerAddressMax());
     Router router = new Router().prefix("/", new StartingResource(node, waiting));
     HttpServerVerticle verticle =
-        new HttpServerVerticle(
-            options, parts, connections, () -> "", options.address(), loop -> router);
+        new HttpServerVerticle(options, parts, limits, () -> "", options.address(), loop -> router);
     return vertx.deployVerticle(verticle).map(id -> new StartingService(vertx, verticle, id));
   }
 
@@ -178,7 +177,8 @@ public final class StartingService {
         if (format != null) {
           exchange.errorsAs(format);
         }
-        exchange.problemAndClose(
+        exchange.closeAfterAnswer();
+        exchange.problem(
             Problem.of(ProblemCode.NO_LEADER, node + " is starting: it " + waiting.get())
                 .retryAfter(RETRY_MILLIS));
       }

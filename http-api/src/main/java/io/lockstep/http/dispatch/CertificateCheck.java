@@ -64,8 +64,7 @@ public final class CertificateCheck {
   private static String detail(Exchange exchange, ClientIdentity client) {
     if (client instanceof ClientIdentity.Refused refused) {
       HttpLoop loop = exchange.loop();
-      String address = exchange.request().remoteAddress().hostAddress();
-      loop.log().client(address, "was refused: " + refused.reason(), loop.sweptNanos());
+      loop.log().client(exchange.address(), "was refused: " + refused.reason(), loop.sweptNanos());
       return refused.reason();
     }
     return "this node needs a client certificate of its cluster: curl --cacert ca.crt --cert"

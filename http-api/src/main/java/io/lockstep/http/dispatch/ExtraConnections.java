@@ -18,7 +18,7 @@ final class ExtraConnections {
     if (open.size() == MAX) {
       Connection oldest = open.iterator().next();
       open.remove(oldest);
-      oldest.abort();
+      oldest.socket().abort();
     }
     open.add(connection);
   }

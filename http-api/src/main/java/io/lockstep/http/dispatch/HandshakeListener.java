@@ -70,6 +70,6 @@ final class HandshakeListener extends ChannelInboundHandlerAdapter {
             + message
             + "): it needs the ca.crt of this cluster, and the certificate must name the host in"
             + " its URL: lockstep certs node ID --host HOST"
-        : "could not begin TLS (" + message + "): this port speaks TLS 1.2 and 1.3 with HTTP/1.1";
+        : "could not begin TLS (" + message + "): this port speaks TLS 1.2 and 1.3";
   }
 }

@@ -51,7 +51,7 @@ public final class OriginCheck {
       return;
     }
     boolean crossSite = site != null && !site.equals("same-origin") && !site.equals("none");
-    String authority = lower(exchange.header(HttpHeaders.HOST));
+    String authority = lower(exchange.channel().authority());
     boolean secure = exchange.isSecure();
     if (crossSite || origin != null && !isSameHost(lower(origin), authority, secure)) {
       throw refusal(

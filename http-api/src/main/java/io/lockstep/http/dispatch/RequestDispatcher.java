@@ -1,5 +1,12 @@
 package io.lockstep.http.dispatch;
 
+import io.lockstep.http.connection.ClientLimits;
+import io.lockstep.http.connection.ClientSocket;
+import io.lockstep.http.connection.Http1RequestChannel;
+import io.lockstep.http.connection.Http2Detector;
+import io.lockstep.http.connection.Http2Session;
+import io.lockstep.http.connection.RequestChannel;
+import io.lockstep.http.connection.RequestDefect;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
@@ -8,15 +15,12 @@ import io.lockstep.http.server.AccessControl;
 import io.lockstep.http.server.Connection;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.HttpLoop;
+import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.ServerContext;
 import io.lockstep.raft.peer.TcpKeepAlive;
-import io.netty.handler.codec.http.TooLongHttpHeaderException;
-import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.VertxConnection;
 import java.util.HashMap;
@@ -35,7 +39,7 @@ public final class RequestDispatcher {
   private final Router router;
   private final OriginCheck origins;
   private final CorsHandler cors;
-  private final ConnectionLimit connectionLimit;
+  private final ClientLimits limits;
   private final Set<String> monitoringPaths;
   private final CertificateCheck certificates;
   private final Handshakes handshakes;
@@ -45,7 +49,7 @@ public final class RequestDispatcher {
   /**
    * Creates the dispatcher of {@code loop}.
    *
-   * @param connectionLimit counts the connections of all loops
+   * @param limits counts the connections and streams of all loops
    * @param monitoringPaths the paths that are also served on connections that exceed a limit
    * @param certificates checks the certificates of clients; used only with TLS
    */
@@ -54,7 +58,7 @@ public final class RequestDispatcher {
       ServerContext parts,
       Router router,
       OriginCheck origins,
-      ConnectionLimit connectionLimit,
+      ClientLimits limits,
       Set<String> monitoringPaths,
       CertificateCheck certificates) {
     this.loop = loop;
@@ -62,7 +66,7 @@ public final class RequestDispatcher {
     this.router = router;
     this.origins = origins;
     this.cors = new CorsHandler(loop.options().originsAllowed());
-    this.connectionLimit = connectionLimit;
+    this.limits = limits;
     this.monitoringPaths = monitoringPaths;
     this.certificates = certificates;
     this.handshakes = new Handshakes(loop, parts.tls());
@@ -99,14 +103,18 @@ public final class RequestDispatcher {
 
   /** Starts to accept the requests of a connection. */
   private void accept(HttpConnection http, String address) {
-    int limitReached = connectionLimit.opened(address);
-    Connection connection = new Connection(http, loop, limitReached, parts.nodeInfo().nanoTime());
+    int limitReached = limits.connections().opened(address);
+    long now = parts.nodeInfo().nanoTime();
+    ClientSocket socket =
+        new ClientSocket(http, loop.context().owner(), address, parts.unsent(), now);
+    Connection connection = new Connection(socket, loop, limitReached, now);
+    Http2Detector.addTo(socket, () -> startHttp2(connection));
     connections.put(http, connection);
     http.closeHandler(
         nothing -> {
           connections.remove(http);
           if (limitReached == 0) {
-            connectionLimit.closed(address);
+            limits.connections().closed(address);
           } else {
             extraConnections.remove(connection);
           }
@@ -117,39 +125,69 @@ public final class RequestDispatcher {
     }
   }
 
-  /** Handles a request whose headers have arrived. */
+  private Http2Session startHttp2(Connection connection) {
+    HttpOptions.Sizes sizes = loop.options().sizes();
+    Http2Session session =
+        new Http2Session(
+            connection.socket(),
+            loop.context(),
+            limits.streams(),
+            new Http2Session.HeadLimit(sizes.targetBytesMax(), sizes.headerBytesMax()),
+            new Http2Session.Listener() {
+              @Override
+              public void request(RequestChannel request) {
+                dispatch(connection, request);
+              }
+
+              @Override
+              public void refused(String reason) {
+                loop.log().client(connection.socket().address(), reason, loop.sweptNanos());
+              }
+            },
+            parts.nodeInfo().nanoTime());
+    connection.speaksHttp2(session);
+    return session;
+  }
+
+  /** Handles a request of HTTP/1.1 whose headers have arrived, or bytes that are not a request. */
   public void request(HttpServerRequest request) {
     Connection connection = connections.get(request.connection());
     if (connection == null) {
       request.connection().close();
-      return;
+    } else if (!connection.socket().hasAnnouncedClose()) {
+      dispatch(connection, new Http1RequestChannel(request, connection.socket()));
     }
-    if (connection.hasAnnouncedClose()) {
-      return;
-    }
-    Exchange exchange = new Exchange(request, connection, loop, parts);
-    connection.begin(exchange);
+  }
+
+  private void dispatch(Connection connection, RequestChannel request) {
+    Exchange exchange = connection.begin(request, parts);
     cors.addHeaders(exchange);
-    if (connection.limitReached() > 0 && !monitoringPaths.contains(request.path())) {
-      exchange.problemAndClose(tooMany(connection.limitReached()));
-    } else if (parts.tls() != null && !connection.isSecure()) {
-      exchange.problemAndClose(
+    if (connection.limitReached() > 0 || loop.closing()) {
+      exchange.closeAfterAnswer();
+    }
+    RequestDefect defect = request.defect();
+    if (defect != null) {
+      exchange.problemAndClose(problemOf(defect, exchange));
+    } else if (connection.limitReached() > 0 && !isMonitoring(request)) {
+      exchange.problem(tooMany(connection.limitReached()));
+    } else if (parts.tls() != null && !exchange.isSecure()) {
+      exchange.closeAfterAnswer();
+      exchange.problem(
           Problem.of(
               ProblemCode.HTTPS_REQUIRED,
               "this port speaks TLS: begin the URL with https://, and send a client certificate"));
-    } else if (!isWellFormed(request)) {
-      exchange.problemAndClose(malformed());
-    } else if (loop.closing() && wantsEvents(request)) {
-      connection.close();
+    } else if (loop.closing() && wantsEvents(exchange)) {
+      exchange.cut();
     } else if (loop.closing()) {
-      exchange.problemAndClose(
+      exchange.problem(
           Problem.of(ProblemCode.SHUTTING_DOWN, "this node is stopping").retryAfter(retryMillis()));
     } else {
-      if (connection.limitReached() > 0) {
-        exchange.closeAfterAnswer();
-      }
       exchange.run(() -> serve(exchange));
     }
+  }
+
+  private boolean isMonitoring(RequestChannel request) {
+    return monitoringPaths.contains(request.uri().split("\\?", 2)[0]);
   }
 
   /**
@@ -157,8 +195,9 @@ public final class RequestDispatcher {
    * response: the EventSource of a browser reconnects after its connection ends, but never after a
    * response with status 503.
    */
-  private static boolean wantsEvents(HttpServerRequest request) {
-    return request.headers().contains(HttpHeaders.ACCEPT, HeaderNames.EVENT_STREAM, true);
+  private static boolean wantsEvents(Exchange exchange) {
+    return exchange.headers(HttpHeaders.ACCEPT).stream()
+        .anyMatch(HeaderNames.EVENT_STREAM.toString()::equalsIgnoreCase);
   }
 
   private static Problem tooMany(int limit) {
@@ -170,52 +209,22 @@ public final class RequestDispatcher {
         .retryAfter(retryMillis());
   }
 
-  /** Handles bytes that are not a valid request. */
-  public void malformed(HttpServerRequest request) {
-    Connection connection = connections.get(request.connection());
-    if (connection == null) {
-      request.connection().close();
-      return;
-    }
-    if (connection.hasAnnouncedClose()) {
-      return;
-    }
-    Exchange exchange = new Exchange(request, connection, loop, parts);
-    connection.begin(exchange);
-    exchange.problemAndClose(problemOf(request.decoderResult().cause()));
-  }
-
-  private Problem problemOf(Throwable cause) {
-    if (cause instanceof TooLongHttpLineException) {
-      int limit = loop.options().sizes().targetBytesMax();
-      return Problem.of(ProblemCode.TARGET_TOO_LONG, "the request line is over " + limit + " bytes")
-          .with("limit", limit);
-    }
-    if (cause instanceof TooLongHttpHeaderException) {
-      int limit = loop.options().sizes().headerBytesMax();
-      return Problem.of(ProblemCode.HEADERS_TOO_LARGE, "the headers are over " + limit + " bytes")
-          .with("limit", limit);
-    }
-    return malformed();
-  }
-
-  private static Problem malformed() {
-    return Problem.of(ProblemCode.MALFORMED_HTTP, "this is not valid HTTP/1.1");
-  }
-
-  /**
-   * Checks two rules that the HTTP decoder does not check: a request with HTTP/1.1 has exactly one
-   * Host header, and no request has a transfer coding except chunked.
-   */
-  private static boolean isWellFormed(HttpServerRequest request) {
-    MultiMap headers = request.headers();
-    String coding = headers.get(HttpHeaders.TRANSFER_ENCODING);
-    if (coding != null && !coding.trim().equalsIgnoreCase("chunked")) {
-      return false;
-    }
-    return request.version() == HttpVersion.HTTP_1_0
-        || request.version() == HttpVersion.HTTP_1_1
-            && headers.getAll(HttpHeaders.HOST).size() == 1;
+  private Problem problemOf(RequestDefect defect, Exchange exchange) {
+    int targetMax = loop.options().sizes().targetBytesMax();
+    int headersMax = loop.options().sizes().headerBytesMax();
+    return switch (defect) {
+      case TARGET_TOO_LONG ->
+          Problem.of(
+                  ProblemCode.TARGET_TOO_LONG, "the request line is over " + targetMax + " bytes")
+              .with("limit", targetMax);
+      case HEADERS_TOO_LARGE ->
+          Problem.of(ProblemCode.HEADERS_TOO_LARGE, "the headers are over " + headersMax + " bytes")
+              .with("limit", headersMax);
+      case MALFORMED ->
+          Problem.of(
+              ProblemCode.MALFORMED_HTTP,
+              "this is not valid " + (exchange.isHttp2() ? "HTTP/2" : "HTTP/1.1"));
+    };
   }
 
   private void serve(Exchange exchange) {

@@ -1,11 +1,12 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.connection.BodyListener;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.ProblemException;
 import io.lockstep.raft.bytes.Bytes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpServerRequest;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -14,7 +15,8 @@ import java.util.function.Consumer;
  * Reads the body of one request into memory. Enforces a size limit, a timeout, and the limit of
  * {@link RequestMemory}.
  */
-final class BodyReader {
+final class BodyReader implements BodyListener {
+  private static final int FIRST_BYTES_MAX = 16 << 10;
   private static final byte[] EMPTY = new byte[0];
 
   private final Exchange exchange;
@@ -28,7 +30,7 @@ final class BodyReader {
   private int size;
   private boolean done;
 
-  BodyReader(
+  private BodyReader(
       Exchange exchange,
       int bytesMax,
       ProblemCode tooLargeCode,
@@ -44,11 +46,43 @@ final class BodyReader {
     this.sizeHint = Math.min(sizeHint, bytesMax);
   }
 
-  void start(HttpServerRequest request) {
-    if (HttpHeaders.CONTINUE.toString().equalsIgnoreCase(request.getHeader(HttpHeaders.EXPECT))) {
-      request.response().writeContinue();
+  /**
+   * Reads a body, up to {@code bytesMax}, and passes it to {@code then}.
+   *
+   * @param tooLargeCode the error code for a larger body
+   */
+  static void read(
+      Exchange exchange, int bytesMax, ProblemCode tooLargeCode, Consumer<Bytes> then) {
+    requireSupported(exchange);
+    long declared = exchange.channel().bodyLength();
+    if (declared > bytesMax) {
+      exchange.problemAndClose(tooLarge(tooLargeCode, bytesMax));
+    } else if (declared == 0) {
+      then.accept(Bytes.EMPTY);
+    } else {
+      int hint = (int) Math.min(declared < 0 ? 1024 : declared, FIRST_BYTES_MAX);
+      long now = exchange.serverContext().nodeInfo().nanoTime();
+      BodyReader reader = new BodyReader(exchange, bytesMax, tooLargeCode, hint, now, then);
+      exchange.loop().addBody(reader);
+      exchange.channel().read(reader);
     }
-    request.handler(this::chunk).endHandler(nothing -> end()).exceptionHandler(e -> failed());
+  }
+
+  /** Throws if the body is compressed or multipart, which no route accepts. */
+  private static void requireSupported(Exchange exchange) {
+    String encoding = exchange.header(HttpHeaders.CONTENT_ENCODING);
+    if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
+      throw new ProblemException(
+          ProblemCode.UNSUPPORTED_MEDIA, "a body must have no Content-Encoding");
+    }
+    String type = exchange.header(HttpHeaders.CONTENT_TYPE);
+    if (type != null && type.regionMatches(true, 0, "multipart/", 0, 10)) {
+      throw new ProblemException(ProblemCode.UNSUPPORTED_MEDIA, "a body must not be multipart");
+    }
+  }
+
+  private static Problem tooLarge(ProblemCode code, int bytesMax) {
+    return Problem.of(code, "at most " + bytesMax + " bytes are accepted").with("limit", bytesMax);
   }
 
   /**
@@ -67,13 +101,14 @@ final class BodyReader {
     return done && !memory.sweep(exchange);
   }
 
-  private void chunk(Buffer chunk) {
+  @Override
+  public void chunk(Buffer chunk) {
     if (done) {
       return;
     }
     int length = chunk.length();
     if (length > bytesMax - size) {
-      refuse(Exchange.tooLarge(tooLargeCode, bytesMax));
+      refuse(tooLarge(tooLargeCode, bytesMax));
       return;
     }
     if (array.length - size < length) {
@@ -89,7 +124,8 @@ final class BodyReader {
     size += length;
   }
 
-  private void end() {
+  @Override
+  public void end() {
     if (!done) {
       done = true;
       Bytes body = Bytes.wrap(size == array.length ? array : Arrays.copyOf(array, size));
@@ -105,7 +141,8 @@ final class BodyReader {
     }
   }
 
-  private void failed() {
+  @Override
+  public void failed() {
     if (!done) {
       refuse(Problem.of(ProblemCode.MALFORMED_HTTP, "the body is not well-formed"));
       // Vert.x closes the connection after this method, and would drop the response. If this node

@@ -1,12 +1,12 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.connection.RequestChannel;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
-import io.vertx.core.http.HttpServerResponse;
 import java.util.regex.Pattern;
 
 /**
@@ -20,7 +20,7 @@ public final class ClusterCheck {
 
   private ClusterCheck() {}
 
-  static void addHeaders(HttpServerResponse response, NodeInfo node) {
+  static void addHeaders(RequestChannel response, NodeInfo node) {
     String cluster = node.cluster();
     if (cluster != null) {
       response.putHeader(HeaderNames.CLUSTER, cluster);

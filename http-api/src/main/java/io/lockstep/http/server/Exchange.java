@@ -1,23 +1,18 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.connection.RequestChannel;
 import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
-import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.request.Target;
 import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.raft.bytes.Bytes;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.HttpVersion;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -31,17 +26,9 @@ public final class Exchange {
   private static final long TIMEOUT_MILLIS_MIN = 100;
   private static final long TIMEOUT_MILLIS_MAX = 60_000;
   private static final long TIMEOUT_MILLIS_DEFAULT = 5_000;
-  private static final int FIRST_BODY_BYTES_MAX = 16 << 10;
 
-  /**
-   * Only response bodies above this size count as unsent bytes. Smaller ones need no limit, because
-   * a connection has at most one of them unsent.
-   */
-  private static final int LARGE_BODY_BYTES = 16 << 10;
-
-  private final HttpServerRequest request;
-  private final BodyHeaders bodyHeaders;
-  private final HttpServerResponse response;
+  private final RequestChannel channel;
+  private final Response response;
   private final Connection connection;
   private final HttpLoop loop;
   private final ServerContext serverContext;
@@ -51,17 +38,13 @@ public final class Exchange {
   private @Nullable Query query;
   private boolean over;
   private boolean waitsForClients;
-  private long errorRevision;
   private long timeoutDelayNanos;
   private int leaderLoad;
   private @Nullable Runnable onDisconnect;
-  private @Nullable ErrorFormat errorFormat;
 
-  public Exchange(
-      HttpServerRequest request, Connection connection, HttpLoop loop, ServerContext parts) {
-    this.request = request;
-    this.bodyHeaders = new BodyHeaders(request);
-    this.response = request.response();
+  Exchange(RequestChannel channel, Connection connection, HttpLoop loop, ServerContext parts) {
+    this.channel = channel;
+    this.response = new Response(this, channel, parts.nodeInfo());
     this.connection = connection;
     this.loop = loop;
     this.serverContext = parts;
@@ -71,12 +54,12 @@ public final class Exchange {
 
   /** The request's method, in capitals. */
   public String method() {
-    return request.method().name();
+    return channel.method();
   }
 
   public Target target() {
     if (target == null) {
-      target = Target.of(request.uri());
+      target = Target.of(channel.uri());
     }
     return target;
   }
@@ -96,19 +79,19 @@ public final class Exchange {
 
   /** The value of a header, or the first value if it is repeated; null if absent. */
   public @Nullable String header(CharSequence name) {
-    return request.getHeader(name);
+    return channel.header(name);
   }
 
   /** The value of a header that is a list; null if absent. Joins repeated headers with commas. */
   public @Nullable String list(CharSequence name) {
-    String first = request.getHeader(name);
-    return first == null ? null : String.join(", ", request.headers().getAll(name));
+    String first = channel.header(name);
+    return first == null ? null : String.join(", ", channel.headers(name));
   }
 
   /** The value of a header; null if absent. Throws if it is repeated. */
   public @Nullable String single(CharSequence name) {
-    String value = request.getHeader(name);
-    if (value != null && request.headers().getAll(name).size() > 1) {
+    String value = channel.header(name);
+    if (value != null && channel.headers(name).size() > 1) {
       throw new ProblemException(
           Problem.of(ProblemCode.BAD_HEADER, name + " is given twice")
               .with("header", name.toString()));
@@ -118,20 +101,21 @@ public final class Exchange {
 
   /** All values of a header, in order. */
   public List<String> headers(CharSequence name) {
-    return request.headers().getAll(name);
+    return channel.headers(name);
   }
 
-  public HttpServerRequest request() {
-    return request;
+  /** The stream or connection that carries this request. */
+  public RequestChannel channel() {
+    return channel;
   }
 
-  public HttpServerResponse response() {
+  /** Whether the request came over HTTP/2. */
+  public boolean isHttp2() {
+    return channel.isHttp2();
+  }
+
+  public Response response() {
     return response;
-  }
-
-  /** The data that the client has not read yet. */
-  UnsentBytes unsent() {
-    return connection.unsent();
   }
 
   public HttpLoop loop() {
@@ -154,8 +138,7 @@ public final class Exchange {
 
   /** The address of the client; empty for a Unix socket. */
   public String address() {
-    String host = request.remoteAddress().hostAddress();
-    return host == null ? "" : host;
+    return connection.socket().address();
   }
 
   /** The facts about this request that the logs and the metrics report. */
@@ -169,7 +152,7 @@ public final class Exchange {
   }
 
   /** Runs {@code respond}, and then cancels the wait as if the client had disconnected. */
-  void cancel(Runnable respond) {
+  public void cancel(Runnable respond) {
     Runnable action = onDisconnect;
     respond.run();
     if (action != null) {
@@ -179,7 +162,7 @@ public final class Exchange {
 
   /** Whether the request came over TLS. */
   public boolean isSecure() {
-    return connection.isSecure();
+    return connection.socket().isSecure();
   }
 
   /** The id of the request, which the response contains. */
@@ -250,7 +233,7 @@ public final class Exchange {
       problem(e.problem());
     } catch (RuntimeException e) {
       record.bug(e);
-      writeProblem(
+      response.problem(
           Problem.of(
                   ProblemCode.INTERNAL,
                   "a bug in Lockstep: search the log of this node for this request's id")
@@ -292,35 +275,19 @@ public final class Exchange {
    * @param tooLarge the error code for a larger body
    */
   public void body(int bytesMax, ProblemCode tooLarge, Consumer<Bytes> then) {
-    bodyHeaders.requireSupported();
-    long declared = bodyHeaders.length();
-    if (declared > bytesMax) {
-      problemAndClose(tooLarge(tooLarge, bytesMax));
-    } else if (declared == 0) {
-      then.accept(Bytes.EMPTY);
-    } else {
-      int hint = (int) Math.min(declared < 0 ? 1024 : declared, FIRST_BODY_BYTES_MAX);
-      BodyReader reader =
-          new BodyReader(this, bytesMax, tooLarge, hint, serverContext.nodeInfo().nanoTime(), then);
-      loop.addBody(reader);
-      reader.start(request);
-    }
+    BodyReader.read(this, bytesMax, tooLarge, then);
   }
 
   /** Records that the whole body has arrived. */
-  void bodyRead() {
+  public void bodyRead() {
     record.bodyRead();
   }
 
   /** Throws if the request has a body. */
   public void refuseBody() {
-    if (bodyHeaders.hasBody()) {
+    if (channel.bodyLength() != 0) {
       throw new ProblemException(ProblemCode.UNEXPECTED_BODY, method() + " takes no body here");
     }
-  }
-
-  static Problem tooLarge(ProblemCode code, int bytesMax) {
-    return Problem.of(code, "at most " + bytesMax + " bytes are accepted").with("limit", bytesMax);
   }
 
   /** Clears and returns the loop's shared writer. Send its text before calling this again. */
@@ -330,14 +297,13 @@ public final class Exchange {
 
   /** Adds a header to the response. */
   public Exchange with(CharSequence name, CharSequence value) {
-    response.putHeader(name, value);
+    channel.putHeader(name, value);
     return this;
   }
 
   /** Adds {@code name} to {@code Vary}, because the response depends on that request header. */
   public void varies(CharSequence name) {
-    String others = response.headers().get(HttpHeaders.VARY);
-    response.putHeader(HttpHeaders.VARY, others == null ? name : others + ", " + name);
+    response.varies(name);
   }
 
   /** Responds with JSON, at the current revision of this node. */
@@ -347,18 +313,7 @@ public final class Exchange {
 
   /** Responds with JSON at {@code revision}. */
   public void answer(int status, long revision, JsonWriter json) {
-    send(status, revision, HeaderNames.JSON, endLine(json));
-  }
-
-  /**
-   * Ends the text with a line break, for terminals and for tools that read lines. Responses of the
-   * etcd gateway have none.
-   */
-  private Buffer endLine(JsonWriter json) {
-    if (errorFormat == null) {
-      json.plain("\n");
-    }
-    return Buffer.buffer(json.size()).appendBytes(json.array(), 0, json.size());
+    send(status, revision, HeaderNames.JSON, response.endLine(json));
   }
 
   /** Responds without a body. */
@@ -369,75 +324,20 @@ public final class Exchange {
   /** Responds with {@code body}. */
   public void send(
       int status, long revision, @Nullable CharSequence contentType, @Nullable Buffer body) {
-    if (over) {
-      return;
-    }
-    access.requireChecked(status);
-    boolean large = body != null && body.length() > LARGE_BODY_BYTES;
-    if (large && isRead() && !connection.unsent().hasRoom(Integer.MAX_VALUE)) {
-      problem(
-          Problem.of(
-                  ProblemCode.OVERLOADED,
-                  "too many responses of this node are unread: retry later, or use another node")
-              .retryAfter(Problems.jittered()));
-      return;
-    }
-    setHeaders(status, revision, contentType);
-    if (body == null) {
-      response.end();
-    } else if (method().equals("HEAD")) {
-      response.putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body.length())).end();
-    } else if (large) {
-      connection.unsent().add(body.length(), response.end(body), () -> {});
-    } else {
-      response.end(body);
-    }
-    complete(status);
+    response.send(status, revision, contentType, body);
   }
 
-  /** Begins a streamed response, which {@link #endStream} ends. */
-  public void stream(int status, long revision, CharSequence contentType) {
-    access.requireChecked(status);
-    setHeaders(status, revision, contentType);
-    response.putHeader(HeaderNames.ACCEL_BUFFERING, HeaderNames.NO);
-    if (endsWithConnection()) {
-      announceClose();
-    }
-    response.setChunked(true);
-  }
-
-  /** Ends a streamed response. */
-  public void endStream(int status) {
-    if (!over) {
-      response.end();
-      complete(status);
-      if (endsWithConnection()) {
-        connection.close();
-      }
-    }
-  }
-
-  /** Whether only closing the connection can end a stream. HTTP/1.0 has no chunked encoding. */
-  private boolean endsWithConnection() {
-    return request.version() == HttpVersion.HTTP_1_0;
-  }
-
-  /** Closes the connection after this response. The response announces the close. */
+  /** Closes the connection after its open requests. The response announces the close. */
   public void closeAfterAnswer() {
-    announceClose();
+    channel.announceClose();
     connection.closeAfterAnswer();
   }
 
-  /**
-   * Adds {@code Connection: close} to the response. The client may then resend its pipelined
-   * requests on another connection, so this node must ignore them on this one.
-   */
-  private void announceClose() {
-    connection.announceClose();
-    // Set this header last: Vert.x would replace an earlier value if an HTTP/1.0 client requests
-    // keep-alive.
-    response.headersEndHandler(
-        nothing -> response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE));
+  /** Ignores the unread part of the request. With HTTP/1.1, no other request can follow then. */
+  void ignoreRestOfRequest() {
+    if (!isHttp2()) {
+      closeAfterAnswer();
+    }
   }
 
   /** Sets the leader's load, from 0 to 1,000, as derived from this request's commit time. */
@@ -451,12 +351,12 @@ public final class Exchange {
 
   /** Makes later error responses report {@code revision} instead of the current revision. */
   public void errorRevision(long revision) {
-    errorRevision = revision;
+    response.errorRevision(revision);
   }
 
   /** Makes later error responses use the format of another API, such as etcd's. */
   public void errorsAs(ErrorFormat format) {
-    errorFormat = format;
+    response.errorsAs(format);
   }
 
   /** Responds with an error, and logs it if it is the server's fault. */
@@ -464,46 +364,7 @@ public final class Exchange {
     if (!over) {
       record.failed(problem);
     }
-    writeProblem(problem);
-  }
-
-  private void writeProblem(Problem problem) {
-    if (over) {
-      return;
-    }
-    if (response.headWritten()) {
-      connection.close();
-      return;
-    }
-    record.reported(problem.outcome());
-    long revision = errorRevision == 0 ? serverContext.nodeInfo().revision() : errorRevision;
-    JsonWriter json = json();
-    ErrorFormat format = errorFormat;
-    int status = problem.status();
-    if (format == null) {
-      problem.write(json, id(), revision, serverContext.nodeInfo().leader());
-    } else {
-      status = format.write(json, problem);
-    }
-    if (problem.retryable()) {
-      long seconds = Math.max(1, (problem.retryAfterMillis() + 999) / 1_000);
-      response.putHeader(HttpHeaders.RETRY_AFTER, Long.toString(seconds));
-    }
-    if (problem.code() == ProblemCode.UNAUTHENTICATED) {
-      response.putHeader(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
-    }
-    boolean bodyPending = bodyHeaders.hasBody() && !request.isEnded();
-    if (bodyPending) {
-      announceClose();
-    }
-    send(
-        status,
-        revision,
-        format == null ? HeaderNames.PROBLEM_JSON : HeaderNames.JSON,
-        endLine(json));
-    if (bodyPending) {
-      connection.linger();
-    }
+    response.problem(problem);
   }
 
   /**
@@ -515,28 +376,30 @@ public final class Exchange {
     record.audit(operation);
   }
 
-  /** Responds with an error and closes the connection. The rest of the request is ignored. */
+  /**
+   * Responds with an error and ignores the rest of the request. Closes a connection of HTTP/1.1,
+   * but only the stream of HTTP/2.
+   */
   public void problemAndClose(Problem problem) {
-    if (over) {
-      return;
+    if (!over) {
+      ignoreRestOfRequest();
+      problem(problem);
     }
-    announceClose();
-    problem(problem);
-    connection.linger();
   }
 
   /**
-   * Closes the connection when everything written has been sent. The client of an unfinished stream
-   * can see that it is incomplete.
+   * Closes the connection, or resets the stream of HTTP/2, when everything written has been sent.
+   * The client of an unfinished response can see that it is incomplete.
    */
   public void cut() {
-    connection.close();
+    channel.cut();
   }
 
   /** Called when the client has disconnected. Runs the action of {@link #onDisconnect}. */
   void disconnected() {
     if (!over) {
       over = true;
+      serverContext.requestMemory().release(this);
       record.disconnected();
       Runnable action = onDisconnect;
       onDisconnect = null;
@@ -546,26 +409,11 @@ public final class Exchange {
     }
   }
 
-  private void setHeaders(int status, long revision, @Nullable CharSequence contentType) {
-    record.revision(revision);
-    response.setStatusCode(status);
-    if (contentType != null) {
-      response.putHeader(HttpHeaders.CONTENT_TYPE, contentType);
-    }
-    NodeInfo nodeInfo = serverContext.nodeInfo();
-    response
-        .putHeader(HttpHeaders.CACHE_CONTROL, HeaderNames.NO_STORE)
-        .putHeader(HttpHeaders.DATE, loop.date().at(nodeInfo.wallMillis()))
-        .putHeader(HeaderNames.REVISION, Long.toString(revision))
-        .putHeader(HeaderNames.LEADER, nodeInfo.leader())
-        .putHeader(HeaderNames.NODE, nodeInfo.node())
-        .putHeader(HeaderNames.REQUEST_ID, id());
-    ClusterCheck.addHeaders(response, nodeInfo);
-  }
-
-  private void complete(int status) {
+  /** Called when the response is complete. */
+  void complete(int status) {
     over = true;
     onDisconnect = null;
+    serverContext.requestMemory().release(this);
     long now = serverContext.nodeInfo().nanoTime();
     connection.end(this, now);
     record.answered(status, now);

@@ -1,5 +1,7 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.connection.SendQueue;
+import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.request.DateText;
 import io.lockstep.http.request.JsonWriter;
 import io.vertx.core.Context;
@@ -116,6 +118,9 @@ public final class HttpLoop {
   /** Refuses new requests from now on, and closes each connection when it has no open request. */
   public void beginClosing() {
     closing = true;
+    for (Connection connection : List.copyOf(connections)) {
+      attempt("announcing the shutdown", connection::goAway);
+    }
     closings.forEach(each -> attempt("a step of the shutdown", each));
     for (Connection connection : List.copyOf(connections)) {
       attempt("closing a connection", connection::closeWhenIdle);
@@ -124,13 +129,7 @@ public final class HttpLoop {
 
   /** The number of open requests. */
   public int openExchanges() {
-    int count = 0;
-    for (Connection connection : connections) {
-      if (connection.hasOpenRequest()) {
-        count++;
-      }
-    }
-    return count;
+    return connections.stream().mapToInt(Connection::openExchanges).sum();
   }
 
   /** Enforces the timeouts of requests and connections. Called a few times per second. */
@@ -142,31 +141,28 @@ public final class HttpLoop {
     for (Connection connection : List.copyOf(connections)) {
       attempt("the check of a connection", () -> connection.sweep(nowNanos));
     }
-    attempt("disconnecting stalled clients", () -> disconnectStalled(nowNanos));
+    attempt("disconnecting stalled clients", this::disconnectStalled);
   }
 
   /**
-   * If the unsent bytes of the node exceed half of their limit, disconnects the clients that have
-   * not read for the longest time. Each loop removes an equal share of the excess.
+   * If the unsent bytes of the node exceed half of their limit, ends the connections and streams
+   * whose clients have not read for the longest time. Each loop removes an equal share of the
+   * excess.
    */
-  private void disconnectStalled(long nowNanos) {
+  private void disconnectStalled() {
     long excess = unsent.excess() / options.loops();
     if (excess > 0) {
-      List<Connection> stalled =
+      List<SendQueue> stalled =
           connections.stream()
-              .filter(connection -> connection.stalledNanos(nowNanos) > STALLED_NANOS_MIN)
-              .sorted(Comparator.comparingLong(connection -> -connection.stalledNanos(nowNanos)))
+              .flatMap(Connection::sendQueues)
+              .filter(queue -> queue.stalledNanos() > STALLED_NANOS_MIN)
+              .sorted(Comparator.comparingLong(queue -> -queue.stalledNanos()))
               .toList();
       for (int i = 0; i < stalled.size() && excess > 0; i++) {
-        excess -= stalled.get(i).unsent().count();
+        excess -= stalled.get(i).unsentBytes();
         stalled.get(i).reset();
       }
     }
-  }
-
-  /** The count of unsent bytes of all clients of this node. */
-  UnsentLimit unsent() {
-    return unsent;
   }
 
   /**

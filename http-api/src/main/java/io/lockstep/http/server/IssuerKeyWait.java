@@ -31,7 +31,7 @@ final class IssuerKeyWait {
       return;
     }
     long leftNanos = exchange.deadlineNanos(0) - exchange.serverContext().nodeInfo().nanoTime();
-    exchange.request().pause();
+    exchange.channel().pause();
     Future.fromCompletionStage(fetch, exchange.loop().context())
         .timeout(Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos / 2)), TimeUnit.MILLISECONDS)
         .onComplete(
@@ -39,7 +39,7 @@ final class IssuerKeyWait {
               if (!exchange.isOver()) {
                 exchange.run(then);
               }
-              exchange.request().resume();
+              exchange.channel().resume();
             });
   }
 }

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * Limits the heap that the large requests of a node use, from the first byte of the body until the
  * response. A request may wait in many places, and it keeps its parsed form in all of them.
  *
- * <p>Small requests do not count, so they pass under any load; the limit on connections bounds
- * them. Watches and waits have a budget of their own, because they stay open for long. Thread-safe,
- * if each exchange is used only on its loop.
+ * <p>Small requests do not count, so they pass under any load; the limits on connections and
+ * streams bound them. Watches and waits have a budget of their own, because they stay open for
+ * long. Thread-safe, if each exchange is used only on its loop.
  */
 public final class RequestMemory {
   private static final int SMALL_BYTES = 8 << 10;
@@ -65,8 +65,8 @@ public final class RequestMemory {
    * Raises the reservation of a request to {@code bytes}, until its response ends. Returns false
    * and releases it if the budget is used up.
    */
-  boolean reserve(Exchange exchange, long bytes) {
-    if (bytes <= SMALL_BYTES) {
+  public boolean reserve(Exchange exchange, long bytes) {
+    if (bytes <= SMALL_BYTES || exchange.isOver()) {
       return true;
     }
     release(exchange);
@@ -82,7 +82,6 @@ public final class RequestMemory {
       return false;
     }
     reservations.put(exchange, wanted);
-    exchange.response().endHandler(nothing -> release(exchange));
     return true;
   }
 
@@ -124,7 +123,7 @@ public final class RequestMemory {
     if (held == null || held.budget() != requestBytes) {
       return false;
     }
-    if (exchange.isOver() || exchange.response().headWritten()) {
+    if (exchange.isOver() || exchange.channel().isHeadWritten()) {
       release(exchange);
       return false;
     }
@@ -144,7 +143,8 @@ public final class RequestMemory {
     return false;
   }
 
-  void release(Exchange exchange) {
+  /** Releases the reservation of a request, if it has one. */
+  public void release(Exchange exchange) {
     Reservation held = reservations.remove(exchange);
     if (held != null) {
       held.budget().addAndGet(-held.bytes());
@@ -152,7 +152,7 @@ public final class RequestMemory {
   }
 
   /** The error for a request that {@link #reserve} has refused. */
-  static Problem exhausted() {
+  public static Problem exhausted() {
     return overloaded("this node is working on too many large requests: retry later");
   }
 

@@ -150,7 +150,7 @@ public final class RequestRecord {
     long nanos = nowNanos - arrivedNanos - waitNanos;
     long limit = TimeUnit.MILLISECONDS.toNanos(exchange.loop().options().times().slowWriteMillis());
     if (nanos > limit && status < SERVER_ERROR && !exchange.isRead()) {
-      String timing = exchange.response().headers().get(HeaderNames.SERVER_TIMING);
+      String timing = exchange.channel().responseHeader(HeaderNames.SERVER_TIMING);
       log().slow(label(), status, timing, nowNanos - startedNanos, nowNanos);
     }
   }

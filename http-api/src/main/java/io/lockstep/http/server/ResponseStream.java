@@ -3,8 +3,6 @@ package io.lockstep.http.server;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.HttpVersion;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ResponseStream {
   private final Exchange exchange;
-  private final HttpServerResponse response;
   private Runnable drained;
   private boolean paused;
   private boolean resumeScheduled;
@@ -48,25 +45,20 @@ public final class ResponseStream {
    */
   public ResponseStream(Exchange exchange, Runnable drained) {
     this.exchange = exchange;
-    this.response = exchange.response();
     this.drained = drained;
   }
 
   /** Sends the status and headers. */
   public void begin(int statusCode, long revision, CharSequence contentType) {
     status = statusCode;
-    exchange.stream(statusCode, revision, contentType);
-    response.setWriteQueueMaxSize(exchange.loop().options().sizes().streamBytesMax());
-    if (exchange.request().version() != HttpVersion.HTTP_1_0) {
-      response.writeHead();
-    }
+    exchange.response().begin(statusCode, revision, contentType);
     exchange.loop().addStream(this);
     exchange.access().streamsTo(this);
   }
 
   /**
    * Sets the writer of the last frame, which tells a client that it has lost its token or a
-   * permission. Without one, the connection is closed, so that the response is incomplete.
+   * permission. Without one, the response is cut, so that it is incomplete.
    */
   public void onDenied(BiConsumer<JsonWriter, Problem> frame) {
     deniedFrame = frame;
@@ -89,7 +81,7 @@ public final class ResponseStream {
    */
   public boolean full() {
     if (!paused && !exchange.isOver()) {
-      paused = !exchange.unsent().hasRoom(exchange.loop().options().sizes().streamBytesMax());
+      paused = !exchange.channel().hasRoom(exchange.loop().options().sizes().streamBytesMax());
     }
     return paused || denied || exchange.isOver();
   }
@@ -98,7 +90,7 @@ public final class ResponseStream {
   public boolean write(JsonWriter text) {
     boolean isOpen = isOpen();
     if (isOpen && text.size() > 0) {
-      write(Buffer.buffer(text.size()).appendBytes(text.array(), 0, text.size()));
+      send(Buffer.buffer(text.size()).appendBytes(text.array(), 0, text.size()));
     }
     return isOpen;
   }
@@ -106,7 +98,14 @@ public final class ResponseStream {
   /** Sends a copy of {@code bytes}. */
   public void write(byte[] bytes) {
     if (isOpen()) {
-      write(Buffer.buffer(bytes));
+      send(Buffer.buffer(bytes));
+    }
+  }
+
+  /** Sends {@code data}, which the caller must not change afterwards. */
+  public void write(Buffer data) {
+    if (isOpen()) {
+      send(data);
     }
   }
 
@@ -114,9 +113,9 @@ public final class ResponseStream {
     return !exchange.isOver() && exchange.access().recheck();
   }
 
-  private void write(Buffer buffer) {
+  private void send(Buffer buffer) {
     insideFrame = writesPieces;
-    exchange.unsent().add(buffer.length(), response.write(buffer), this::sent);
+    exchange.channel().write(buffer, this::sent);
   }
 
   /**
@@ -136,7 +135,7 @@ public final class ResponseStream {
     if (denied) {
       exchange.onDisconnect(() -> {}); // The writer has finished, so there is nothing to cancel.
     } else {
-      exchange.endStream(status);
+      exchange.response().end(status);
     }
   }
 
@@ -156,14 +155,18 @@ public final class ResponseStream {
     if (exchange.isOver()) {
       return;
     }
+    if (exchange.response().delegatesProblems() && !insideFrame) {
+      exchange.cancel(() -> exchange.problem(reason));
+      return;
+    }
     if (deniedFrame == null || insideFrame) {
       exchange.cut();
       return;
     }
     JsonWriter text = exchange.json();
     deniedFrame.accept(text, reason);
-    write(Buffer.buffer(text.toArray()));
-    exchange.cancel(() -> exchange.endStream(status));
+    send(Buffer.buffer(text.toArray()));
+    exchange.cancel(() -> exchange.response().end(status));
   }
 
   /**
@@ -219,7 +222,7 @@ public final class ResponseStream {
 
   private void resume() {
     int half = exchange.loop().options().sizes().streamBytesMax() / 2;
-    if (paused && !exchange.isOver() && exchange.unsent().hasRoom(half)) {
+    if (paused && !exchange.isOver() && exchange.channel().hasRoom(half)) {
       paused = false;
       exchange.run(drained);
     }

@@ -1,6 +1,7 @@
 package io.lockstep.http.server;
 
 import io.lockstep.http.audit.AuditLog;
+import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.tls.ClientPortTls;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;

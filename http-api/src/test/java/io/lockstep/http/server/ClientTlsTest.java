@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.lockstep.http.StartingService;
 import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.RawHttp2Client;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.RawHttpClient.Stream;
@@ -21,6 +22,7 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.tls.TlsEngine;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.raft.tls.TlsSource;
+import io.netty.handler.codec.http2.Http2Error;
 import io.vertx.core.Vertx;
 import java.io.EOFException;
 import java.io.IOException;
@@ -31,6 +33,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -96,6 +101,31 @@ class ClientTlsTest {
     assertEquals("1", clientOf(PROD.node()).get("/v1/kv/a").json().get("value").asText());
     assertEquals(200, clientOf(PROD.user()).get("/v1/backup").status());
     Waiting.until("the audit names the user", () -> logText().contains("by=\"user alice\""));
+  }
+
+  @Test
+  void alpnSelectsHttp2AndTheCertificateCounts() throws Exception {
+    assertEquals(200, statusOverHttp2(PROD.user()));
+    assertEquals(401, statusOverHttp2(null));
+    try (RawHttp2Client plain = new RawHttp2Client(node.port())) {
+      assertEquals(
+          "https-required", plain.request("GET", "/").response().json().get("code").asText());
+      assertEquals(Http2Error.NO_ERROR, plain.awaitGoAway());
+    }
+  }
+
+  private static int statusOverHttp2(@Nullable TlsIdentity own) throws IOException {
+    SSLSocket socket =
+        (SSLSocket)
+            TestCertificates.sockets(own, PROD.user(), VERTX)
+                .createSocket("127.0.0.1", node.port());
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {"h2", "http/1.1"});
+    socket.setSSLParameters(parameters);
+    try (RawHttp2Client http = new RawHttp2Client(socket, 1 << 20)) {
+      assertEquals("h2", socket.getApplicationProtocol());
+      return http.request("GET", "/v1/cluster").response().status();
+    }
   }
 
   @Test

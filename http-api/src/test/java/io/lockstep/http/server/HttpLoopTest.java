@@ -3,6 +3,7 @@ package io.lockstep.http.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
+import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.fixture.Waiting;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package io.lockstep.http.server;
+package io.lockstep.http.connection;
 
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -7,6 +7,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * without unread data get new data. This leaves room for the clients that read. Thread-safe.
  */
 public final class UnsentLimit {
+  /**
+   * Response bodies up to this size are sent even at the limit. The limits on connections and
+   * streams bound them.
+   */
+  public static final int SMALL_BODY_BYTES = 16 << 10;
+
   private final long bytesMax;
   private final AtomicLong bytes = new AtomicLong();
 
@@ -28,7 +34,7 @@ public final class UnsentLimit {
   }
 
   /** The number of unread bytes above half of the limit; 0 or less if there is room. */
-  long excess() {
+  public long excess() {
     return bytes.get() - bytesMax / 2;
   }
 

@@ -1,4 +1,4 @@
-package io.lockstep.http.server;
+package io.lockstep.http.connection;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;

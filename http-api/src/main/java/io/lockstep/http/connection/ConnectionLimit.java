@@ -1,4 +1,4 @@
-package io.lockstep.http.dispatch;
+package io.lockstep.http.connection;
 
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;

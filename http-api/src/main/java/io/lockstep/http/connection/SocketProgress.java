@@ -1,4 +1,4 @@
-package io.lockstep.http.server;
+package io.lockstep.http.connection;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -6,20 +6,11 @@ import io.netty.channel.epoll.EpollIoEvent;
 import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
-import io.vertx.core.Future;
-import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.VertxConnection;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The data written to one connection that this process has not sent yet, because the client does
- * not read. Vert.x has no limit in bytes. It reports a full write queue only when sixteen more
- * messages are waiting for a full socket. Owned by the connection's loop.
- */
-final class UnsentBytes {
-  private final @Nullable Channel channel;
-  private final UnsentLimit limit;
-  private long bytes;
+/** Detects whether the client of a socket reads. Owned by the loop of the socket. */
+final class SocketProgress {
+  private final Channel channel;
 
   /** The identity hash code of the first unsent message at the last check; 0 for none. */
   private int firstMessage;
@@ -27,47 +18,12 @@ final class UnsentBytes {
   /** The number of bytes of that message that had been sent at the last check. */
   private long firstMessageSent;
 
-  UnsentBytes(HttpConnection connection, UnsentLimit limit) {
-    this.channel =
-        connection instanceof VertxConnection vertxConnection
-            ? vertxConnection.channelHandlerContext().channel()
-            : null;
-    this.limit = limit;
-  }
-
-  /**
-   * Counts a write until it has been sent.
-   *
-   * @param sent runs when the data has been sent, unless the connection is lost
-   */
-  void add(int length, Future<Void> write, Runnable sent) {
-    bytes += length;
-    limit.add(length);
-    write.onComplete(
-        done -> {
-          bytes -= length;
-          limit.remove(length);
-          if (done.succeeded()) {
-            sent.run();
-          }
-        });
-  }
-
-  /** The number of unsent bytes. */
-  long count() {
-    return bytes;
-  }
-
-  /**
-   * Whether this connection has fewer than {@code bytesMax} unsent bytes, and the limit of the node
-   * allows more.
-   */
-  boolean hasRoom(int bytesMax) {
-    return bytes < bytesMax && !limit.refuses(bytes);
+  SocketProgress(Channel channel) {
+    this.channel = channel;
   }
 
   /** Whether any data is unsent. */
-  boolean isAny() {
+  boolean hasUnsent() {
     ChannelOutboundBuffer unsentMessages = unsentMessages();
     return unsentMessages != null && unsentMessages.current() != null;
   }
@@ -85,7 +41,7 @@ final class UnsentBytes {
         identity != firstMessage || unsentMessages.currentProgress() != firstMessageSent;
     firstMessage = identity;
     firstMessageSent = unsentMessages.currentProgress();
-    if (!progressed && channel != null) {
+    if (!progressed) {
       retryWrite(channel);
     }
     return progressed;
@@ -105,6 +61,6 @@ final class UnsentBytes {
   }
 
   private @Nullable ChannelOutboundBuffer unsentMessages() {
-    return channel == null ? null : channel.unsafe().outboundBuffer();
+    return channel.unsafe().outboundBuffer();
   }
 }

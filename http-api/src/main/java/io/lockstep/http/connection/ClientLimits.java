@@ -1,0 +1,11 @@
+package io.lockstep.http.connection;
+
+/** The limits on the connections and the HTTP/2 streams of a port. All loops share them. */
+public record ClientLimits(ConnectionLimit connections, StreamLimit streams) {
+  /** Allows as many streams as connections. One address may use at least half of the streams. */
+  public static ClientLimits of(int connectionsMax, int perAddressMax) {
+    return new ClientLimits(
+        new ConnectionLimit(connectionsMax, perAddressMax),
+        new StreamLimit(connectionsMax, Math.max(perAddressMax, connectionsMax / 2)));
+  }
+}

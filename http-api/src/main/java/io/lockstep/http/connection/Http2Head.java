@@ -1,0 +1,100 @@
+package io.lockstep.http.connection;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValidationUtil;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The method, target and headers of an HTTP/2 request. */
+final class Http2Head {
+  /** The separator and the line break of a header in HTTP/1.1. */
+  private static final int HEADER_OVERHEAD_BYTES = 4;
+
+  private final Http2Headers headers;
+  private final long bodyLength;
+  private final @Nullable RequestDefect defect;
+
+  /**
+   * Checks the head of a request.
+   *
+   * @param isLast whether the request ended with its head
+   */
+  Http2Head(Http2Headers headers, boolean isLast, Http2Session.HeadLimit limit) {
+    this.headers = headers;
+    this.bodyLength = isLast ? 0 : headers.getLong(HttpHeaderNames.CONTENT_LENGTH, -1);
+    this.defect = check(headers, limit);
+  }
+
+  /** Refuses what the decoder of HTTP/1.1 refuses, such as a line break in a value. */
+  private static @Nullable RequestDefect check(Http2Headers headers, Http2Session.HeadLimit limit) {
+    CharSequence method = headers.method();
+    CharSequence path = headers.path();
+    if (method == null
+        || method.isEmpty()
+        || HttpHeaderValidationUtil.validateToken(method) >= 0
+        || path == null
+        || !isTarget(path)) {
+      return RequestDefect.MALFORMED;
+    }
+    if (path.length() > limit.targetBytesMax()) {
+      return RequestDefect.TARGET_TOO_LONG;
+    }
+    int bytes = -path.length();
+    for (Map.Entry<CharSequence, CharSequence> header : headers) {
+      if (HttpHeaderValidationUtil.validateValidHeaderValue(header.getValue()) >= 0) {
+        return RequestDefect.MALFORMED;
+      }
+      bytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
+    }
+    return bytes > limit.headerBytesMax() ? RequestDefect.HEADERS_TOO_LARGE : null;
+  }
+
+  private static boolean isTarget(CharSequence path) {
+    for (int i = 0; i < path.length(); i++) {
+      if (path.charAt(i) <= ' ') {
+        return false;
+      }
+    }
+    return !path.isEmpty();
+  }
+
+  /** The name of a header as HTTP/2 writes it. */
+  static AsciiString lowerCase(CharSequence name) {
+    return AsciiString.of(name).toLowerCase();
+  }
+
+  @Nullable RequestDefect defect() {
+    return defect;
+  }
+
+  /** The method; GET if the request is malformed. */
+  String method() {
+    return defect == RequestDefect.MALFORMED ? "GET" : headers.method().toString();
+  }
+
+  /** The path and query; the root if the request is invalid. */
+  String uri() {
+    return defect == null ? headers.path().toString() : "/";
+  }
+
+  @Nullable String authority() {
+    CharSequence authority = headers.authority();
+    return authority == null ? first(HttpHeaderNames.HOST) : authority.toString();
+  }
+
+  @Nullable String first(CharSequence name) {
+    CharSequence value = headers.get(lowerCase(name));
+    return value == null ? null : value.toString();
+  }
+
+  List<String> all(CharSequence name) {
+    return headers.getAll(lowerCase(name)).stream().map(CharSequence::toString).toList();
+  }
+
+  long bodyLength() {
+    return bodyLength;
+  }
+}

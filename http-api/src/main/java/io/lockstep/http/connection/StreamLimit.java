@@ -1,0 +1,49 @@
+package io.lockstep.http.connection;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the open HTTP/2 streams of a port, and the request data that they hold. A stream may need
+ * as much memory as a connection of HTTP/1.1, so the limit on connections covers only one stream of
+ * each connection. Thread-safe.
+ */
+public final class StreamLimit {
+  private static final long HELD_BYTES_MAX = 64 << 20;
+
+  /** A stream may always hold this much, so that other clients cannot make it fail. */
+  private static final int SMALL_BYTES = 8 << 10;
+
+  private final ConnectionLimit open;
+  private final AtomicLong heldBytes = new AtomicLong();
+
+  StreamLimit(int max, int perAddressMax) {
+    this.open = new ConnectionLimit(max, perAddressMax);
+  }
+
+  /** Counts a new stream. Returns false, without counting it, if a limit is reached. */
+  boolean tryOpen(String address) {
+    return open.opened(address) == 0;
+  }
+
+  void closed(String address) {
+    open.closed(address);
+  }
+
+  /**
+   * Counts request data that arrived for a paused stream. Returns false, without counting it, if
+   * there is no room.
+   *
+   * @param streamBytes the bytes that the stream holds already
+   */
+  boolean tryHold(int length, int streamBytes) {
+    if (heldBytes.addAndGet(length) > HELD_BYTES_MAX && streamBytes + length > SMALL_BYTES) {
+      release(length);
+      return false;
+    }
+    return true;
+  }
+
+  void release(int length) {
+    heldBytes.addAndGet(-length);
+  }
+}
