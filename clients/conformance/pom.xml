@@ -29,6 +29,11 @@
       <artifactId>lockstep-cli</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The tests start the program that ops builds. -->
     <dependency>
       <groupId>io.lockstep</groupId>
