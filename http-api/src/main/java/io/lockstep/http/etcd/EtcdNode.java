@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * member ids that etcd clients expect.
  */
 final class EtcdNode {
-  private static final long MEMBER_ID_MASK = (1L << 53) - 1;
-
   private final Coordinator coordinator;
   private final ClusterDirectory directory;
   private final LargeResponseLimit largeResponses;
@@ -54,13 +52,8 @@ final class EtcdNode {
     return known;
   }
 
-  /** The id of a member, computed from its name. It is below 2^53, so jq keeps all its digits. */
+  /** The id of a member, computed from its name. */
   long memberId(NodeId id) {
-    return longMemberId(id) & MEMBER_ID_MASK;
-  }
-
-  /** The id that earlier releases report for a member. */
-  private long longMemberId(NodeId id) {
     return idOf("member " + clusterId() + " " + id.text());
   }
 
@@ -78,7 +71,7 @@ final class EtcdNode {
   /** The member with this id; null if there is none. */
   @Nullable NodeId member(long number) {
     for (NodeId id : coordinator.status().membership().members()) {
-      if (memberId(id) == number || longMemberId(id) == number) {
+      if (memberId(id) == number) {
         return id;
       }
     }

@@ -170,7 +170,6 @@ class EtcdWireTest {
     JsonNode status = http.post("/v3/maintenance/status", "{}").json();
     assertEquals("4096", status.get("dbSize").asText());
     assertEquals("4096", status.get("dbSizeInUse").asText());
-    assertTrue(status.get("leader").asLong() < 1L << 53);
     assertEquals(
         "200 {'header':{'revision':'1'},'authRevision':'1'}",
         singleQuoted(post("/v3/auth/status", "{}")));
