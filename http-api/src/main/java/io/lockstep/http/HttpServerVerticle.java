@@ -7,6 +7,7 @@ import io.lockstep.http.dispatch.CertificateCheck;
 import io.lockstep.http.dispatch.OriginCheck;
 import io.lockstep.http.dispatch.RequestDispatcher;
 import io.lockstep.http.etcd.gateway.EtcdResource;
+import io.lockstep.http.etcd.grpc.GrpcResource;
 import io.lockstep.http.resource.Router;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
@@ -44,9 +45,11 @@ final class HttpServerVerticle implements Deployable {
    * health checks, and an etcd client logs in with a password to get a token.
    */
   private static final Set<String> WITHOUT_CERTIFICATE =
-      Stream.concat(
+      Stream.of(
               Stream.of(HealthResource.LIVE, HealthResource.READY, EtcdResource.VERSION),
-              EtcdResource.PREFIXES.stream().map(prefix -> prefix + "auth/authenticate"))
+              EtcdResource.PREFIXES.stream().map(prefix -> prefix + "auth/authenticate"),
+              GrpcResource.WITHOUT_CERTIFICATE.stream())
+          .flatMap(paths -> paths)
           .collect(Collectors.toUnmodifiableSet());
 
   private final HttpOptions options;
@@ -95,7 +98,8 @@ final class HttpServerVerticle implements Deployable {
             new OriginCheck(options.originsAllowed(), clientUrl),
             limits,
             MONITORING,
-            new CertificateCheck(WITHOUT_CERTIFICATE, EtcdResource::errorsAt));
+            new CertificateCheck(WITHOUT_CERTIFICATE, EtcdResource::errorsAt),
+            GrpcResource::prepare);
     HttpServer httpServer =
         vertx
             .createHttpServer(serverOptions())

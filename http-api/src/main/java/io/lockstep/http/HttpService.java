@@ -17,6 +17,7 @@ import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.etcd.EtcdService;
 import io.lockstep.http.etcd.LargeResponseLimit;
 import io.lockstep.http.etcd.gateway.EtcdResource;
+import io.lockstep.http.etcd.grpc.GrpcResource;
 import io.lockstep.http.keys.CountersResource;
 import io.lockstep.http.keys.KvResource;
 import io.lockstep.http.keys.TouchResource;
@@ -274,6 +275,7 @@ public final class HttpService {
         .prefix(DocsResource.PREFIX, docs);
     EtcdService etcdService =
         new EtcdService(coordinator, directory, reads, hub, backups, largeResponses);
+    router.protocol(GrpcResource::accepts, new GrpcResource(loop, coordinator, etcdService));
     EtcdResource etcd = new EtcdResource(coordinator, etcdService);
     EtcdResource.PREFIXES.forEach(prefix -> router.prefix(prefix, etcd));
     return router.exact(EtcdResource.VERSION, etcd).exact(EtcdResource.HEALTH, etcd);

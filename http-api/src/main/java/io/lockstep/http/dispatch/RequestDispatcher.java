@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 
 /** Receives the connections and requests of one loop. Owned by the loop. */
 public final class RequestDispatcher {
@@ -42,6 +43,7 @@ public final class RequestDispatcher {
   private final ClientLimits limits;
   private final Set<String> monitoringPaths;
   private final CertificateCheck certificates;
+  private final Consumer<Exchange> preparation;
   private final Handshakes handshakes;
   private final ExtraConnections extraConnections = new ExtraConnections();
   private final Map<HttpConnection, Connection> connections = new HashMap<>();
@@ -52,6 +54,7 @@ public final class RequestDispatcher {
    * @param limits counts the connections and streams of all loops
    * @param monitoringPaths the paths that are also served on connections that exceed a limit
    * @param certificates checks the certificates of clients; used only with TLS
+   * @param preparation receives each request before it is checked, and may set its error format
    */
   public RequestDispatcher(
       HttpLoop loop,
@@ -60,7 +63,8 @@ public final class RequestDispatcher {
       OriginCheck origins,
       ClientLimits limits,
       Set<String> monitoringPaths,
-      CertificateCheck certificates) {
+      CertificateCheck certificates,
+      Consumer<Exchange> preparation) {
     this.loop = loop;
     this.parts = parts;
     this.router = router;
@@ -69,6 +73,7 @@ public final class RequestDispatcher {
     this.limits = limits;
     this.monitoringPaths = monitoringPaths;
     this.certificates = certificates;
+    this.preparation = preparation;
     this.handshakes = new Handshakes(loop, parts.tls());
     AccessControl access = parts.access();
     if (access != null) {
@@ -161,6 +166,7 @@ public final class RequestDispatcher {
 
   private void dispatch(Connection connection, RequestChannel request) {
     Exchange exchange = connection.begin(request, parts);
+    preparation.accept(exchange);
     cors.addHeaders(exchange);
     if (connection.limitReached() > 0 || loop.closing()) {
       exchange.closeAfterAnswer();

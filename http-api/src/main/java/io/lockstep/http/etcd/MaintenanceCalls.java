@@ -67,8 +67,7 @@ final class MaintenanceCalls {
 
   /**
    * Lists the alarms of this node. An alarm is active exactly as long as its cause exists. So
-   * clients cannot activate an alarm, and deactivating one has no effect. As in etcd, the response
-   * has no header.
+   * clients cannot activate an alarm, and deactivating one has no effect.
    */
   static void alarm(EtcdCall call, AlarmRequest request) {
     AlarmType wanted = request.getAlarm();
@@ -93,7 +92,7 @@ final class MaintenanceCalls {
         response.addAlarms(AlarmMember.newBuilder().setMemberID(member).setAlarm(alarm));
       }
     }
-    call.respond(coordinator.view().revision(), response.build());
+    call.answer(coordinator.view().revision(), response);
   }
 
   private static List<AlarmType> alarms(Coordinator coordinator) {

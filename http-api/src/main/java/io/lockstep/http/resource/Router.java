@@ -19,7 +19,16 @@ public final class Router {
     }
   }
 
+  private record Protocol(Predicate<Exchange> accepts, Resource resource) {}
+
   private final List<Route> routes = new ArrayList<>();
+  private final List<Protocol> protocols = new ArrayList<>();
+
+  /** Routes the requests of another protocol, such as gRPC, whatever their path. */
+  public Router protocol(Predicate<Exchange> accepts, Resource resource) {
+    protocols.add(new Protocol(accepts, resource));
+    return this;
+  }
 
   /** Routes all paths that start with {@code prefix} to {@code resource}. */
   public Router prefix(String prefix, Resource resource) {
@@ -43,21 +52,31 @@ public final class Router {
   }
 
   public void serve(Exchange exchange) {
+    for (Protocol protocol : protocols) {
+      if (protocol.accepts().test(exchange)) {
+        serve(exchange, protocol.resource());
+        return;
+      }
+    }
     String path = exchange.target().path();
     for (Route route : routes) {
       if (route.matches(path)) {
-        if (!exchange.isRead()) {
-          route.resource().unsupportedHeaders().check(exchange);
-        }
-        if (route.resource().isPublic()) {
-          exchange.access().allowAlways();
-        }
-        route.resource().serve(exchange);
+        serve(exchange, route.resource());
         return;
       }
     }
     exchange.problem(
         Problem.of(
             ProblemCode.NO_SUCH_ROUTE, "nothing is served at this path; /docs shows what is"));
+  }
+
+  private static void serve(Exchange exchange, Resource resource) {
+    if (!exchange.isRead()) {
+      resource.unsupportedHeaders().check(exchange);
+    }
+    if (resource.isPublic()) {
+      exchange.access().allowAlways();
+    }
+    resource.serve(exchange);
   }
 }

@@ -30,7 +30,6 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.raft.RaftStatus;
-import io.vertx.core.http.HttpHeaders;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +84,7 @@ public final class AccessControl {
     if (exchange.serverContext().forAdministrator()) {
       return Caller.of(Principal.ADMINISTRATOR, "admin.sock");
     }
-    String header = exchange.header(HttpHeaders.AUTHORIZATION);
+    String header = exchange.access().authorization();
     Caller owner = header == null ? null : tokenUsers.identify(view, header);
     if (owner != null) {
       return owner;
@@ -114,7 +113,7 @@ public final class AccessControl {
 
   /** Counts an open wait or stream as a use of its token, so that a login token is extended. */
   void tokenIsInUse(Exchange exchange) {
-    String header = exchange.header(HttpHeaders.AUTHORIZATION);
+    String header = exchange.access().authorization();
     if (header != null) {
       tokenUsers.identify(coordinator.view(), header);
     }
@@ -150,7 +149,7 @@ public final class AccessControl {
    */
   private boolean isIdentified(Exchange exchange) {
     Caller caller = exchange.access().caller();
-    boolean hasToken = exchange.header(HttpHeaders.AUTHORIZATION) != null;
+    boolean hasToken = exchange.access().authorization() != null;
     return caller.isAuthenticated()
         || !hasToken
         || !caller.hasUnknownToken() && coordinator.status().confirmedAtNanos() != RaftStatus.NEVER;

@@ -154,6 +154,7 @@ public final class Exchange {
   /** Runs {@code respond}, and then cancels the wait as if the client had disconnected. */
   public void cancel(Runnable respond) {
     Runnable action = onDisconnect;
+    onDisconnect = null;
     respond.run();
     if (action != null) {
       action.run();

@@ -3,7 +3,6 @@ package io.lockstep.http.server;
 import io.lockstep.http.auth.BearerToken;
 import io.lockstep.http.auth.TokenVerifier;
 import io.vertx.core.Future;
-import io.vertx.core.http.HttpHeaders;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,7 @@ final class IssuerKeyWait {
    * @param tokens null if there is no external issuer
    */
   static void run(Exchange exchange, @Nullable TokenVerifier tokens, Runnable then) {
-    String header = tokens == null ? null : exchange.header(HttpHeaders.AUTHORIZATION);
+    String header = tokens == null ? null : exchange.access().authorization();
     String token = header == null ? null : BearerToken.textOf(header);
     CompletionStage<?> fetch =
         tokens == null || token == null ? null : tokens.fetchMissingKey(token);

@@ -14,6 +14,7 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.raft.Invariant;
+import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ public final class RequestAccess {
   private final List<AccessCheck> checks = new ArrayList<>(1);
   private @Nullable Caller caller;
   private @Nullable String login;
+  private @Nullable String authorization;
   private @Nullable Need lacking;
   private boolean needsToken;
   private boolean allowed;
@@ -53,6 +55,16 @@ public final class RequestAccess {
 
   private AccessControl control() {
     return Invariant.present(control, "a node that serves data has access control");
+  }
+
+  /** The value of the header {@code Authorization}, or its replacement; null if there is none. */
+  public @Nullable String authorization() {
+    return authorization == null ? exchange.header(HttpHeaders.AUTHORIZATION) : authorization;
+  }
+
+  /** Replaces the header {@code Authorization}, for a protocol that sends its token elsewhere. */
+  public void useToken(String token) {
+    authorization = "Bearer " + token;
   }
 
   /** The client, identified by its token or its certificate. */

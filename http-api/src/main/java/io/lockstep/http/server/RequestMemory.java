@@ -58,6 +58,11 @@ public final class RequestMemory {
         items++;
       }
     }
+    return ofItems(body, items);
+  }
+
+  /** Estimates the heap that a request needs whose body is parsed into so many items. */
+  public static long ofItems(Bytes body, long items) {
     return ofValue(body) + items * ITEM_BYTES;
   }
 

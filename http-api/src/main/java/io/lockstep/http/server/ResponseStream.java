@@ -132,10 +132,15 @@ public final class ResponseStream {
 
   /** Ends the response. */
   public void end() {
+    end(() -> exchange.response().end(status));
+  }
+
+  /** Runs {@code ending}, unless the response is about to end with a refusal instead. */
+  public void end(Runnable ending) {
     if (denied) {
       exchange.onDisconnect(() -> {}); // The writer has finished, so there is nothing to cancel.
     } else {
-      exchange.response().end(status);
+      ending.run();
     }
   }
 

@@ -6,6 +6,7 @@ import io.lockstep.http.etcd.EtcdMethod;
 import io.lockstep.http.etcd.EtcdService;
 import io.lockstep.http.etcd.RequestStream;
 import io.lockstep.http.etcd.Transport;
+import io.lockstep.http.etcd.proto.AlarmResponse;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.server.Exchange;
@@ -80,7 +81,12 @@ final class JsonTransport implements Transport {
   @Override
   public void respond(long revision, Message response) {
     JsonWriter json = exchange.json();
-    ProtoJsonWriter.write(json, response);
+    // The gateway follows etcd 3.4, which sends no header with alarms.
+    ProtoJsonWriter.write(
+        json,
+        response instanceof AlarmResponse alarms
+            ? alarms.toBuilder().clearHeader().build()
+            : response);
     exchange.answer(200, revision, json);
   }
 

@@ -1,0 +1,50 @@
+package io.lockstep.http.etcd.grpc;
+
+import io.lockstep.http.etcd.EtcdException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Splits the body of a bidirectional call into messages while it arrives. */
+final class FrameReader {
+  /**
+   * The requests of watches and renewals hold at most two keys. This limit keeps them so small that
+   * an open stream needs no reservation of memory for them.
+   */
+  static final int MESSAGE_BYTES_MAX = 8 << 10;
+
+  private static final ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();
+
+  /** The bytes that {@link #next} has not returned yet. */
+  private ByteBuffer unread = EMPTY;
+
+  /** Adds the next bytes of the body. The caller must not change them afterwards. */
+  void add(byte[] chunk) {
+    unread =
+        isEmpty()
+            ? ByteBuffer.wrap(chunk)
+            : ByteBuffer.allocate(unread.remaining() + chunk.length).put(unread).put(chunk).flip();
+  }
+
+  /**
+   * Removes the next message. Returns null if it is not complete yet. Throws {@link EtcdException}
+   * as soon as its prefix is invalid.
+   */
+  byte @Nullable [] next() {
+    if (unread.remaining() < Frames.PREFIX_BYTES) {
+      return null;
+    }
+    int length = Frames.length(unread, MESSAGE_BYTES_MAX);
+    if (unread.remaining() < Frames.PREFIX_BYTES + length) {
+      return null;
+    }
+    byte[] message = new byte[length];
+    unread.position(Frames.PREFIX_BYTES).get(message);
+    unread = unread.hasRemaining() ? unread.slice() : EMPTY;
+    return message;
+  }
+
+  /** Whether {@link #next} has returned all bytes so far. */
+  boolean isEmpty() {
+    return !unread.hasRemaining();
+  }
+}

@@ -1,0 +1,75 @@
+package io.lockstep.http.etcd.grpc;
+
+import io.lockstep.http.etcd.EtcdError;
+import io.lockstep.http.etcd.EtcdException;
+import io.lockstep.http.server.HttpLoop;
+import io.lockstep.http.service.Coordinator;
+import io.lockstep.http.service.RequestRefusal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Ends the calls of one event loop at their deadline. Also ends streams when the node stops, or
+ * when it has no leader and the client requires one. Owned by the loop.
+ */
+final class OpenCalls {
+  /** As in etcd, a stream survives an election that takes less time. */
+  private static final long LEADERLESS_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+  private static final EtcdError NO_LEADER = EtcdError.of(RequestRefusal.NO_LEADER);
+  private static final EtcdError STOPPED = EtcdError.of(RequestRefusal.SHUTTING_DOWN);
+
+  private record Entry(GrpcCall call, long deadlineNanos, boolean endsWithoutLeader) {}
+
+  private final Coordinator coordinator;
+  private final Map<GrpcCall, Entry> entries = new HashMap<>();
+  private long leaderSeenNanos;
+
+  OpenCalls(HttpLoop loop, Coordinator coordinator) {
+    this.coordinator = coordinator;
+    this.leaderSeenNanos = coordinator.clock().nanoTime();
+    loop.onSweep(this::sweep);
+    loop.onClosing(() -> abort(entry -> entry.call().isStream(), STOPPED));
+  }
+
+  /** Adds a new call. Throws {@link EtcdException} if it must end at once. */
+  void add(GrpcCall call, long timeoutNanos, boolean requiresLeader) {
+    if (timeoutNanos == 0) {
+      throw new EtcdException(GrpcErrors.DEADLINE);
+    }
+    if (requiresLeader && !hasLeader()) {
+      throw new EtcdException(NO_LEADER);
+    }
+    if (call.isStream() || timeoutNanos != GrpcTimeout.NONE_NANOS) {
+      long now = coordinator.clock().nanoTime();
+      leaderSeenNanos = requiresLeader ? now : leaderSeenNanos;
+      entries.put(call, new Entry(call, now + timeoutNanos, requiresLeader && call.isStream()));
+    }
+  }
+
+  void remove(GrpcCall call) {
+    entries.remove(call);
+  }
+
+  private boolean hasLeader() {
+    return coordinator.status().leader() != null;
+  }
+
+  private void sweep(long nowNanos) {
+    entries.keySet().removeIf(call -> call.exchange().isOver());
+    abort(entry -> nowNanos - entry.deadlineNanos() >= 0, GrpcErrors.DEADLINE);
+    if (hasLeader()) {
+      leaderSeenNanos = nowNanos;
+    } else if (nowNanos - leaderSeenNanos > LEADERLESS_NANOS_MAX) {
+      abort(Entry::endsWithoutLeader, NO_LEADER);
+    }
+  }
+
+  private void abort(Predicate<Entry> chosen, EtcdError error) {
+    List<Entry> ending = entries.values().stream().filter(chosen).toList();
+    ending.forEach(entry -> entry.call().abort(error));
+  }
+}
