@@ -11,6 +11,7 @@ import io.lockstep.http.cluster.LimitsResource;
 import io.lockstep.http.cluster.MembersResource;
 import io.lockstep.http.cluster.MetricsPage;
 import io.lockstep.http.cluster.MetricsResource;
+import io.lockstep.http.cluster.RevisionResource;
 import io.lockstep.http.cluster.UpgradeResource;
 import io.lockstep.http.connection.ClientLimits;
 import io.lockstep.http.connection.UnsentLimit;
@@ -328,6 +329,7 @@ public final class HttpService {
         .exact(LeadershipTransferResource.PATH, new LeadershipTransferResource(coordinator))
         .exact(ClusterSettingsResource.PATH, new ClusterSettingsResource(coordinator, directory))
         .exact(UpgradeResource.PATH, upgrade)
+        .exact(RevisionResource.PATH, new RevisionResource(mutations))
         .exact(LimitsResource.PATH, new LimitsResource(coordinator, mutations, reads))
         .prefix(UsersResource.PATH, new UsersResource(access, reads))
         .prefix(RolesResource.PATH, new RolesResource(access, reads))

@@ -441,7 +441,7 @@ class ContractTest {
       trio.network.dropEntries(true);
       List<Operation> writes = new ArrayList<>();
       for (Operation operation : operationsWithStatus(504)) {
-        if (hasParameter(operation, "Idempotency-Key")) {
+        if (hasParameter(operation, "Idempotency-Key") || operation.id().equals("raiseRevision")) {
           writes.add(operation);
         }
       }

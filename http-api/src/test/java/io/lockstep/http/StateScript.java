@@ -466,6 +466,8 @@ final class StateScript {
     request(409, "DELETE", "/v1/cluster/members/n1", "");
     request(409, "POST", "/v1/cluster:upgrade", "{\"level\":4}");
     request(200, "POST", "/v1/cluster:upgrade", "");
+    request(200, "POST", "/v1/cluster/revision", "{\"at_least\":1}");
+    request(400, "POST", "/v1/cluster/revision", "{\"at_least\":4503599627370497}");
     for (String target :
         new String[] {
           "/",

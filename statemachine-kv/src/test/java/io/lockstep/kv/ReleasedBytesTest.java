@@ -45,7 +45,7 @@ class ReleasedBytesTest {
   @Test
   void commandsOfLaterReleasesAreListed() throws IOException {
     assertEquals(
-        Set.of("ChangeAccess", "EtcdCompact", "RaiseLevel"),
+        Set.of("ChangeAccess", "EtcdCompact", "RaiseLevel", "RaiseRevision"),
         typesOfLaterReleases("requests.txt", Command.class));
   }
 

@@ -226,6 +226,14 @@ final class Draft {
     log = log.withEtcdCompaction(revision);
   }
 
+  /** Begins a new history at {@code revision}, unless the history has reached it. */
+  void raiseRevision(long revision) {
+    closeRevision();
+    if (revision > revision()) {
+      log = EventLog.startingAt(revision, now, keys, List.of());
+    }
+  }
+
   void keyChanged(
       KeyChange change, Bytes key, @Nullable KeyRecord current, @Nullable KeyRecord previous) {
     long superseded = previous == null ? 0 : previous.weightBytes();

@@ -25,6 +25,7 @@ import io.lockstep.kv.command.Command.Proclaim;
 import io.lockstep.kv.command.Command.PublishKey;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.RaiseLevel;
+import io.lockstep.kv.command.Command.RaiseRevision;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
@@ -150,6 +151,10 @@ public final class EntryApplier {
       }
       case Compact compact -> CompactCommands.compact(draft, compact.revision());
       case EtcdCompact compact -> CompactCommands.compactForEtcd(draft, compact.revision());
+      case RaiseRevision raise -> {
+        draft.raiseRevision(raise.revision());
+        yield new Done();
+      }
       case SetLimits set -> {
         Limits changed = draft.limits.with(set.changes());
         Limit contradiction = changed.contradiction();

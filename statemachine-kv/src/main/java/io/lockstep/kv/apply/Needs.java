@@ -28,6 +28,7 @@ import io.lockstep.kv.command.Command.Proclaim;
 import io.lockstep.kv.command.Command.PublishKey;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.RaiseLevel;
+import io.lockstep.kv.command.Command.RaiseRevision;
 import io.lockstep.kv.command.Command.RemoveLatch;
 import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
@@ -154,7 +155,7 @@ public final class Needs {
       case LockForce force -> lock(Verb.ADMIN, force.name());
       case OfIds ids -> ids(ids);
       case OfLatchesAndPeriods latchOrPeriod -> latchOrPeriod(latchOrPeriod);
-      case Compact _, EtcdCompact _, SetLimits _, RaiseLevel _ ->
+      case Compact _, EtcdCompact _, SetLimits _, RaiseLevel _, RaiseRevision _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
       case ChangeAccess _ -> out.accept(Need.on(ObjectKind.USER, Verb.ADMIN));
       case ConfirmWaiter _, ServerAlive _, ServerGone _ -> out.accept(new Need.OnlyNodes());

@@ -369,6 +369,15 @@ public sealed interface Command {
    */
   record ChangeAccess(long ifVersion, AccessChange change) implements Command {}
 
+  /**
+   * Raises the cluster's revision to {@code revision} and compacts all earlier revisions. Changes
+   * nothing if the cluster has reached that revision.
+   */
+  record RaiseRevision(long revision) implements Command {
+    /** Leaves half of the revisions that JSON numbers represent exactly. Part of the format. */
+    public static final long MAX = 1L << 52;
+  }
+
   /** Sets the quota of a new cluster. A cluster that has a quota keeps it. */
   record FirstQuota(long bytes) implements Command {}
 

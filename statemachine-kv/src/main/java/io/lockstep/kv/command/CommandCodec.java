@@ -22,6 +22,7 @@ import io.lockstep.kv.command.Command.Proclaim;
 import io.lockstep.kv.command.Command.PublishKey;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.RaiseLevel;
+import io.lockstep.kv.command.Command.RaiseRevision;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
@@ -63,6 +64,7 @@ final class CommandCodec {
   private static final int SET_LIMITS = 53;
   private static final int FIRST_QUOTA = 54;
   private static final int RENEW_GUARDED = 55;
+  private static final int RAISE_REVISION = 63;
   private static final int RAISE_LEVEL = 58;
   private static final int CHANGE_ACCESS = 59;
   private static final int ETCD_COMPACT = 60;
@@ -116,6 +118,7 @@ final class CommandCodec {
       case ChangeAccess(long ifVersion, AccessChange change) ->
           AccessCodec.write(out.u8(CHANGE_ACCESS).varint(ifVersion), change);
       case RaiseLevel raise -> out.u8(RAISE_LEVEL).varint(raise.level());
+      case RaiseRevision raise -> out.u8(RAISE_REVISION).varint(raise.revision());
       case Add add -> writeAdd(out.u8(13), add);
       case OfIds ids -> IdCommandCodec.write(out, ids);
       case OfLatchesAndPeriods latchesAndPeriods -> LatchOnceCodec.write(out, latchesAndPeriods);
@@ -166,6 +169,7 @@ final class CommandCodec {
       case FIRST_QUOTA -> new FirstQuota(FieldCodec.number(in, LimitsCodec.LIMIT_MAX));
       case CHANGE_ACCESS -> new ChangeAccess(in.varint(), AccessCodec.readChange(in));
       case RAISE_LEVEL -> new RaiseLevel((int) FieldCodec.number(in, Integer.MAX_VALUE));
+      case RAISE_REVISION -> new RaiseRevision(FieldCodec.number(in, RaiseRevision.MAX));
       case LockCodec.PROCLAIM -> LockCodec.readProclaim(in);
       case LockCodec.TRANSFER -> LockCodec.readTransfer(in);
       default -> {

@@ -37,6 +37,7 @@ import io.lockstep.kv.command.Command.Proclaim;
 import io.lockstep.kv.command.Command.PublishKey;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.RaiseLevel;
+import io.lockstep.kv.command.Command.RaiseRevision;
 import io.lockstep.kv.command.Command.RemoveLatch;
 import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
@@ -113,6 +114,7 @@ public record CommandTraits(int format, int level, RequestPriority priority, Gro
       case ServerGone _, FirstQuota _ -> row(8, FIRST, SERVICE, BOUNDED);
       case AnnounceAddress _ -> row(4, FIRST, SERVICE, BOUNDED);
       case PublishKey _ -> row(5, FIRST, SERVICE, BOUNDED);
+      case RaiseRevision _ -> row(13, THIRD, SERVICE, BOUNDED);
       case ChangeAccess _ -> row(12, SECOND, SERVICE, GROWS);
       // The only format that is newer than its level allows. A node proposes this command only
       // after all members have reported that they support the new level.

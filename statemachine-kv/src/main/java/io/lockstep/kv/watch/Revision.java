@@ -7,7 +7,8 @@ import java.util.List;
  * One revision of the state.
  *
  * @param clusterTimeMillis the cluster time at which it was created
- * @param events the changes of this revision; empty only in the first revision of a cluster
+ * @param events the changes of this revision; empty only in the first revision of a cluster, and in
+ *     a revision to which the cluster was raised
  * @param weightSum the running total of the bytes that this revision and all earlier ones count
  *     against the quota. In a log that was read from a snapshot, the sum begins with the oldest
  *     revision of the snapshot

@@ -156,6 +156,7 @@ public final class KvModel {
         history.compact(compact.revision());
         yield new Done();
       }
+      case Command.RaiseRevision raise -> history.raise(raise.revision());
       case SetLimits set -> changeLimits(set.changes());
       case Command.EtcdCompact compact ->
           level < 3 ? new LevelTooLow(3) : history.compactForEtcd(compact.revision());

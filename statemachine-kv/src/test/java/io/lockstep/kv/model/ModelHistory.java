@@ -69,6 +69,19 @@ public final class ModelHistory {
     return all.size();
   }
 
+  /** Skips to {@code target}. The skipped revisions count as compacted. */
+  Result raise(long target) {
+    if (model.level < 3) {
+      return new Failure.LevelTooLow(3);
+    }
+    while (revision() < target) {
+      compacted = revision();
+      etcdCompaction = 0;
+      add(new RevisionState(next(), model.now, at(revision()).keys(), List.of()));
+    }
+    return new Result.Done();
+  }
+
   /** The revision that the pending events will get. */
   long next() {
     return revision() + 1;

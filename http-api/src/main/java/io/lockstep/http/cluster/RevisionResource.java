@@ -1,0 +1,53 @@
+package io.lockstep.http.cluster;
+
+import io.lockstep.http.request.JsonBody;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Mutations;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.resource.UnsupportedHeaders;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.command.Command.RaiseRevision;
+
+/** {@code POST /v1/cluster/revision}: raises the cluster's revision. */
+public final class RevisionResource implements Resource {
+  /** The path. */
+  public static final String PATH = "/v1/cluster/revision";
+
+  private final Mutations mutations;
+
+  public RevisionResource(Mutations mutations) {
+    this.mutations = mutations;
+  }
+
+  @Override
+  public UnsupportedHeaders unsupportedHeaders() {
+    return MemberChangeRequests.UNSUPPORTED;
+  }
+
+  @Override
+  public void serve(Exchange exchange) {
+    exchange.route("POST /v1/cluster/revision");
+    AcceptHeader.json(exchange);
+    AllowedMethods.postOnly(exchange);
+    exchange.query().finish();
+    exchange.body(
+        body -> {
+          JsonBody json = JsonBody.parse(body);
+          long revision = json.number("at_least", 1);
+          json.finish();
+          if (revision > RaiseRevision.MAX) {
+            throw json.refuse("at_least", "must be at most 2^52");
+          }
+          mutations.submit(
+              exchange,
+              new RaiseRevision(revision),
+              json,
+              (x, applied, result) -> answer(x, applied.revision()));
+        });
+  }
+
+  private static void answer(Exchange exchange, long revision) {
+    exchange.answer(200, revision, exchange.json().begin().field("revision", revision).end());
+  }
+}
