@@ -28,6 +28,7 @@ import io.lockstep.cli.data.PutCommand;
 import io.lockstep.cli.data.SemaphoresCommand;
 import io.lockstep.cli.data.TxnCommand;
 import io.lockstep.cli.data.WatchCommand;
+import io.lockstep.cli.etcd.ImportEtcdCommand;
 import io.lockstep.cli.run.ElectCommand;
 import io.lockstep.cli.run.LockCommand;
 import io.lockstep.cli.run.OnceCommand;
@@ -86,6 +87,7 @@ final class Commands {
           group("backup", "Save and check backups."),
           command("backup save", BackupCommands.Save.class),
           command("backup verify", BackupCommands.Verify.class),
+          command("import-etcd", ImportEtcdCommand.class),
           group("user", "Manage users."),
           command("user list", UserCommands.ListAll.class),
           command("user get", UserCommands.Get.class),

@@ -74,7 +74,8 @@ class MainTest {
   void manualHasEveryCommand() {
     assertEquals(0, run("manual"));
     for (Entry entry : Commands.TABLE) {
-      assertTrue(out.toString(UTF_8).contains("\n.SS lockstep " + entry.name()), entry.name());
+      String heading = "\n.SS lockstep " + entry.name().replace("-", "\\-");
+      assertTrue(out.toString(UTF_8).contains(heading), entry.name());
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * Catches signals until it is closed. It calls {@code sun.misc.Signal} by reflection, because the
  * compiler has a warning about that class that cannot be suppressed.
  */
-final class Signals implements AutoCloseable {
+public final class Signals implements AutoCloseable {
   private final Map<Object, Object> previousHandlers = new LinkedHashMap<>();
   private final Method handle;
 
@@ -38,6 +38,11 @@ final class Signals implements AutoCloseable {
           "cannot catch signals: use a Java runtime with the module jdk.unsupported, without -Xrs",
           e);
     }
+  }
+
+  /** Runs {@code action} on another thread for each of these signals. */
+  public static Signals catching(Runnable action, String... names) {
+    return new Signals(signal -> action.run(), names);
   }
 
   @Override

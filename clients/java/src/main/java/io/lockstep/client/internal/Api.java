@@ -9,6 +9,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to a cluster, with retries and failover. A status of 300 or more becomes a {@link
@@ -26,8 +28,13 @@ public final class Api implements AutoCloseable {
 
   /** Throws IllegalArgumentException if the folder of certificates is not usable. */
   public Api(Settings settings) {
+    this(settings, null);
+  }
+
+  /** Uses {@code context}, if there is one, in place of the folder of certificates. */
+  public Api(Settings settings, @Nullable SSLContext context) {
     this.settings = settings;
-    this.transport = new Transport(settings);
+    this.transport = new Transport(settings, context);
   }
 
   /** Returns the settings. */

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /** Sends single HTTP requests with {@code java.net.http}. */
 final class Transport implements AutoCloseable {
@@ -18,7 +19,7 @@ final class Transport implements AutoCloseable {
   private final AtomicInteger sending = new AtomicInteger();
   private volatile boolean closed;
 
-  Transport(Settings settings) {
+  Transport(Settings settings, @Nullable SSLContext context) {
     HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     boolean tls = false;
     for (String endpoint : settings.endpoints()) {
@@ -26,6 +27,8 @@ final class Transport implements AutoCloseable {
     }
     if (!tls) {
       builder.sslContext(new NoTls()).sslParameters(new SSLParameters());
+    } else if (context != null) {
+      builder.sslContext(context);
     } else if (settings.certificates() != null) {
       builder.sslContext(CertificateFolder.load(settings.certificates()));
     }

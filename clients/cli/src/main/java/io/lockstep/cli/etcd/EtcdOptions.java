@@ -1,0 +1,75 @@
+package io.lockstep.cli.etcd;
+
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.SmallFiles;
+import io.lockstep.client.internal.Api;
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.Settings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The address of etcd and the credentials for it. */
+final class EtcdOptions {
+  @Parameters(paramLabel = "ENDPOINT", description = "A client URL of etcd.")
+  String endpoint = "";
+
+  @Option(
+      names = "--etcd-cacert",
+      paramLabel = "FILE",
+      description = "The authority that signed etcd's certificate. Default: those of Java.")
+  @Nullable Path authority;
+
+  @Option(
+      names = "--etcd-cert",
+      paramLabel = "FILE",
+      description = "A client certificate for etcd.")
+  @Nullable Path certificate;
+
+  @Option(names = "--etcd-key", paramLabel = "FILE", description = "The key of that certificate.")
+  @Nullable Path key;
+
+  @Option(names = "--etcd-user", paramLabel = "NAME", description = "A user of etcd.")
+  @Nullable String user;
+
+  @Option(
+      names = "--etcd-password-file",
+      paramLabel = "FILE",
+      description = "A file with the password of that user.")
+  @Nullable Path passwordFile;
+
+  Api connect(Duration timeout) throws IOException {
+    if ((certificate == null) != (key == null)) {
+      throw CommandException.usage("give both --etcd-cert and --etcd-key");
+    }
+    if (endpoint.contains("@")) {
+      throw CommandException.usage(
+          "ENDPOINT contains a user: give --etcd-user and --etcd-password-file instead");
+    }
+    boolean tls = authority != null || certificate != null;
+    String url = tls && !endpoint.contains("://") ? "https://" + endpoint.strip() : endpoint;
+    if (tls && url.toLowerCase(Locale.ROOT).contains("http://")) {
+      throw CommandException.usage("with certificates for etcd, begin ENDPOINT with https://");
+    }
+    Settings settings = Settings.builder().endpoints(List.of(url)).timeout(timeout).build(Map.of());
+    return new Api(settings, tls ? EtcdTls.context(authority, certificate, key) : null);
+  }
+
+  /** The body of {@code auth/authenticate}; null without a user. */
+  @Nullable Json credentials() throws IOException {
+    if ((user == null) != (passwordFile == null)) {
+      throw CommandException.usage("give both --etcd-user and --etcd-password-file");
+    }
+    if (passwordFile == null) {
+      return null;
+    }
+    String password = SmallFiles.read(passwordFile).lines().findFirst().orElse("");
+    return Json.object().put("name", user).put("password", password);
+  }
+}
