@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Level;
@@ -99,6 +100,12 @@ final class RandomRun {
     RandomRestore.check(machine, random.nextBoolean() ? 0 : random.nextLong(1L << 50), generator);
   }
 
+  private Entry entryOfNode(Command command) {
+    Request request = new Request("lockstep", null, command);
+    lastRequest = request.toString();
+    return new Entry(index, term(), now, EntryKind.COMMAND, RequestCodec.encode(request));
+  }
+
   private Entry entry() {
     // Begin shortly before the newest level, so that only a few requests are refused as too new.
     if (index + ENTRIES / 20 >= raiseLevelAt + entriesAtSecondLevel) {
@@ -106,10 +113,11 @@ final class RandomRun {
     }
     boolean toNewest = index == raiseLevelAt + entriesAtSecondLevel;
     if (index == raiseLevelAt || toNewest) {
-      Request raise =
-          new Request("lockstep", null, new RaiseLevel(toNewest ? Level.NEWEST : Level.SECOND));
-      lastRequest = raise.toString();
-      return new Entry(index, term(), now, EntryKind.COMMAND, RequestCodec.encode(raise));
+      return entryOfNode(new RaiseLevel(toNewest ? Level.NEWEST : Level.SECOND));
+    }
+    // A raise drops the history, so it comes late, and leaves half of the runs unchanged.
+    if (index == ENTRIES - 10) {
+      return entryOfNode(new Command.RaiseRevision(model.revision() + random.nextInt(-19, 21)));
     }
     int kind = random.nextInt(50);
     if (kind == 0) {

@@ -225,9 +225,6 @@ public final class CommandGenerator {
     return switch (kind) {
       case 100, 101, 102 -> {
         long revision = revisions.any() + random.nextInt(3);
-        if (allGuards && kind == 101 && revision % 2 == 0) {
-          yield new Command.RaiseRevision(revision + 10);
-        }
         yield allGuards && kind == 102 ? new Command.EtcdCompact(revision) : new Compact(revision);
       }
       default ->
