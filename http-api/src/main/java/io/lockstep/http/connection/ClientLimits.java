@@ -2,10 +2,13 @@ package io.lockstep.http.connection;
 
 /** The limits on the connections and the HTTP/2 streams of a port. All loops share them. */
 public record ClientLimits(ConnectionLimit connections, StreamLimit streams) {
+  private static final long HELD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
   /** Allows as many streams as connections. One address may use at least half of the streams. */
   public static ClientLimits of(int connectionsMax, int perAddressMax) {
+    int streamsPerAddressMax = Math.max(perAddressMax, connectionsMax / 2);
     return new ClientLimits(
         new ConnectionLimit(connectionsMax, perAddressMax),
-        new StreamLimit(connectionsMax, Math.max(perAddressMax, connectionsMax / 2)));
+        new StreamLimit(connectionsMax, streamsPerAddressMax, HELD_BYTES_MAX));
   }
 }

@@ -100,6 +100,11 @@ public final class ClientSocket implements SendQueue {
     return !limit.refuses(unsentBytes);
   }
 
+  /** Whether the node's limit on unsent bytes is reached, and this client has a large part. */
+  boolean exhaustsLimit() {
+    return limit.isExhaustedBy(unsentBytes);
+  }
+
   @Override
   public long unsentBytes() {
     return unsentBytes;
@@ -128,7 +133,7 @@ public final class ClientSocket implements SendQueue {
    * would reset it, and the client could lose the response.
    */
   public void linger() {
-    if (lingering) {
+    if (lingering || !channel().isOpen()) {
       return;
     }
     lingering = true;

@@ -20,6 +20,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Netty's HTTP/2 protocol with this server's settings. Sends a loop turn's frames in one write. */
@@ -27,6 +28,13 @@ final class Http2Codec extends Http2ConnectionHandler {
   private static final int STREAMS_MAX = 10_000;
   private static final int STREAM_WINDOW_BYTES = 1 << 20;
   private static final int CONNECTION_WINDOW_BYTES = 4 << 20;
+
+  /**
+   * The response headers that go into the compression table. They have few values. The client
+   * chooses the size of the table, so headers such as the request id could fill the heap.
+   */
+  private static final Set<String> INDEXED_HEADERS =
+      Set.of(":status", "content-type", "cache-control", "grpc-status");
 
   private final Http2Session session;
   private @Nullable ChannelHandlerContext context;
@@ -160,6 +168,7 @@ final class Http2Codec extends Http2ConnectionHandler {
               .initialWindowSize(STREAM_WINDOW_BYTES)
               .maxHeaderListSize(headerListBytesMax));
       encoderIgnoreMaxHeaderListSize(true);
+      headerSensitivityDetector((name, _) -> !INDEXED_HEADERS.contains(name.toString()));
       gracefulShutdownTimeoutMillis(0);
       // Netty's default of 200 resets would disconnect a client that cancels many calls.
       decoderEnforceMaxRstFramesPerWindow(0, 0);

@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The method, target and headers of an HTTP/2 request. */
 final class Http2Head {
-  /** The separator and the line break of a header in HTTP/1.1. */
-  private static final int HEADER_OVERHEAD_BYTES = 4;
+  /** HTTP/2 counts this many bytes for each header, beside its name and value. */
+  private static final int HEADER_OVERHEAD_BYTES = 32;
 
   private final Http2Headers headers;
+  private final int bytes;
   private final long bodyLength;
   private final @Nullable RequestDefect defect;
 
@@ -25,11 +26,20 @@ final class Http2Head {
   Http2Head(Http2Headers headers, boolean isLast, Http2Session.HeadLimit limit) {
     this.headers = headers;
     this.bodyLength = isLast ? 0 : headers.getLong(HttpHeaderNames.CONTENT_LENGTH, -1);
-    this.defect = check(headers, limit);
+    this.bytes = bytesOf(headers);
+    this.defect = check(limit);
+  }
+
+  private static int bytesOf(Http2Headers headers) {
+    int bytes = 0;
+    for (Map.Entry<CharSequence, CharSequence> header : headers) {
+      bytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
+    }
+    return bytes;
   }
 
   /** Refuses what the decoder of HTTP/1.1 refuses, such as a line break in a value. */
-  private static @Nullable RequestDefect check(Http2Headers headers, Http2Session.HeadLimit limit) {
+  private @Nullable RequestDefect check(Http2Session.HeadLimit limit) {
     CharSequence method = headers.method();
     CharSequence path = headers.path();
     if (method == null
@@ -42,14 +52,12 @@ final class Http2Head {
     if (path.length() > limit.targetBytesMax()) {
       return RequestDefect.TARGET_TOO_LONG;
     }
-    int bytes = -path.length();
     for (Map.Entry<CharSequence, CharSequence> header : headers) {
       if (HttpHeaderValidationUtil.validateValidHeaderValue(header.getValue()) >= 0) {
         return RequestDefect.MALFORMED;
       }
-      bytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
     }
-    return bytes > limit.headerBytesMax() ? RequestDefect.HEADERS_TOO_LARGE : null;
+    return bytes - path.length() > limit.headerBytesMax() ? RequestDefect.HEADERS_TOO_LARGE : null;
   }
 
   private static boolean isTarget(CharSequence path) {
@@ -64,6 +72,10 @@ final class Http2Head {
   /** The name of a header as HTTP/2 writes it. */
   static AsciiString lowerCase(CharSequence name) {
     return AsciiString.of(name).toLowerCase();
+  }
+
+  int bytes() {
+    return bytes;
   }
 
   @Nullable RequestDefect defect() {

@@ -53,6 +53,10 @@ final class Http2RequestChannel implements RequestChannel, SendQueue {
     this.body = body;
   }
 
+  Http2Head head() {
+    return head;
+  }
+
   Http2Body body() {
     return body;
   }
@@ -227,6 +231,11 @@ final class Http2RequestChannel implements RequestChannel, SendQueue {
   }
 
   private void writeData(Buffer data, boolean end, Runnable sent) {
+    if (isWritable() && session.socket().exhaustsLimit()) {
+      // The responses to thousands of open requests could otherwise fill the heap.
+      cutting = true;
+      resetSoon();
+    }
     ByteBuf rest = ((BufferInternal) data).getByteBuf();
     boolean isLast = false;
     while (!isLast && isWritable()) {
@@ -270,11 +279,15 @@ final class Http2RequestChannel implements RequestChannel, SendQueue {
     }
   }
 
-  /** Resets the stream in a separate task, because the caller is in the middle of a write. */
   private void resetIfCutAndSent() {
     if (cutting && unsentBytes == 0) {
-      session.context().runOnContext(_ -> reset());
+      resetSoon();
     }
+  }
+
+  /** Resets the stream in a separate task, because the caller is in the middle of a write. */
+  private void resetSoon() {
+    session.context().runOnContext(_ -> reset());
   }
 
   @Override

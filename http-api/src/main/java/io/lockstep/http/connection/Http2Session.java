@@ -156,7 +156,8 @@ public final class Http2Session extends Http2EventAdapter {
   }
 
   private void open(Http2Stream stream, Http2Headers headers, boolean end) throws Http2Exception {
-    String refusal = admit(stream.id());
+    Http2Head head = new Http2Head(headers, end, headLimit);
+    String refusal = admit(stream.id(), head.bytes());
     if (refusal != null) {
       frames.count();
       listener.refused(refusal);
@@ -164,7 +165,6 @@ public final class Http2Session extends Http2EventAdapter {
       return;
     }
     Http2Body body = new Http2Body(streamLimit, length -> codec.consume(stream, length));
-    Http2Head head = new Http2Head(headers, end, headLimit);
     Http2RequestChannel request = new Http2RequestChannel(this, stream, head, body);
     streams.put(stream.id(), request);
     if (end) {
@@ -174,13 +174,17 @@ public final class Http2Session extends Http2EventAdapter {
   }
 
   /** Counts a new stream, or returns the reason why it is refused. */
-  private @Nullable String admit(int id) {
+  private @Nullable String admit(int id, int headBytes) {
     if (socket.unsentBytes() > SMALL_UNSENT_BYTES && !socket.takesMore()) {
       return "was refused an HTTP/2 stream, because it leaves too many responses unread";
+    }
+    if (!streamLimit.tryHold(headBytes, 0)) {
+      return "was refused an HTTP/2 stream, because too many open requests have large headers";
     }
     if (uncountedStream == 0) {
       uncountedStream = id;
     } else if (!streamLimit.tryOpen(socket.address())) {
+      streamLimit.release(headBytes);
       return "was refused an HTTP/2 stream, because too many are open, in total or from its"
           + " address: end some, or raise --connections";
     }
@@ -225,6 +229,7 @@ public final class Http2Session extends Http2EventAdapter {
     } else {
       streamLimit.closed(socket.address());
     }
+    streamLimit.release(request.head().bytes());
     request.closed();
     closeIfDone();
   }

@@ -8,15 +8,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * each connection. Thread-safe.
  */
 public final class StreamLimit {
-  private static final long HELD_BYTES_MAX = 64 << 20;
-
   /** A stream may always hold this much, so that other clients cannot make it fail. */
   private static final int SMALL_BYTES = 8 << 10;
 
   private final ConnectionLimit open;
+  private final long heldBytesMax;
   private final AtomicLong heldBytes = new AtomicLong();
 
-  StreamLimit(int max, int perAddressMax) {
+  StreamLimit(int max, int perAddressMax, long heldBytesMax) {
+    this.heldBytesMax = heldBytesMax;
     this.open = new ConnectionLimit(max, perAddressMax);
   }
 
@@ -30,13 +30,13 @@ public final class StreamLimit {
   }
 
   /**
-   * Counts request data that arrived for a paused stream. Returns false, without counting it, if
-   * there is no room.
+   * Counts the head of a request, or data that arrived for a paused stream. Returns false, without
+   * counting it, if there is no room.
    *
    * @param streamBytes the bytes that the stream holds already
    */
   boolean tryHold(int length, int streamBytes) {
-    if (heldBytes.addAndGet(length) > HELD_BYTES_MAX && streamBytes + length > SMALL_BYTES) {
+    if (heldBytes.addAndGet(length) > heldBytesMax && streamBytes + length > SMALL_BYTES) {
       release(length);
       return false;
     }

@@ -13,6 +13,9 @@ public final class UnsentLimit {
    */
   public static final int SMALL_BODY_BYTES = 16 << 10;
 
+  /** A part of the limit is large if this many such parts exceed it. */
+  private static final int LARGE_PARTS = 64;
+
   private final long bytesMax;
   private final AtomicLong bytes = new AtomicLong();
 
@@ -36,6 +39,11 @@ public final class UnsentLimit {
   /** The number of unread bytes above half of the limit; 0 or less if there is room. */
   public long excess() {
     return bytes.get() - bytesMax / 2;
+  }
+
+  /** Whether the limit is reached, and a client with this many unsent bytes has a large part. */
+  boolean isExhaustedBy(long clientBytes) {
+    return clientBytes > bytesMax / LARGE_PARTS && bytes.get() >= bytesMax;
   }
 
   /** Whether a client with this many unsent bytes may get no new data now. */

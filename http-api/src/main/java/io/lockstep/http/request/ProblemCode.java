@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** All error codes of the API. The text of a code is part of the API and never changes. */
 public enum ProblemCode {
-  MALFORMED_HTTP(400, "Malformed HTTP", "The bytes sent are not valid HTTP/1.1."),
+  MALFORMED_HTTP(400, "Malformed HTTP", "The bytes sent are not valid HTTP."),
   BAD_TARGET(
       400,
       "Bad request target",
