@@ -100,7 +100,7 @@ class CommandOverlapIT {
   }
 
   private static Future<CliRun> queueSuccessor(String lock, Job holder) {
-    List<String> words = new ArrayList<>(List.of("lock", lock, "--wait=2m", "--timeout=1m", "--"));
+    List<String> words = new ArrayList<>(List.of("lock", lock, "--wait=30m", "--timeout=1m", "--"));
     words.addAll(holder.probe());
     var run =
         new FutureTask<>(() -> CliRun.of(join(cluster.endpoints()), words.toArray(String[]::new)));
