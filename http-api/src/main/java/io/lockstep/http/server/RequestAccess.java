@@ -1,6 +1,7 @@
 package io.lockstep.http.server;
 
 import io.lockstep.http.auth.AccessCheck;
+import io.lockstep.http.auth.BearerToken;
 import io.lockstep.http.auth.Caller;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.RequestOutcome;
@@ -64,7 +65,7 @@ public final class RequestAccess {
 
   /** Replaces the header {@code Authorization}, for a protocol that sends its token elsewhere. */
   public void useToken(String token) {
-    authorization = "Bearer " + token;
+    authorization = BearerToken.textOf(token) == null ? "Bearer " + token : token;
   }
 
   /** The client, identified by its token or its certificate. */
