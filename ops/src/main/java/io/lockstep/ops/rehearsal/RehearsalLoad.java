@@ -27,11 +27,14 @@ final class RehearsalLoad {
   private static final Pattern ID = Pattern.compile("\"id\":\"([^\"]+)\"");
 
   private final RehearsalClient client;
+  private final RehearsalGrpcClient grpc;
   private final int number;
   private final String lease;
 
-  private RehearsalLoad(RehearsalClient client, int number) throws IOException {
+  private RehearsalLoad(RehearsalClient client, RehearsalGrpcClient grpc, int number)
+      throws IOException {
     this.client = client;
+    this.grpc = grpc;
     this.number = number;
     this.lease = find(ID, client.send("POST", "/v1/leases", "{\"ttl\":\"60s\"}"));
   }
@@ -56,8 +59,10 @@ final class RehearsalLoad {
   /** Sends rounds of requests until {@code endNanos}. Returns the number of rounds. */
   private static int repeat(int port, int number, long endNanos) throws IOException {
     try (RehearsalClient client = new RehearsalClient(SocketFactory.getDefault(), port);
-        RehearsalClient watcher = new RehearsalClient(SocketFactory.getDefault(), port)) {
-      RehearsalLoad load = new RehearsalLoad(client, number);
+        RehearsalClient watcher = new RehearsalClient(SocketFactory.getDefault(), port);
+        RehearsalGrpcClient grpc = new RehearsalGrpcClient(SocketFactory.getDefault(), port)) {
+      RehearsalLoad load = new RehearsalLoad(client, grpc, number);
+      RehearsalGrpcCalls.begin(grpc, "rehearsal/watched");
       watcher.beginStream(
           "/v1/watch/rehearsal/watched",
           number % 2 == 0 ? "application/x-ndjson" : "text/event-stream");
@@ -80,6 +85,7 @@ final class RehearsalLoad {
     }
     client.send("POST", "/v1/leases/" + lease + ":renew", "");
     lock(round % 2 == 0 ? "own-" + number : "shared-" + number % 2);
+    RehearsalGrpcCalls.use(grpc, randomKey());
     if (round % 4 == 0) {
       client.send("PUT", "/v1/kv/rehearsal/watched", "round " + round);
       String key = "{\"key\":\"" + base64(randomKey()) + "\"";

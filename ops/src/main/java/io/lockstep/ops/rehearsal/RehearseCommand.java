@@ -101,6 +101,11 @@ public final class RehearseCommand implements Callable<Integer> {
             client.sendLast(request.method(), request.target(), request.body());
           }
         }
+        try (RehearsalGrpcClient client =
+            new RehearsalGrpcClient(sockets, node.ports().getFirst())) {
+          RehearsalGrpcCalls.begin(client, "rehearsal/grpc");
+          RehearsalGrpcCalls.use(client, "rehearsal/grpc");
+        }
       }
     }
   }

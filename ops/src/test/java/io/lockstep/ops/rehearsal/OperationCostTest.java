@@ -91,7 +91,9 @@ class OperationCostTest {
             "POST /v1/leases/{id}:renew",
             "POST /v1/locks/{name}:acquire",
             "POST /v1/locks/{name}:release",
-            "etcd v3")) {
+            "etcd v3",
+            "etcd gRPC",
+            "etcd gRPC stream")) {
       String series =
           "lockstep_http_requests_seconds_count{route=\"" + route + "\",status=\"200\"}";
       assertTrue(sum(series) > 0, series);
