@@ -4,6 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnknownFieldSet.Field;
+import io.lockstep.http.etcd.proto.PutRequest;
+import io.lockstep.http.fixture.GrpcClient;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Connection;
@@ -14,6 +19,7 @@ import io.lockstep.http.server.HttpOptions.Times;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +75,25 @@ class RequestMemoryTest {
       assertEquals("outcome-unknown", refused.json().path("code").asText());
       assertEquals("unknown", refused.json().path("outcome").asText());
       await().atMost(PATIENCE).until(() -> waiters() == 1);
+    }
+  }
+
+  @Test
+  void grpcRequestCountsWithItsFieldsUntilItIsAnswered() {
+    PutRequest small = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
+    Field.Builder numbers = Field.newBuilder();
+    IntStream.range(0, 4_500).forEach(_ -> numbers.addVarint(1));
+    UnknownFieldSet fields = UnknownFieldSet.newBuilder().addField(99, numbers.build()).build();
+    PutRequest wide = small.toBuilder().setUnknownFields(fields).build();
+    String put = "/etcdserverpb.KV/Put";
+    try (GrpcClient grpc = new GrpcClient(node.port())) {
+      Runnable resume = node.pauseApplying();
+      GrpcClient.Call first = grpc.call(put, wide, "request-timeout: 60s");
+      GrpcClient.Status second = grpc.call(put, wide).status();
+      resume.run();
+      assertEquals(new GrpcClient.Status(8, "etcdserver: too many requests"), second);
+      assertEquals(GrpcClient.Status.OK, first.status());
+      assertEquals(GrpcClient.Status.OK, grpc.call(put, wide).status());
     }
   }
 

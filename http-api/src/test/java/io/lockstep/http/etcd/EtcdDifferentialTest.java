@@ -3,6 +3,10 @@ package io.lockstep.http.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.http.etcd.gateway.GrpcProxy;
+import io.lockstep.http.etcd.proto.HealthCheckRequest;
+import io.lockstep.http.etcd.proto.RangeRequest;
+import io.lockstep.http.fixture.GrpcClient;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
@@ -15,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -40,6 +45,7 @@ class EtcdDifferentialTest {
 
   @TempDir private Path directory;
   private final List<String> transcript = new ArrayList<>();
+  private final List<EtcdRequest> script = EtcdScript.requests();
   private int endedByDeviation;
 
   @Test
@@ -48,22 +54,58 @@ class EtcdDifferentialTest {
         RealEtcd.installed(), "SKIPPED: Debian's etcd-server is not installed (see .ci/run)");
     try (RealEtcd etcd = RealEtcd.start(directory);
         HttpTestNode node = node()) {
-      EtcdSide expected = new EtcdSide(etcd.client());
-      EtcdSide actual = new EtcdSide(node.client());
-      transcript.addAll(compare(0, expected, actual));
-      for (long seed = SEED; seed < SEED + SEQUENCES; seed++) {
-        transcript.addAll(compare(seed, expected, actual));
-      }
+      compareAll(new EtcdSide(etcd.client()), new EtcdSide(node.client()), SEQUENCES);
       if (RECORD != null) {
         Files.write(Path.of(RECORD), transcript);
       }
-      System.out.printf(
-          "etcd: %d sequences from seed %d, %d of them ended early by a known deviation%n",
-          SEQUENCES, SEED, endedByDeviation);
-      assertTrue(
-          endedByDeviation <= 1 + SEQUENCES / 4,
-          "sequences that a known deviation ended: " + endedByDeviation);
     }
+  }
+
+  @Test
+  void bothServersReturnTheSameResponsesOverGrpc() throws Exception {
+    Assumptions.assumeTrue(
+        Files.isExecutable(RealEtcd.BINARY_3_5),
+        "SKIPPED: etcd 3.5 is not installed (see .ci/run)");
+    try (RealEtcd etcd = RealEtcd.start(RealEtcd.BINARY_3_5, directory);
+        HttpTestNode node = node();
+        GrpcProxy toEtcd = new GrpcProxy(etcd.port());
+        GrpcProxy toNode = new GrpcProxy(node.port())) {
+      // This request has two faults, and etcd 3.5 and 3.4 report different ones.
+      script.remove(new EtcdRequest("/v3/auth/role/grant", "{}"));
+      compareAll(new EtcdSide(toEtcd.client()), new EtcdSide(toNode.client()), SEQUENCES / 2);
+      assertEquals(transportStatuses(etcd.port()), transportStatuses(node.port()));
+    }
+  }
+
+  /** The statuses of calls that the gRPC transport answers by itself. */
+  private static List<GrpcClient.Status> transportStatuses(int port) {
+    String range = "/etcdserverpb.KV/Range";
+    String health = "/grpc.health.v1.Health/Check";
+    RangeRequest empty = RangeRequest.getDefaultInstance();
+    try (GrpcClient grpc = new GrpcClient(port)) {
+      return Stream.of(
+              grpc.call("/etcdserverpb.KV/RangeStream", empty),
+              grpc.call("/other.Service/Range", empty),
+              grpc.start(range).sendBytes(new byte[] {1, 0, 0, 0, 0}).end(),
+              grpc.start(range).sendBytes(new byte[] {0, 0, 32, 0, 1}).end(),
+              grpc.call(health, HealthCheckRequest.getDefaultInstance()),
+              grpc.call(health, HealthCheckRequest.newBuilder().setService("other").build()))
+          .map(GrpcClient.Call::status)
+          .toList();
+    }
+  }
+
+  private void compareAll(EtcdSide expected, EtcdSide actual, int sequences) throws Exception {
+    transcript.addAll(compare(0, expected, actual));
+    for (long seed = SEED; seed < SEED + sequences; seed++) {
+      transcript.addAll(compare(seed, expected, actual));
+    }
+    System.out.printf(
+        "etcd: %d sequences from seed %d, %d of them ended early by a known deviation%n",
+        sequences, SEED, endedByDeviation);
+    assertTrue(
+        endedByDeviation <= 1 + sequences / 4,
+        "sequences that a known deviation ended: " + endedByDeviation);
   }
 
   private List<String> compare(long seed, EtcdSide expected, EtcdSide actual) throws Exception {
@@ -72,7 +114,6 @@ class EtcdDifferentialTest {
     EtcdRequests requests = new EtcdRequests(seed);
     List<String> history = new ArrayList<>();
     long compacted = 0;
-    List<EtcdRequest> script = seed == 0 ? EtcdScript.requests() : List.of();
     for (int i = 0; i < (seed == 0 ? script.size() : REQUESTS); i++) {
       EtcdRequest request = seed == 0 ? script.get(i) : requests.next();
       String expectedResponse = expected.call(request);

@@ -37,7 +37,7 @@ public final class EtcdJsonFuzzing {
   }
 
   /** Applies {@code request} if it is a valid request of the KV service. */
-  private static void submit(byte[] input, Message request) {
+  public static void submit(byte[] input, Message request) {
     List<Transaction> accepted =
         Parsing.attempt(
             input, EtcdException.class, () -> Stream.ofNullable(transaction(request)).toList());

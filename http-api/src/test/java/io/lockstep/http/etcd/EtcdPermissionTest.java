@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.http.etcd.gateway.GrpcProxy;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Connection;
@@ -133,6 +134,19 @@ class EtcdPermissionTest {
 
   @Test
   void eachCallNeedsItsPermissions() throws Exception {
+    checkEachCall(401);
+  }
+
+  /** As in etcd, a gRPC call without credentials is an invalid argument. */
+  @Test
+  void eachCallNeedsItsPermissionsOverGrpc() throws Exception {
+    try (GrpcProxy proxy = new GrpcProxy(node.port())) {
+      http = proxy.client();
+      checkEachCall(400);
+    }
+  }
+
+  private void checkEachCall(int statusWithoutCredentials) throws Exception {
     users.mode(AuthMode.ENFORCE);
     List<String> faults = new ArrayList<>();
     int number = 0;
@@ -143,7 +157,7 @@ class EtcdPermissionTest {
         expect(call.status(), call, faults, "without credentials");
         continue;
       }
-      expect(401, call, faults, "without credentials");
+      expect(statusWithoutCredentials, call, faults, "without credentials");
       expect(401, call, faults, "with a wrong token", WRONG);
       for (Permission missing : call.needs()) {
         List<Permission> others = new ArrayList<>(call.needs());

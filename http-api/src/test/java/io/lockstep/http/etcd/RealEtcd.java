@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 final class RealEtcd implements AutoCloseable {
   static final Path BINARY = Path.of("/usr/bin/etcd");
 
+  /** Debian 13's etcd, where {@code .ci/run} unpacks it. */
+  static final Path BINARY_3_5 = Path.of("/opt/lockstep-tests/etcd-3.5/bin/etcd");
+
   private final Process process;
   private final int port;
 
@@ -26,13 +29,17 @@ final class RealEtcd implements AutoCloseable {
   }
 
   static RealEtcd start(Path directory) throws IOException {
+    return start(BINARY, directory);
+  }
+
+  static RealEtcd start(Path binary, Path directory) throws IOException {
     int client = freePort();
     int peer = freePort();
     String clientUrl = "http://127.0.0.1:" + client;
     String peerUrl = "http://127.0.0.1:" + peer;
     ProcessBuilder builder =
         new ProcessBuilder(
-            BINARY.toString(),
+            binary.toString(),
             "--data-dir",
             directory.resolve("data").toString(),
             "--listen-client-urls",
@@ -57,6 +64,10 @@ final class RealEtcd implements AutoCloseable {
     } catch (IOException e) {
       return false;
     }
+  }
+
+  int port() {
+    return port;
   }
 
   RawHttpClient client() {

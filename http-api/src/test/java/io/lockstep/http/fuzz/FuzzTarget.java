@@ -3,6 +3,7 @@ package io.lockstep.http.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lockstep.http.etcd.EtcdJsonFuzzing;
+import io.lockstep.http.etcd.grpc.GrpcFuzzing;
 import io.lockstep.http.keys.TxnBodyFuzzing;
 import io.lockstep.http.service.ServiceCodecFuzzing;
 import java.util.List;
@@ -31,7 +32,8 @@ enum FuzzTarget {
   MEMBERSHIP(CodecFuzzing::membership, CodecFuzzing::membershipSeeds),
   SNAPSHOT(CodecFuzzing::snapshot, () -> GeneratedHistory.ONE.snapshots),
   HTTP(FuzzedNode::check, () -> texts(RequestSeeds.ALL.stream().map(TextRequest::text).toList())),
-  FIELDS(FieldFuzzing::check, FieldFuzzing::seeds);
+  FIELDS(FieldFuzzing::check, FieldFuzzing::seeds),
+  GRPC(GrpcFuzzing::check, GrpcFuzzing::seeds);
 
   final Consumer<byte[]> check;
   final Supplier<List<byte[]>> seeds;

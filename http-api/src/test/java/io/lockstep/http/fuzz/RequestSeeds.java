@@ -48,7 +48,7 @@ public final class RequestSeeds {
   }
 
   /** The bodies of the requests whose method and target begin with {@code start}. */
-  static List<byte[]> bodies(String start) {
+  public static List<byte[]> bodies(String start) {
     return ALL.stream()
         .filter(request -> request.text().startsWith(start))
         .map(request -> request.body().replace("$L", "00000000000000a1").replace("\"$T\"", "4"))
