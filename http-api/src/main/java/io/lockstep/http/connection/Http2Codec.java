@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
@@ -61,6 +62,13 @@ final class Http2Codec extends Http2ConnectionHandler {
   @Override
   public void handlerAdded(ChannelHandlerContext added) throws Exception {
     context = added;
+    // Read at most 64 KiB in one loop turn. Netty's default of 1 MiB can hold so many requests that
+    // their responses and other clients would wait.
+    added
+        .channel()
+        .config()
+        .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
+        .maxMessagesPerRead(1);
     super.handlerAdded(added);
     decoder()
         .flowController()
