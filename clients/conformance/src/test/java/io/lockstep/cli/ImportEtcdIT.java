@@ -50,9 +50,6 @@ class ImportEtcdIT {
   void wholeStoreIsCopiedAboveEtcdsRevision() {
     etcd.call("kv/put", Json.object().put("key", new byte[] {0}).put("value", new byte[] {-1, 0}));
     etcd.put("all/empty", "", 0);
-    for (int i = 0; i < 5; i++) {
-      etcd.putAll(IntStream.range(0, 120).mapToObj(("all/" + i + "/%d")::formatted).toList());
-    }
     etcd.put("all/leased", "x", etcd.grant(-71, 600));
     etcd.grant(72, 700);
 
@@ -71,10 +68,28 @@ class ImportEtcdIT {
   }
 
   @Test
+  void manyKeysAreWrittenAndDeletedInFewTransactions() {
+    run("--no-follow", "--prefix", "many/").ok();
+    long before = lockstep.revision();
+    for (int i = 0; i < 3; i++) {
+      etcd.putAll(IntStream.range(0, 100).mapToObj(("many/" + i + "/%d")::formatted).toList());
+    }
+
+    run("--no-follow", "--prefix", "many/").ok();
+    assertEquals(etcd.contents("many/"), lockstep.contents("many/"));
+    etcd.delete("many/");
+    run("--no-follow", "--prefix", "many/", "--replace").ok();
+
+    assertEquals(List.of(), lockstep.keys("many/"));
+    long revisions = lockstep.revision() - before;
+    assertTrue(revisions < 20, revisions + " revisions for 600 changes");
+  }
+
+  @Test
   void largeValuesAfterSmallOnesAreCopied() {
     etcd.putAll(IntStream.range(0, 16).mapToObj("large/a%d"::formatted).toList());
-    for (int i = 0; i < 30; i++) {
-      etcd.put("large/b" + i, "x".repeat(500_000 + i), 0);
+    for (int i = 0; i < 9; i++) {
+      etcd.put("large/b" + i, "x".repeat(1_500_000 + i), 0);
     }
 
     run("--no-follow", "--prefix", "large/").ok();

@@ -6,7 +6,6 @@ import io.lockstep.cli.common.ExitStatus;
 /** A failed call of a {@link Gateway}, with its gRPC status code. */
 final class GatewayException extends RuntimeException {
   static final int UNKNOWN = 2;
-  static final int INVALID_ARGUMENT = 3;
   static final int NOT_FOUND = 5;
   static final int PERMISSION_DENIED = 7;
   static final int FAILED_PRECONDITION = 9;
@@ -29,6 +28,10 @@ final class GatewayException extends RuntimeException {
 
   boolean isCompacted() {
     return says("required revision has been compacted");
+  }
+
+  boolean isTooLarge() {
+    return says("request is too large");
   }
 
   boolean needsLogin() {

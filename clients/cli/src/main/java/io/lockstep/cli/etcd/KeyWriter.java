@@ -9,7 +9,9 @@ import java.util.Set;
 
 /** Collects changes of keys, and writes them to Lockstep in few transactions. */
 final class KeyWriter {
-  private static final int KEYS_MAX = 256;
+  /** The most operations that etcd's API accepts in a transaction. */
+  private static final int KEYS_MAX = 128;
+
   private static final int CHARS_MAX = 1 << 20;
 
   private final Gateway lockstep;
@@ -61,7 +63,7 @@ final class KeyWriter {
     try {
       send(puts.values().stream().map(KeyWriter::operation).toList());
     } catch (GatewayException refusal) {
-      if (refusal.code() != GatewayException.INVALID_ARGUMENT) {
+      if (!refusal.isTooLarge()) {
         throw refusal;
       }
       // The error does not name the key that exceeds a limit.
@@ -75,6 +77,9 @@ final class KeyWriter {
     try {
       lockstep.call("kv/put", request(entry));
     } catch (GatewayException e) {
+      if (!e.isTooLarge()) {
+        throw e;
+      }
       throw new GatewayException(
           e.code(),
           e.getMessage()
