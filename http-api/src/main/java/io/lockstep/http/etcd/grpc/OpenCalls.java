@@ -40,12 +40,12 @@ final class OpenCalls {
     if (timeoutNanos == 0) {
       throw new EtcdException(GrpcErrors.DEADLINE);
     }
-    if (requiresLeader && !hasLeader()) {
+    long now = coordinator.clock().nanoTime();
+    // Followers notice a killed leader at once, just when its clients open their streams again.
+    if (requiresLeader && (call.isStream() ? hasLostLeader(now) : !hasLeader())) {
       throw new EtcdException(NO_LEADER);
     }
     if (call.isStream() || timeoutNanos != GrpcTimeout.NONE_NANOS) {
-      long now = coordinator.clock().nanoTime();
-      leaderSeenNanos = requiresLeader ? now : leaderSeenNanos;
       entries.put(call, new Entry(call, now + timeoutNanos, requiresLeader && call.isStream()));
     }
   }
@@ -58,12 +58,18 @@ final class OpenCalls {
     return coordinator.status().leader() != null;
   }
 
+  /** Whether this node has been without a leader for longer than an election takes. */
+  private boolean hasLostLeader(long nowNanos) {
+    if (hasLeader()) {
+      leaderSeenNanos = nowNanos;
+    }
+    return nowNanos - leaderSeenNanos > LEADERLESS_NANOS_MAX;
+  }
+
   private void sweep(long nowNanos) {
     entries.keySet().removeIf(call -> call.exchange().isOver());
     abort(entry -> nowNanos - entry.deadlineNanos() >= 0, GrpcErrors.DEADLINE);
-    if (hasLeader()) {
-      leaderSeenNanos = nowNanos;
-    } else if (nowNanos - leaderSeenNanos > LEADERLESS_NANOS_MAX) {
+    if (hasLostLeader(nowNanos)) {
       abort(Entry::endsWithoutLeader, NO_LEADER);
     }
   }

@@ -50,11 +50,13 @@ class GrpcNodeStateTest {
   private static final Status NO_LEADER = new Status(14, "etcdserver: no leader");
   private static final Status DENIED = new Status(7, "etcdserver: permission denied");
   private static final HealthCheckRequest SERVER = HealthCheckRequest.getDefaultInstance();
+  private static final WatchRequest CREATE =
+      WatchRequest.newBuilder()
+          .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("a")))
+          .build();
 
   private static Call watch(GrpcClient grpc, String... metadata) {
-    WatchCreateRequest.Builder create = WatchCreateRequest.newBuilder().setKey(bytes("a"));
-    Call call = grpc.start(WATCH, metadata);
-    call.send(WatchRequest.newBuilder().setCreateRequest(create).build());
+    Call call = grpc.start(WATCH, metadata).send(CREATE);
     assertTrue(call.next(WatchResponse.getDefaultInstance()).getCreated());
     return call;
   }
@@ -63,9 +65,14 @@ class GrpcNodeStateTest {
   void onlyCallsThatRequireALeaderEndWithoutOne() {
     try (Trio trio = new Trio();
         GrpcClient grpc = new GrpcClient(trio.follower.port())) {
+      long start = System.nanoTime();
       Call strict = watch(grpc, "hasleader: true");
       Call patient = watch(grpc);
       trio.network.disconnect(trio.follower.id);
+      Waiting.until("no leader", () -> trio.follower.coordinator.status().leader() == null);
+      Call reopened = grpc.start(WATCH, "hasleader: true").send(CREATE);
+      assertEquals(NO_LEADER, reopened.status());
+      assertTrue(System.nanoTime() - start > 3e9, "a new stream waits for the election too");
       assertEquals(NO_LEADER, strict.status());
       RangeRequest local = below("a").toBuilder().setSerializable(true).build();
       assertEquals(NO_LEADER, grpc.call(RANGE, local, "hasleader: true").status());
