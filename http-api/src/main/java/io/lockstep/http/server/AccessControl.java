@@ -212,15 +212,20 @@ public final class AccessControl {
    * {@code view}.
    */
   void require(Exchange exchange, KvView view, AccessCheck check) {
+    verify(exchange, view, check);
+    exchange.access().allowed(check);
+  }
+
+  /** As {@link #require}, but does not record that the request has passed the check. */
+  private void verify(Exchange exchange, KvView view, AccessCheck check) {
     Need missing = missing(exchange, view, check);
     Problem refusal = refusal(exchange, view, check, missing);
+    if (missing != null) {
+      count(exchange, missing);
+    }
     if (refusal != null) {
-      if (missing != null) {
-        count(exchange, missing);
-      }
       throw new ProblemException(outcomeOfRetry(exchange, view, refusal));
     }
-    admit(exchange, check, missing);
   }
 
   /**
@@ -236,7 +241,7 @@ public final class AccessControl {
       count(exchange, missing);
       return false;
     }
-    require(exchange, view, check);
+    verify(exchange, view, check);
     return true;
   }
 

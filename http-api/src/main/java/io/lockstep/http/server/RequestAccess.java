@@ -17,7 +17,10 @@ import io.lockstep.kv.command.RequestKey;
 import io.lockstep.raft.Invariant;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,13 @@ public final class RequestAccess {
   private final Exchange exchange;
   private final @Nullable AccessControl control;
   private final List<AccessCheck> checks = new ArrayList<>(1);
+
+  /**
+   * The checks of the open parts of a stream, each with its number of parts. Null until there is
+   * one. A stream may have 100,000 parts, so {@link #checks} would be too slow for them.
+   */
+  private @Nullable Map<AccessCheck, Integer> parts;
+
   private @Nullable Caller caller;
   private @Nullable String login;
   private @Nullable String authorization;
@@ -141,8 +151,13 @@ public final class RequestAccess {
 
   /** See {@link AccessControl#admitsPart}. */
   public boolean admitsPart(KvView view, Need need) {
-    boolean admitted = control().admitsPart(exchange, view, new AccessCheck.ForNeed(need));
-    if (!admitted) {
+    AccessCheck check = new AccessCheck.ForNeed(need);
+    boolean admitted = control().admitsPart(exchange, view, check);
+    if (admitted) {
+      allowed = true;
+      parts = parts == null ? new LinkedHashMap<>() : parts;
+      parts.merge(check, 1, Integer::sum);
+    } else {
       lacking = need;
       partRefused = true;
     }
@@ -221,9 +236,12 @@ public final class RequestAccess {
     checks.add(check);
   }
 
-  /** Undoes one successful check of {@code need}, because that part of a stream has ended. */
+  /** Undoes one successful {@link #admitsPart}, because that part of a stream has ended. */
   public void noLongerNeeds(Need need) {
-    checks.remove(new AccessCheck.ForNeed(need));
+    if (parts != null) {
+      parts.computeIfPresent(
+          new AccessCheck.ForNeed(need), (_, count) -> count == 1 ? null : count - 1);
+    }
   }
 
   /** Undoes one successful check of {@code command}, because the stream has sent its result. */
@@ -238,14 +256,16 @@ public final class RequestAccess {
    */
   void refused(AccessCheck check, @Nullable Need missing) {
     lacking = missing;
-    if (!checks.contains(check)) {
+    if (!checks().contains(check)) {
       checks.add(check);
     }
   }
 
   /** The checks that the request has passed or failed so far. */
   List<AccessCheck> checks() {
-    return checks;
+    return parts == null
+        ? checks
+        : Stream.concat(checks.stream(), parts.keySet().stream()).toList();
   }
 
   /** The permission for which the request was refused; null for none. */
@@ -320,7 +340,7 @@ public final class RequestAccess {
       return control().unauthenticated(exchange, view);
     }
     boolean needsLease = false;
-    for (AccessCheck check : checks) {
+    for (AccessCheck check : checks()) {
       Problem refusal = control().refusal(exchange, view, check);
       if (refusal != null) {
         return refusal;
