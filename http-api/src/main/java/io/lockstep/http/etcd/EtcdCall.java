@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ public final class EtcdCall {
 
   /** The memory of the objects for the 10,000 keys that the result of a command may have. */
   private static final long KEY_MESSAGES_BYTES = 4 << 20;
+
+  /** The interval between attempts to reserve memory. */
+  private static final long RETRY_MILLIS = 20;
 
   private final EtcdService service;
   private final EtcdMethod method;
@@ -222,7 +226,8 @@ public final class EtcdCall {
    */
   void respond(long revision, Message response) {
     MessageParts parts = MessageParts.ofLarge(response);
-    if (parts != null && reserve((long) parts.size() + KEY_MESSAGES_BYTES)) {
+    if (parts != null
+        && reserve((long) parts.size() + KEY_MESSAGES_BYTES, node().largeResponses()::reserve)) {
       respondInParts(revision, revision, parts);
       return;
     }
@@ -232,12 +237,32 @@ public final class EtcdCall {
     }
   }
 
-  /** Reserves memory for a large response until this call ends. False if there is not enough. */
-  boolean reserve(long bytes) {
-    LargeResponseLimit limit = node().largeResponses();
-    boolean reserved = limit.reserve(bytes);
+  /** Runs {@code then} when there is memory for a response of {@code bytes}. */
+  void reserveResponse(long bytes, Runnable then) {
+    whenReserved(LargeResponseLimit.counted(bytes), node().largeResponses()::reserve, then);
+  }
+
+  /** Runs {@code then} when there is memory for a list from which the response is built. */
+  void reserveList(long bytes, Runnable then) {
+    whenReserved(LargeResponseLimit.counted(bytes), node().largeResponses()::reserveList, then);
+  }
+
+  /** Refuses the request if the memory cannot be reserved by its deadline. */
+  private void whenReserved(long bytes, LongPredicate reserver, Runnable then) {
+    if (bytes == 0 || reserve(bytes, reserver)) {
+      then.run();
+    } else if (coordinator().clock().nanoTime() - deadlineNanos() >= 0) {
+      refuse(EtcdError.TOO_MANY_REQUESTS);
+    } else {
+      after(RETRY_MILLIS, () -> whenReserved(bytes, reserver, then));
+    }
+  }
+
+  /** Reserves memory until this call ends. Returns false if there is not enough. */
+  private boolean reserve(long bytes, LongPredicate reserver) {
+    boolean reserved = reserver.test(bytes);
     if (reserved) {
-      onEnd(() -> limit.release(bytes));
+      onEnd(() -> node().largeResponses().release(bytes));
     }
     return reserved;
   }

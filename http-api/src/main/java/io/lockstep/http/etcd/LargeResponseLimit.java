@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * Thread-safe.
  */
 public final class LargeResponseLimit {
-  private static final long BYTES_MIN = 64 << 20;
+  /** The most that one reservation counts, so that a list and its response fit into any limit. */
+  private static final long RESERVATION_BYTES_MAX = 32 << 20;
+
+  private static final long BYTES_MIN = 2 * RESERVATION_BYTES_MAX;
 
   /**
    * The number of threads that read large ranges. It is small so that they do not take CPU time
@@ -31,9 +34,26 @@ public final class LargeResponseLimit {
     return workers;
   }
 
+  /** The bytes to reserve for {@code wanted}; 0 if the amount is too small to count. */
+  static long counted(long wanted) {
+    return wanted <= MessageParts.PART_BYTES ? 0 : Math.min(wanted, RESERVATION_BYTES_MAX);
+  }
+
   /** Reserves memory for a response. Returns false if there is not enough. */
   boolean reserve(long wanted) {
-    if (bytes.addAndGet(wanted) <= bytesMax) {
+    return reserve(wanted, bytesMax);
+  }
+
+  /**
+   * Reserves memory for a list from which a response is built later. Leaves room for one response,
+   * because calls that hold lists would otherwise wait for each other.
+   */
+  boolean reserveList(long wanted) {
+    return reserve(wanted, bytesMax - RESERVATION_BYTES_MAX);
+  }
+
+  private boolean reserve(long wanted, long limit) {
+    if (bytes.addAndGet(wanted) <= limit) {
       return true;
     }
     bytes.addAndGet(-wanted);

@@ -11,6 +11,7 @@ import io.lockstep.http.etcd.proto.LeaseStatus;
 import io.lockstep.http.etcd.proto.LeaseTimeToLiveRequest;
 import io.lockstep.http.etcd.proto.LeaseTimeToLiveResponse;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Need;
@@ -18,11 +19,13 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.LeaseGranted;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.lease.LeaseListing;
 import io.lockstep.kv.lease.LeaseView;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 
 /** The calls of etcd's lease service, except for {@link LeaseKeepAlive}. */
 final class LeaseCalls {
@@ -37,6 +40,12 @@ final class LeaseCalls {
 
   /** The lowest TTL that etcd grants with its default election timeout, in seconds. */
   private static final long TTL_MIN = 2;
+
+  /** The memory for each key of a lease, while its keys are listed and sent. */
+  private static final long LISTED_KEY_BYTES = 16;
+
+  /** The most leases that a list reads on the event loop. Longer ones use a worker thread. */
+  private static final int LEASES_READ_ON_LOOP_MAX = 2_000;
 
   private LeaseCalls() {}
 
@@ -79,21 +88,31 @@ final class LeaseCalls {
 
   static void timeToLive(EtcdCall call, LeaseTimeToLiveRequest request) {
     LeaseId id = new LeaseId(0, request.getID());
-    int keysMax = request.getKeys() ? Integer.MAX_VALUE : 0;
     call.read(
         new Need.OnLease(id, Verb.READ),
         view -> {
-          LeaseView lease = view.lease(id, keysMax, call.access().reader(view));
+          Authorization reader = call.access().reader(view);
+          LeaseView lease = view.lease(id, 0, reader);
           LeaseTimeToLiveResponse.Builder response =
               LeaseTimeToLiveResponse.newBuilder().setID(id.nonce());
           if (lease == null) {
             call.answer(view.revision(), response.setTTL(-1));
-          } else {
-            response
-                .setTTL(lease.expiresInMillis() / SECOND_MILLIS)
-                .setGrantedTTL(lease.ttlMillis() / SECOND_MILLIS);
-            answerWithKeys(call, view.revision(), response, lease.keys());
+            return;
           }
+          response
+              .setTTL(lease.expiresInMillis() / SECOND_MILLIS)
+              .setGrantedTTL(lease.ttlMillis() / SECOND_MILLIS);
+          if (!request.getKeys()) {
+            call.answer(view.revision(), response);
+            return;
+          }
+          call.reserveResponse(
+              lease.keyCount() * LISTED_KEY_BYTES,
+              () -> {
+                LeaseView listed = view.lease(id, Integer.MAX_VALUE, reader);
+                answerWithKeys(
+                    call, view.revision(), response, Objects.requireNonNull(listed).keys());
+              });
         });
   }
 
@@ -118,22 +137,29 @@ final class LeaseCalls {
     call.read(
         Need.on(ObjectKind.LEASE, Verb.READ),
         view -> {
-          LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder();
-          for (LeaseView lease : named(view)) {
-            response.addLeases(LeaseStatus.newBuilder().setID(lease.id().nonce()));
+          LeaseListing first = list(view, LEASES_READ_ON_LOOP_MAX);
+          if (first.next() == null) {
+            call.answer(view.revision(), named(first));
+          } else {
+            call.offLoop(
+                () -> named(list(view, Integer.MAX_VALUE)),
+                response -> call.answer(view.revision(), response));
           }
-          call.answer(view.revision(), response);
         });
   }
 
+  private static LeaseListing list(KvView view, int limit) {
+    return view.leases(null, labels -> true, limit, limit, null);
+  }
+
   /** The leases that were created through etcd's API, sorted by their remaining time. */
-  private static List<LeaseView> named(KvView view) {
-    return view
-        .leases(null, labels -> true, Integer.MAX_VALUE, Integer.MAX_VALUE, null)
-        .items()
-        .stream()
+  private static LeaseLeasesResponse.Builder named(LeaseListing listing) {
+    LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder();
+    listing.items().stream()
         .filter(lease -> lease.id().isNamed())
         .sorted(Comparator.comparingLong(LeaseView::expiresInMillis))
-        .toList();
+        .forEachOrdered(
+            lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id().nonce())));
+    return response;
   }
 }

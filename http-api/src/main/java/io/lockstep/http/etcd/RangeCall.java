@@ -34,12 +34,6 @@ final class RangeCall {
   /** The memory for each key that a sorted or filtered search reads. */
   private static final long LISTED_KEY_BYTES = 16;
 
-  /** The most memory that a search or a response reserves, so that both fit into any limit. */
-  private static final long RESERVED_BYTES_MAX = 32 << 20;
-
-  /** The interval between attempts to reserve memory. */
-  private static final long RETRY_MILLIS = 20;
-
   private final EtcdCall call;
   private final KeyQuery query;
   private final long revision;
@@ -75,7 +69,7 @@ final class RangeCall {
       search(length, () -> found(() -> first(length), count, length < count));
     } else {
       long read = QueryEvaluator.keysRead(query, keys);
-      reserve(read * LISTED_KEY_BYTES, () -> search(read, this::filterAndSort));
+      call.reserveList(read * LISTED_KEY_BYTES, () -> search(read, this::filterAndSort));
     }
   }
 
@@ -150,21 +144,6 @@ final class RangeCall {
             found.records().get().iterator(),
             found.bytes());
     long stateRevision = query.revision() > 0 ? query.revision() : revision;
-    reserve(found.bytes(), () -> call.respondInParts(revision, stateRevision, parts));
-  }
-
-  /**
-   * Runs {@code then} as soon as memory can be reserved, until the call ends. Refuses the request
-   * if that does not happen by its deadline. A small amount needs no reservation.
-   */
-  private void reserve(long wanted, Runnable then) {
-    long bytes = Math.min(wanted, RESERVED_BYTES_MAX);
-    if (bytes <= MessageParts.PART_BYTES || call.reserve(bytes)) {
-      then.run();
-    } else if (call.isPastDeadline()) {
-      call.refuse(EtcdError.TOO_MANY_REQUESTS);
-    } else {
-      call.after(RETRY_MILLIS, () -> reserve(wanted, then));
-    }
+    call.reserveResponse(found.bytes(), () -> call.respondInParts(revision, stateRevision, parts));
   }
 }
