@@ -69,8 +69,8 @@ final class EtcdWatch implements WatchCallback {
   }
 
   /** Makes the watch catch up with the current revision, even if it has no events. */
-  void recheck() {
-    Objects.requireNonNull(watch).recheck();
+  void catchUp() {
+    Objects.requireNonNull(watch).catchUp();
   }
 
   /**

@@ -25,6 +25,9 @@ final class WatchCall implements RequestStream {
   /** The call reads no more requests while this many wait. */
   private static final int WAITING_MAX = 64;
 
+  /** The call also reads no more requests while the waiting ones have this many bytes. */
+  private static final int WAITING_BYTES_MAX = 8 << 10;
+
   private static final String FORBIDDEN =
       "rpc error: code = PermissionDenied desc = " + EtcdError.FORBIDDEN.message();
   private static final String NO_MEMORY =
@@ -49,6 +52,7 @@ final class WatchCall implements RequestStream {
   private final Set<EtcdWatch> paused = new LinkedHashSet<>();
   private final WatchProgress progress;
   private final List<Request> waiting = new ArrayList<>();
+  private int waitingBytes;
   private boolean handling;
   private boolean anyForbidden;
   private long nextId;
@@ -65,6 +69,7 @@ final class WatchCall implements RequestStream {
   @Override
   public void accept(Message message) {
     WatchRequest request = (WatchRequest) message;
+    waitingBytes += request.getCreateRequest().getSerializedSize();
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> add(read(request.getCreateRequest()));
       case CANCEL_REQUEST -> add(new Request.Cancel(request.getCancelRequest().getWatchId()));
@@ -92,7 +97,7 @@ final class WatchCall implements RequestStream {
 
   private void add(Request request) {
     waiting.add(request);
-    if (waiting.size() >= WAITING_MAX) {
+    if (waiting.size() >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX) {
       call.transport().pauseRequests();
     }
     scheduleBatch();
@@ -109,6 +114,7 @@ final class WatchCall implements RequestStream {
   private void startBatch() {
     List<Request> batch = List.copyOf(waiting);
     waiting.clear();
+    waitingBytes = 0;
     call.restartTimeout();
     if (!out.hasBegun()) {
       call.read(List.of(), view -> handle(batch, view));

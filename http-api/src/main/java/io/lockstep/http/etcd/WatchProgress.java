@@ -56,7 +56,7 @@ final class WatchProgress {
       if (own < revisionMin) {
         if (own >= 0) {
           // The hub has not seen the revision yet, and no event may follow that wakes this watch.
-          watch.recheck();
+          watch.catchUp();
         }
         return;
       }

@@ -61,6 +61,11 @@ public final class CallbackWatch implements Watcher {
     }
   }
 
+  /** Makes an idle watch catch up with the current revision, even if it has no changes. */
+  public void catchUp() {
+    wake(hub.position());
+  }
+
   /** Ends the watch. The callback is not called again. */
   public void cancel() {
     if (phase != Phase.ENDED) {

@@ -11,6 +11,9 @@ import io.lockstep.http.etcd.proto.Event;
 import io.lockstep.http.etcd.proto.LeaseGrantRequest;
 import io.lockstep.http.etcd.proto.LeaseKeepAliveRequest;
 import io.lockstep.http.etcd.proto.LeaseKeepAliveResponse;
+import io.lockstep.http.etcd.proto.LeaseLeasesRequest;
+import io.lockstep.http.etcd.proto.LeaseLeasesResponse;
+import io.lockstep.http.etcd.proto.LeaseStatus;
 import io.lockstep.http.etcd.proto.PutRequest;
 import io.lockstep.http.etcd.proto.PutResponse;
 import io.lockstep.http.etcd.proto.RangeRequest;
@@ -20,6 +23,7 @@ import io.lockstep.http.etcd.proto.WatchCreateRequest;
 import io.lockstep.http.etcd.proto.WatchProgressRequest;
 import io.lockstep.http.etcd.proto.WatchRequest;
 import io.lockstep.http.etcd.proto.WatchResponse;
+import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.GrpcClient;
 import io.lockstep.http.fixture.GrpcClient.Call;
 import io.lockstep.http.fixture.GrpcClient.Status;
@@ -151,8 +155,12 @@ class EtcdStreamsTest {
 
   /** Writes a key at the leader, and returns the revision. */
   private static long put(String key, ByteString value) {
+    return put(leader, key, value);
+  }
+
+  private static long put(GrpcClient client, String key, ByteString value) {
     PutRequest request = PutRequest.newBuilder().setKey(bytes(key)).setValue(value).build();
-    return leader
+    return client
         .call(KV + "Put", request)
         .next(PutResponse.getDefaultInstance())
         .getHeader()
@@ -217,6 +225,27 @@ class EtcdStreamsTest {
     open(stream, prefix("quiet").setStartRevision(put("elsewhere", ByteString.EMPTY) + 1));
     for (int i = 0; i < 20; i++) {
       long revision = put("elsewhere", ByteString.EMPTY);
+      assertProgress(WatchCall.NO_WATCH, revision, next(stream.send(PROGRESS)));
+    }
+  }
+
+  @Test
+  void progressRequestKeepsAnIdleWatchWhoseStartIsCompacted() {
+    try (HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+        GrpcClient client = new GrpcClient(node.port())) {
+      Compaction.keepRevisions(node, 1);
+      Call stream = client.start(WATCH);
+      open(stream, prefix("idle"));
+      open(stream, prefix("busy"));
+      long seen = 0;
+      for (int i = 0; i < 3; i++) {
+        seen = put(client, "busy/1", ByteString.EMPTY);
+        assertEquals(List.of("busy/1"), keys(next(stream)));
+      }
+      Compaction.compactTo(node, seen - 1);
+      node.onPublish(_ -> {}); // The request arrives before the watches see the next write.
+      long revision = put(client, "elsewhere", ByteString.EMPTY);
+
       assertProgress(WatchCall.NO_WATCH, revision, next(stream.send(PROGRESS)));
     }
   }
@@ -343,6 +372,21 @@ class EtcdStreamsTest {
   }
 
   @Test
+  void burstOfWatchesWithLongKeysIsAnsweredInOrder() {
+    Call stream = watchStream();
+    for (int id = 1; id <= 100; id++) {
+      stream.send(create(prefix("k".repeat(1_000)).setWatchId(id))).send(cancel(id));
+    }
+
+    for (int id = 1; id <= 100; id++) {
+      WatchResponse created = next(stream);
+      assertTrue(created.getCreated() && created.getWatchId() == id, created::toString);
+      WatchResponse canceled = next(stream);
+      assertTrue(canceled.getCanceled() && canceled.getWatchId() == id, canceled::toString);
+    }
+  }
+
+  @Test
   void eachRenewalIsAnsweredInOrder() {
     LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setID(1).setTTL(600).build();
     assertEquals(Status.OK, leader.call("/etcdserverpb.Lease/LeaseGrant", grant).status());
@@ -358,6 +402,34 @@ class EtcdStreamsTest {
           i % 2 == 0 ? "1 600" : (1_000 + i) + " 0", response.getID() + " " + response.getTTL());
     }
     assertEquals(Status.OK, stream.status());
+  }
+
+  @Test
+  void longListOfLeasesIsComplete() {
+    List<Long> ids = new ArrayList<>();
+    for (int round = 0; round < 21; round++) {
+      List<Call> grants = new ArrayList<>();
+      for (int i = 0; i < 100; i++) {
+        ids.add(1_000_000L + ids.size());
+        LeaseGrantRequest grant =
+            LeaseGrantRequest.newBuilder().setID(ids.getLast()).setTTL(600).build();
+        grants.add(leader.call("/etcdserverpb.Lease/LeaseGrant", grant));
+      }
+      grants.forEach(grant -> assertEquals(Status.OK, grant.status()));
+    }
+
+    LeaseLeasesResponse all =
+        follower
+            .call("/etcdserverpb.Lease/LeaseLeases", LeaseLeasesRequest.getDefaultInstance())
+            .next(LeaseLeasesResponse.getDefaultInstance());
+
+    assertEquals(
+        ids,
+        all.getLeasesList().stream()
+            .map(LeaseStatus::getID)
+            .filter(id -> id >= 1_000_000)
+            .sorted()
+            .toList());
   }
 
   @Test
@@ -383,6 +455,7 @@ class EtcdStreamsTest {
       Call stream = client.start(WATCH, token.replace("Authorization", "authorization"));
       long first = open(stream, prefix("a"));
       open(stream, prefix("b"));
+      assertTrue(next(stream.send(cancel(open(stream, prefix("b"))))).getCanceled());
       assertTrue(
           next(stream.send(create(prefix("c")))).getCancelReason().endsWith("permission denied"));
       assertTrue(next(stream.send(cancel(first))).getCanceled());
