@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -46,6 +47,7 @@ class LargestRequestsIT {
   private static final long FLOOD_BYTES = 64 << 20;
 
   private final Set<String> faults = new LinkedHashSet<>();
+  @AutoClose private final GrpcStreams grpc = new GrpcStreams();
   private LocalCluster cluster;
   private List<TestNodeProcess> targets;
   private FullState state;
@@ -70,7 +72,7 @@ class LargestRequestsIT {
               .toList();
       List<Accepted> largest = new ArrayList<>();
       for (BaseRequest base : bases.stream().filter(base -> !base.once()).toList()) {
-        sendAlone(base.with(state.values)).ifPresent(largest::add);
+        largest.addAll(sendAlone(base.with(state.values)));
       }
       state.fillQuota();
       for (Accepted accepted : largest) {
@@ -100,8 +102,8 @@ class LargestRequestsIT {
     times = new SharedThreads(targets);
   }
 
-  /** Returns the accepted variant with the largest body or response, if that is large. */
-  private Optional<Accepted> sendAlone(BaseRequest base) throws IOException {
+  /** Returns the accepted variants that are worth a flood: at most one for each protocol. */
+  private List<Accepted> sendAlone(BaseRequest base) throws IOException {
     ApiSchemas.Operation operation =
         base.isEtcd() ? ApiSchemas.UNDESCRIBED : ApiSchemas.operations().get(base.operation());
     Variant plain =
@@ -113,12 +115,22 @@ class LargestRequestsIT {
     List<Variant> variants = new ArrayList<>(List.of(plain));
     variants.addAll(BodyVariants.of(plain, base, operation.body()));
     variants.addAll(TargetVariants.of(plain, operation));
+    List<Accepted> largest = new ArrayList<>();
+    sendEach(base, variants).ifPresent(largest::add);
+    if (base.target().startsWith("/v3/")) {
+      sendEach(base, GrpcVariants.of(plain)).ifPresent(largest::add);
+    }
+    return largest;
+  }
+
+  /** Returns the accepted variant with the largest body or response, if that is large. */
+  private Optional<Accepted> sendEach(BaseRequest base, List<Variant> variants) throws IOException {
     List<Accepted> accepted = new ArrayList<>();
     for (Variant variant : variants) {
       for (TestNodeProcess node : targets) {
         Response response = measure(base, variant, node);
         if (response.status() / 100 == 2
-            && !variant.change().matches("longest body|.* unknown objects")) {
+            && !variant.change().matches(".*longest body|.* unknown objects")) {
           accepted.add(new Accepted(base, variant, response.bytes()));
         }
       }
@@ -165,10 +177,14 @@ class LargestRequestsIT {
   }
 
   private Response send(BaseRequest base, Variant request, TestNodeProcess node) {
+    int timeoutMillis =
+        mayWait(base) && !isExpectedToEnd(base, request) ? WAITING_MILLIS : ANSWER_MILLIS;
+    if (request.method().equals(GrpcVariants.METHOD)) {
+      return grpc.send(node, state.token, request, 1, timeoutMillis).getFirst();
+    }
     try (SocketClient client = new SocketClient(node, state.token)) {
       client.send(request);
-      return client.receive(
-          mayWait(base) && !isExpectedToEnd(base, request) ? WAITING_MILLIS : ANSWER_MILLIS);
+      return client.receive(timeoutMillis);
     } catch (IOException e) {
       throw new AssertionError(base + ", " + request.change() + "\n" + cluster.logs(), e);
     }
@@ -204,8 +220,11 @@ class LargestRequestsIT {
     System.out.println(clients + " at once: " + accepted.base());
     for (TestNodeProcess node : targets) {
       int timeoutMillis = mayWait(accepted.base()) ? WAITING_MILLIS : ANSWER_MILLIS;
-      for (Response response :
-          Flood.send(node, state.token, accepted.request(), clients, timeoutMillis)) {
+      List<Response> responses =
+          accepted.request().method().equals(GrpcVariants.METHOD)
+              ? grpc.send(node, state.token, accepted.request(), clients, timeoutMillis)
+              : Flood.send(node, state.token, accepted.request(), clients, timeoutMillis);
+      for (Response response : responses) {
         if (isBug(response)) {
           fault(accepted.base(), accepted.request(), "many at once: " + response);
         }

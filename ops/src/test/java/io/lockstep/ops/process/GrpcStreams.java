@@ -1,0 +1,86 @@
+package io.lockstep.ops.process;
+
+import io.lockstep.http.etcd.EtcdError;
+import io.lockstep.http.etcd.EtcdMethod;
+import io.lockstep.http.etcd.EtcdMethods;
+import io.lockstep.ops.process.SocketClient.Response;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** Sends gRPC calls to a node on loopback, and reports their statuses as etcd's gateway would. */
+final class GrpcStreams implements AutoCloseable {
+  private static final int STREAM_MILLIS = 50;
+  private static final int WHOLE_BYTES_MAX = 64 << 10;
+  private static final Response NONE = new Response(SocketClient.WAITING, "", 0, false);
+
+  private final Vertx vertx = Vertx.vertx();
+
+  /** Sends {@code count} copies of a request at once, on one new connection. */
+  List<Response> send(
+      TestNodeProcess node, String token, Variant request, int count, int timeoutMillis) {
+    HttpClient client =
+        vertx.createHttpClient(
+            new HttpClientOptions()
+                .setProtocolVersion(HttpVersion.HTTP_2)
+                .setHttp2ClearTextUpgrade(false));
+    Buffer body = Buffer.buffer(request.body());
+    boolean isUnary =
+        Objects.requireNonNull(EtcdMethods.named(request.target())).kind() == EtcdMethod.Kind.UNARY;
+    List<Future<Response>> responses = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      responses.add(
+          client
+              .request(HttpMethod.POST, node.clientPort, "127.0.0.1", request.target())
+              .compose(
+                  call ->
+                      call.putHeader("content-type", "application/grpc")
+                          .putHeader("token", token)
+                          .putHeader("request-timeout", "60s")
+                          .exceptionHandler(_ -> {})
+                          .send(body)
+                          .compose(response -> read(response, isUnary)))
+              .timeout(timeoutMillis, TimeUnit.MILLISECONDS)
+              .otherwise(NONE));
+    }
+    Future.all(responses).await();
+    client.close().await();
+    return responses.stream().map(Future::result).toList();
+  }
+
+  /** Reads a unary response to its end, and a stream for a moment. */
+  private Future<Response> read(HttpClientResponse response, boolean isUnary) {
+    Promise<Response> done = Promise.promise();
+    long[] bytes = new long[1];
+    response.handler(chunk -> bytes[0] += chunk.length()).exceptionHandler(done::tryFail);
+    response.endHandler(_ -> done.tryComplete(ended(response, bytes[0], isUnary)));
+    if (!isUnary) {
+      vertx.setTimer(STREAM_MILLIS, _ -> done.tryComplete(new Response(200, "", bytes[0], false)));
+    }
+    return done.future();
+  }
+
+  private static Response ended(HttpClientResponse response, long bytes, boolean isUnary) {
+    var fields =
+        response.headers().contains("grpc-status") ? response.headers() : response.trailers();
+    int code = Integer.parseInt(fields.get("grpc-status"));
+    int status = code == 0 ? 200 : new EtcdError(code, "").status();
+    String text = "{\"message\":\"" + fields.get("grpc-message") + "\",\"code\":" + code + "}";
+    return new Response(status, text, bytes, isUnary && bytes <= WHOLE_BYTES_MAX);
+  }
+
+  @Override
+  public void close() {
+    vertx.close().await();
+  }
+}
