@@ -12,6 +12,8 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Option;
             + " get over gRPC in alternating turns, and then runs `etcdctl check perf` on each.")
 final class GrpcCommand implements Callable<Integer> {
   private static final int CLIENTS = 64;
+  private static final Pattern VERDICT = Pattern.compile("(PASS|FAIL|Error).*");
 
   @Mixin private ClusterOptions options = new ClusterOptions();
 
@@ -61,6 +64,8 @@ final class GrpcCommand implements Callable<Integer> {
       Product ours = Product.connect(first, lockstep::clientPort);
       Product theirs = Product.connect(second, EtcdCluster::clientPort);
       compare("put", EtcdGrpcClient::put, ours, theirs);
+      ours.writeAllKeys();
+      theirs.writeAllKeys();
       compare("get", EtcdGrpcClient::get, ours, theirs);
       for (String load : loads) {
         checkPerf(ours, load);
@@ -102,11 +107,12 @@ final class GrpcCommand implements Callable<Integer> {
             .redirectErrorStream(true)
             .start();
     try (BufferedReader output = process.inputReader(UTF_8)) {
-      // The lines of the progress bar count the seconds up to 60.
+      // A verdict can share its line with the progress bar.
       output
           .lines()
-          .filter(line -> !line.isBlank() && !line.contains(" / 60 "))
-          .forEach(line -> options.print("  " + line));
+          .map(VERDICT::matcher)
+          .filter(Matcher::find)
+          .forEach(verdict -> options.print("  " + verdict.group()));
     }
   }
 
@@ -122,6 +128,13 @@ final class GrpcCommand implements Callable<Integer> {
     /** The ports of this many clients, which use the nodes in turn. */
     List<Integer> ports(int clients) {
       return IntStream.range(0, clients).mapToObj(i -> port.applyAsInt(i % Cluster.NODES)).toList();
+    }
+
+    /** A short measurement of puts may not have reached all keys that the gets read. */
+    void writeAllKeys() {
+      for (int written = 0; written < ClusterClient.KEYS; written += CLIENTS) {
+        running.await(() -> Future.all(ports(CLIENTS).stream().map(client::put).toList()));
+      }
     }
 
     Workload workload(BiFunction<EtcdGrpcClient, Integer, Future<Void>> call) {
