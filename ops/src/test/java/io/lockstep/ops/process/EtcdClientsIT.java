@@ -128,7 +128,7 @@ class EtcdClientsIT {
       String text = end + new String(buffer, Math.max(0, n - 40), Math.min(n, 40), US_ASCII);
       end = text.substring(Math.max(0, text.length() - 40));
     }
-    return end.replaceAll("\\s+0?\\s*$", "").replaceAll("^.*,", "");
+    return end.replaceAll("\\s+0?\\s*$", "").replaceAll("(?s)^.*,", "");
   }
 
   /** The complete responses would need more memory than the node has. */

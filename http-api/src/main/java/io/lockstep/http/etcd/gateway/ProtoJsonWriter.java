@@ -9,6 +9,7 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes protobuf messages in JSON: 64-bit integers are strings, bytes are base64, and fields that
@@ -56,19 +57,23 @@ final class ProtoJsonWriter {
     }
   }
 
-  /** Writes the parts that {@link Transport#sendPart} describes as one JSON object. */
+  /**
+   * Writes the parts that {@link Transport#sendPart} describes as one JSON object. Its fields have
+   * the same order as in a message that is written whole.
+   */
   static final class Parts {
     private int written;
     private boolean hasFields;
 
+    /** The fields of the first part that follow the repeated field; null if there are none. */
+    private @Nullable Message tail;
+
     /** Writes the next part to an empty writer. */
     void write(JsonWriter json, Message part) {
-      Map<FieldDescriptor, Object> fields = part.getAllFields();
       if (written == 0) {
-        writeFields(json.begin(), part);
-        hasFields = !fields.isEmpty();
+        writeHead(json, part);
       } else {
-        Map.Entry<FieldDescriptor, Object> items = fields.entrySet().iterator().next();
+        Map.Entry<FieldDescriptor, Object> items = part.getAllFields().entrySet().iterator().next();
         json.plain(hasFields || written > 1 ? "," : "");
         if (written == 1) {
           json.name(items.getKey().getName()).beginArray();
@@ -78,8 +83,29 @@ final class ProtoJsonWriter {
       written++;
     }
 
+    private void writeHead(JsonWriter json, Message part) {
+      Message.Builder before = part.newBuilderForType();
+      Message.Builder after = part.newBuilderForType();
+      Message.Builder target = before;
+      for (FieldDescriptor field : part.getDescriptorForType().getFields()) {
+        target = field.isRepeated() ? after : target;
+        if (field.isRepeated() || part.hasField(field)) {
+          target.setField(field, part.getField(field));
+        }
+      }
+      writeFields(json.begin(), before.build());
+      hasFields = !before.getAllFields().isEmpty();
+      tail = after.getAllFields().isEmpty() ? null : after.build();
+    }
+
     void end(JsonWriter json) {
-      (written > 1 ? json.endArray() : json).end();
+      if (written > 1) {
+        json.endArray();
+      }
+      if (tail != null) {
+        writeFields(json.plain(hasFields || written > 1 ? "," : ""), tail);
+      }
+      json.end();
     }
   }
 }
