@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,12 @@ final class Program implements AutoCloseable {
 
   /** Skips the test if the program is missing. */
   static void assumeInstalled(Path program) {
-    assumeTrue(Files.isExecutable(program), program + " is missing; .ci/run installs it");
+    if (!Files.isExecutable(program)) {
+      String reason = program + " is missing; .ci/run installs it";
+      // Maven reports nothing if an assumption fails before the first test of a class.
+      System.out.println("Skipping tests: " + reason);
+      abort(reason);
+    }
   }
 
   static void until(String expectation, Callable<Boolean> condition) {
