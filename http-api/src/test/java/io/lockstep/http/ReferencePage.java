@@ -50,7 +50,7 @@ final class ReferencePage {
 
       This page lists the parameters, fields, statuses and error codes of each operation.
       [HTTP API](http-api.md) explains the concepts, [errors](errors.md) each error code, and \
-      [API limits](api-limits.md) all limits.
+      [limits](../limits.md) the sizes and counts.
       The examples use `H=http://127.0.0.1:8400`.
       A key in a path can also be given as `?key_b64=BASE64` on the path without it.
 

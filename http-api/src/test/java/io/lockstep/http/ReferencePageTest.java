@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * the page.
  */
 class ReferencePageTest {
-  private static final Path PAGE = Path.of("../docs/reference/operations-of-the-api.md");
+  private static final Path PAGE = Path.of("../docs/reference/http-operations.md");
   private static final Path ERRORS = Path.of("../docs/reference/errors.md");
 
   @Test

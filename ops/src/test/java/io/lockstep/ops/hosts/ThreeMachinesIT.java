@@ -16,14 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of the pages "Run a cluster on three machines", "Replace a machine" and "Back
- * up and restore" verbatim. The first line of each block names the machine that runs it. {@code
- * -Dpages.all=true} also runs the section "Same name" of the second page, which the build skips.
+ * Runs the commands of the pages "Run a cluster on three machines", "Add, remove and replace
+ * members" and "Back up and restore" verbatim. The first line of each block names the machine that
+ * runs it. {@code -Dpages.all=true} also runs the section "Same name" of the second page, which the
+ * build skips.
  */
 class ThreeMachinesIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final String RUN = "run-on-three-machines.md";
-  private static final String REPLACE = "replace-a-machine.md";
+  private static final String REPLACE = "change-members.md";
   private static final String RESTORE = "back-up-and-restore.md";
   private static final String OWN = "own";
   private static final String EXPECTED = "#=> ";
@@ -73,12 +74,12 @@ class ThreeMachinesIT {
       if (Boolean.getBoolean("pages.all")) {
         start(machines.get("n1").host, directory, programs);
         install("n1");
-        paste(REPLACE, "## Same name");
+        paste(REPLACE, "### Same name");
         machines.get("n1").run("poweroff");
       }
       start(network.add("n4"), directory, programs);
       install("n4");
-      paste(REPLACE, "## Another name");
+      paste(REPLACE, "### Another name");
       assertEquals(
           "green",
           machines.get(OWN).run("curl -sK alice.curl https://n4.example:8400/v1/kv/color?raw"));
@@ -184,7 +185,8 @@ class ThreeMachinesIT {
     String text = Files.readString(ROOT.resolve("docs/how-to").resolve(page));
     if (!heading.isEmpty()) {
       String below = text.split(heading + "\n", 2)[1];
-      text = below.split("\n## ", 2)[0];
+      String level = heading.substring(0, heading.indexOf(' '));
+      text = below.split("\n" + level + " ", 2)[0];
     }
     String[] parts = text.split("```\n" + PLACE, -1);
     List<Block> blocks = new ArrayList<>();

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The steps of {@code docs/how-to/move-to-three-machines.md}, with a founder and a member that
- * joined later. Addresses stand for machines.
+ * The move in {@code docs/how-to/run-on-three-machines.md}, with a founder and a member that joined
+ * later. Addresses stand for machines.
  */
 class MovedClusterIT {
   private static final Duration START = Duration.ofMinutes(2);
