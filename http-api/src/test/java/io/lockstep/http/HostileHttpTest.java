@@ -51,6 +51,7 @@ class HostileHttpTest {
                 new HttpOptions.Times(
                     BODY_MILLIS, FIRST_REQUEST_MILLIS, IDLE_MILLIS, 60_000, 5_000, 1_000),
                 List.of()));
+    node.clock.stop();
     http = node.client();
   }
 
@@ -131,7 +132,7 @@ class HostileHttpTest {
   void endlessBodyIsRefusedAfterATimeout() throws Exception {
     try (RawHttpClient.Connection connection = http.connect()) {
       connection.write("PUT /v1/kv/slow HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nabc");
-      Response response = connection.answer(false);
+      Response response = node.clock.runDuring(() -> connection.answer(false));
       assertEquals(408, response.status());
       assertEquals("body-timeout", response.json().get("code").asText());
       assertTrue(connection.closedByPeer(), "the connection is closed");
@@ -169,8 +170,9 @@ class HostileHttpTest {
             request("PUT /v1/kv/held HTTP/1.1", "Host: a", "Content-Length: 500000", "", "")
                 + "x".repeat(400_000));
       }
+      Waiting.until("the bodies that exceed the limit are refused", () -> responses(503) >= 4);
       for (RawHttpClient.Connection connection : connections) {
-        int status = connection.answer(false).status();
+        int status = node.clock.runDuring(() -> connection.answer(false)).status();
         assertTrue(status == 503 || status == 408, "status " + status);
         refused += status == 503 ? 1 : 0;
       }
@@ -187,14 +189,20 @@ class HostileHttpTest {
   void slowClientWithATooLargeBodyGetsTheRefusal() throws Exception {
     byte[] part = new byte[1 << 20];
     int parts = 15;
+    long refusedBefore = responses(413);
     try (RawHttpClient.Connection connection = http.connect()) {
       String head = "PUT /v1/kv/large HTTP/1.1\r\nHost: a\r\nContent-Length: ";
-      connection.write(head + parts * part.length + "\r\n\r\n");
+      connection.write(head + (parts + 1) * part.length + "\r\n\r\n");
       connection.write(part);
+      Waiting.until("the node has answered", () -> responses(413) > refusedBefore);
       long started = System.nanoTime();
+      node.clock.advance(2 * IDLE_MILLIS);
       Waiting.until(
-          "an idle client would have been disconnected",
-          () -> System.nanoTime() - started > TimeUnit.MILLISECONDS.toNanos(1_300));
+          "the node has read the slow body for longer than it lingers",
+          () -> {
+            connection.write("x");
+            return System.nanoTime() - started > TimeUnit.MILLISECONDS.toNanos(1_300);
+          });
       for (int i = 1; i < parts; i++) {
         connection.write(part);
       }
@@ -263,7 +271,7 @@ class HostileHttpTest {
   void clientWithAnEndlessHeadIsDisconnected() throws Exception {
     try (RawHttpClient.Connection connection = http.connect()) {
       connection.write("GET /livez HTTP/1.1\r\nHost: a\r\nX-Slow: ");
-      assertTrue(connection.closedByPeer(), "the connection is closed");
+      assertTrue(node.clock.runDuring(connection::closedByPeer), "the connection is closed");
     }
   }
 
@@ -271,7 +279,7 @@ class HostileHttpTest {
   void clientWithoutHttpIsDisconnected() throws Exception {
     try (RawHttpClient.Connection connection = http.connect()) {
       connection.write("\u0016\u0003\u0001\u0002\u0000\u0001\u0000\u0001\u00fc\u0003\u0003");
-      assertTrue(connection.closedByPeer(), "the connection is closed");
+      assertTrue(node.clock.runDuring(connection::closedByPeer), "the connection is closed");
     }
   }
 
@@ -282,7 +290,7 @@ class HostileHttpTest {
         connection.send("GET", "/livez", new byte[0]);
         assertEquals(200, connection.answer(false).status());
       }
-      assertTrue(connection.closedByPeer(), "the connection is closed");
+      assertTrue(node.clock.runDuring(connection::closedByPeer), "the connection is closed");
     }
   }
 
@@ -311,5 +319,9 @@ class HostileHttpTest {
       connection.send("GET", "/livez", new byte[0]);
       assertEquals(200, connection.answer(false).status());
     }
+  }
+
+  private static long responses(int status) {
+    return node.responses.stream().filter(("PUT /v1/kv " + status)::equals).count();
   }
 }

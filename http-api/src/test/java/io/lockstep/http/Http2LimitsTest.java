@@ -42,14 +42,15 @@ class Http2LimitsTest {
   @Test
   void timeoutsEndStreamsButNeverTheConnection() throws Exception {
     node = HttpTestNode.lone(withTimes(SHORT, SHORT, SHORT));
+    node.clock.stop();
     try (RawHttp2Client idle = new RawHttp2Client(node.port());
         RawHttp2Client http = new RawHttp2Client(node.port(), 1_000)) {
       assertEquals(201, idle.send("PUT", "/v1/kv/a", "v".repeat(4_000)).response().status());
       Call stalled = http.request("GET", "/v1/watch/a?initial=true", LINES);
       Call slowBody = http.begin("PUT", "/v1/kv/b").send(new byte[1], false);
-      assertEquals(Http2Error.INTERNAL_ERROR, stalled.awaitReset());
-      assertEquals(408, slowBody.response().status());
-      assertEquals(Http2Error.NO_ERROR, slowBody.awaitReset());
+      assertEquals(Http2Error.INTERNAL_ERROR, node.clock.runDuring(stalled::awaitReset));
+      assertEquals(408, node.clock.runDuring(slowBody::response).status());
+      assertEquals(Http2Error.NO_ERROR, node.clock.runDuring(slowBody::awaitReset));
       Waiting.until(
           "nothing is left",
           () -> node.http.stats().watches() + node.http.stats().unsentBytes() == 0);

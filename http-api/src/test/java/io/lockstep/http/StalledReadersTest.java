@@ -124,19 +124,20 @@ class StalledReadersTest {
   @Test
   void slowDownloadIsComplete() throws Exception {
     start(500, 500, 64 << 20);
+    node.clock.stop();
     String request = "{\"key\":\"YmlnLw==\",\"range_end\":\"YmlnMA==\"}";
     try (RawHttpClient.Connection slow = http.connect()) {
       slow.send("POST", "/v3/kv/range", request.getBytes(StandardCharsets.UTF_8));
       assertEquals("chunked", slow.head().header("transfer-encoding"));
       ByteArrayOutputStream body = new ByteArrayOutputStream();
-      long startNanos = System.nanoTime();
       for (byte[] chunk = slow.chunk(); chunk.length > 0; chunk = slow.chunk()) {
         body.write(chunk);
         // Read so slowly that the node's time limit passes before the operating system reports free
-        // buffer space.
-        long pacedBytes = Math.min(body.size(), 3 << 20);
-        long dueNanos = startNanos + TimeUnit.MILLISECONDS.toNanos(240 * pacedBytes / (256 << 10));
-        Waiting.until("the next chunk is due", () -> System.nanoTime() - dueNanos > 0);
+        // buffer space. The node's clock advances only with the bytes that this client has read.
+        long millis = body.size() <= 3 << 20 ? 240L * chunk.length / (256 << 10) : 0;
+        long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        node.clock.advance(millis);
+        Waiting.until("the node had time for its checks", () -> System.nanoTime() - dueNanos > 0);
       }
       assertTrue(body.toString(StandardCharsets.UTF_8).endsWith("}"));
     }

@@ -30,6 +30,14 @@ final class SocketProgress {
 
   /** Whether nothing is unsent, or some data has been sent since the last call. */
   boolean hasProgressed() {
+    if (hasSent()) {
+      return true;
+    }
+    retryWrite(channel);
+    return hasSent();
+  }
+
+  private boolean hasSent() {
     ChannelOutboundBuffer unsentMessages = unsentMessages();
     Object message = unsentMessages == null ? null : unsentMessages.current();
     if (unsentMessages == null || message == null) {
@@ -41,9 +49,6 @@ final class SocketProgress {
         identity != firstMessage || unsentMessages.currentProgress() != firstMessageSent;
     firstMessage = identity;
     firstMessageSent = unsentMessages.currentProgress();
-    if (!progressed) {
-      retryWrite(channel);
-    }
     return progressed;
   }
 
