@@ -232,10 +232,12 @@ class LocksTest {
     RawHttpClient.Connection dropped = beginAcquire("k", body, "Idempotency-Key: job-1");
     awaitQueue("k", 1);
     dropped.close();
+    Waiting.until("the wait has ended", () -> node.coordinator.openRequests().lockWaits() == 0);
     try (RawHttpClient.Connection other =
         beginAcquire("k", "{\"wait\":\"30s\",\"owner\":\"other\"}")) {
       awaitQueue("k", 2);
       try (RawHttpClient.Connection retry = beginAcquire("k", body, "Idempotency-Key: \"job-1\"")) {
+        Waiting.until("the retry waits", () -> node.coordinator.openRequests().lockWaits() == 2);
         release("k", token);
         Response granted = retry.answer(false);
         assertEquals(200, granted.status(), granted.text());
