@@ -58,6 +58,7 @@ import io.lockstep.kv.command.Result.PeriodClaimed;
 import io.lockstep.kv.command.Result.PeriodFinished;
 import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.kv.command.Sequence;
+import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.member.MemberTable;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.kv.snapshot.NewEpoch;
@@ -84,7 +85,7 @@ class ContractRestoreTest {
         0,
         empty.level(),
         empty.limits(),
-        EventLog.startingAt(revision, 0, empty.keys(), List.of()),
+        EventLog.startingAt(revision, 0, Stamp.NONE, empty.keys(), List.of()),
         empty.leases(),
         empty.locks(),
         empty.tickets(),

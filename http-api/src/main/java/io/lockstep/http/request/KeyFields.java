@@ -2,6 +2,7 @@ package io.lockstep.http.request;
 
 import io.lockstep.kv.command.KeyMeta;
 import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.Stamp;
 
 /**
  * Writes the fields of a key. Their format is the same in the responses to reads and in watches.
@@ -19,6 +20,14 @@ public final class KeyFields {
       json.field("content_type", record.contentType());
     }
     return json;
+  }
+
+  /** Writes the fields {@code time} and {@code author}, as far as they are known. */
+  public static JsonWriter write(JsonWriter json, Stamp stamp) {
+    if (stamp.isKnown()) {
+      json.field("time", Times.text(stamp.timeMillis()));
+    }
+    return stamp.author().isEmpty() ? json : json.field("author", stamp.author());
   }
 
   /** Writes the metadata of a key into an open object. */

@@ -60,14 +60,12 @@ public final class Coordinator {
     admission = new Admission(options.outstandingMax(), options.outstandingBytesMax());
     Sweeper sweeper = new Sweeper(parts.service(), parts.clock(), options.sweepMillis());
     forwards = new PendingForwards(parts.transport(), parts.startNumber());
-    WallClockStamper stamper = new WallClockStamper(parts);
     RenewalBatcher renewals =
-        new RenewalBatcher(parts, this::endsWithin, stamper, options, SERVICE_PRINCIPAL);
+        new RenewalBatcher(parts, this::endsWithin, options, SERVICE_PRINCIPAL);
     reads = new LinearizableReads(parts.raft(), parts.clock(), sweeper, options);
     IdAllocator ids = new IdAllocator(parts, reads, SERVICE_PRINCIPAL);
     HandOverCoalescer handOvers = new HandOverCoalescer(parts, this::confirmEarly);
-    router =
-        new ProposalRouter(parts, admission, sweeper, renewals, ids, handOvers, forwards, stamper);
+    router = new ProposalRouter(parts, admission, sweeper, renewals, ids, handOvers, forwards);
     forwardedProposals = new ForwardedProposals(parts, admission, router, sweeper);
     revisionWaits = new RevisionWaits(parts.views(), sweeper, options);
     latchWaits = new LatchWaits(parts.views(), sweeper, options);

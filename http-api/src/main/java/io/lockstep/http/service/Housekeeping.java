@@ -4,6 +4,7 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Request;
+import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.raft.RaftStatus;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ final class Housekeeping {
   private static final long REPORTS_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final long SUBMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** More than the second between the empty entries of an idle leader. */
+  private static final long CLOCK_LAG_MILLIS_MAX = 3_000;
 
   private final CoordinatorParts parts;
   private final CoordinatorOptions options;
@@ -102,9 +106,26 @@ final class Housekeeping {
 
   private void submitDue(KvView view, long now) {
     Command due = isNew(view) ? setupDue(view, now) : compactions.due(view, now);
+    if (due == null && isRevisionClockBehind(view)) {
+      // This compaction removes nothing. Like every command, it carries the wall clock.
+      due = new Command.Compact(view.compactedRevision());
+    }
     if (due != null) {
       submit(due, now);
     }
+  }
+
+  /**
+   * Whether an expiry would get too early a time. Without commands, the times of revisions follow
+   * cluster time, which stops while the cluster has no leader.
+   */
+  private boolean isRevisionClockBehind(KvView view) {
+    RevisionClock clock = view.events().clock();
+    return clock.isSet()
+        && view.metrics().nextDueMillis() != Long.MAX_VALUE
+        && parts.raft().status().lastLog().index() == view.appliedIndex()
+        && WallClock.millis(parts.wallMillis()) - clock.wallMillisAt(view.clusterTimeMillis())
+            > CLOCK_LAG_MILLIS_MAX;
   }
 
   /**

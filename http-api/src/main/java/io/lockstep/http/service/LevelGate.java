@@ -8,7 +8,8 @@ import io.lockstep.raft.node.ProposalCompletion;
 
 /**
  * The only way for a request into the log. It keeps out requests that the cluster's level does not
- * allow, because a member with an earlier program would stop at such an entry. Thread-safe.
+ * allow, because a member with an earlier program would stop at such an entry. It adds the leader's
+ * wall clock to each request, for the times of revisions and for worker ids. Thread-safe.
  */
 final class LevelGate {
   private final CoordinatorParts parts;
@@ -24,7 +25,8 @@ final class LevelGate {
    */
   void propose(Bytes payload, ProposalCompletion<AppliedResult> completion) {
     if (RequestCodec.isAllowedAt(parts.views().get().level(), payload)) {
-      parts.raft().propose(payload, completion);
+      long wallMillis = Math.max(1, WallClock.millis(parts.wallMillis()));
+      parts.raft().propose(RequestCodec.withWallMillis(payload, wallMillis), completion);
     } else {
       completion.failed(new Outcome.NotLeader(null));
     }

@@ -3,8 +3,6 @@ package io.lockstep.http.service;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
-import io.lockstep.kv.command.Command.LeaseRevoke;
-import io.lockstep.kv.command.Command.LeaseWorkerId;
 import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Command.LockRelease;
 import io.lockstep.kv.command.Command.Renew;
@@ -32,7 +30,6 @@ final class ProposalRouter {
   private final IdAllocator ids;
   private final HandOverCoalescer handOvers;
   private final PendingForwards forwards;
-  private final WallClockStamper stamper;
 
   ProposalRouter(
       CoordinatorParts parts,
@@ -41,11 +38,9 @@ final class ProposalRouter {
       RenewalBatcher renewals,
       IdAllocator ids,
       HandOverCoalescer handOvers,
-      PendingForwards forwards,
-      WallClockStamper stamper) {
+      PendingForwards forwards) {
     raft = parts.raft();
     this.gate = new LevelGate(parts);
-    this.stamper = stamper;
     this.admission = admission;
     this.sweeper = sweeper;
     this.renewals = renewals;
@@ -91,16 +86,14 @@ final class ProposalRouter {
   /**
    * Whether the leader inspects this command before proposing it. The leader batches renewals,
    * allocates ids from memory, and commits a lock's release together with the handover to the next
-   * waiter. It also adds its wall-clock time to commands that concern worker ids.
+   * waiter.
    */
   static boolean inspects(Command command) {
     return command instanceof Renew
-        || command instanceof LeaseRevoke
         || command instanceof LockAcquire
         || command instanceof LockRelease
         || command instanceof ConfirmWaiter
-        || command instanceof TakeIds
-        || command instanceof LeaseWorkerId;
+        || command instanceof TakeIds;
   }
 
   /**
@@ -145,7 +138,7 @@ final class ProposalRouter {
     } else if (request != null && request.command() instanceof ConfirmWaiter confirmation) {
       handOvers.confirm(proposal, confirmation);
     } else if (proposal.begin()) {
-      gate.propose(request == null ? proposal.payload : stamper.encode(request), proposal);
+      gate.propose(proposal.payload, proposal);
     }
   }
 

@@ -6,6 +6,7 @@ import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Request;
+import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.Result.Renewed;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.node.Loop;
@@ -43,7 +44,6 @@ final class RenewalBatcher {
   private final Loop service;
   private final NodeClock clock;
   private final ExpiryCheck expiry;
-  private final WallClockStamper stamper;
   private final CoordinatorOptions options;
   private final String principal;
   private List<PendingRenewal> batch = new ArrayList<>();
@@ -61,18 +61,13 @@ final class RenewalBatcher {
   private long batchNumber;
 
   RenewalBatcher(
-      CoordinatorParts parts,
-      ExpiryCheck expiry,
-      WallClockStamper stamper,
-      CoordinatorOptions options,
-      String principal) {
+      CoordinatorParts parts, ExpiryCheck expiry, CoordinatorOptions options, String principal) {
     this.raft = parts.raft();
     this.gate = new LevelGate(parts);
     this.views = parts.views();
     this.service = parts.service();
     this.clock = parts.clock();
     this.expiry = expiry;
-    this.stamper = stamper;
     this.options = options;
     this.principal = principal;
   }
@@ -89,7 +84,7 @@ final class RenewalBatcher {
           if (isCertainlyAllowed(request)) {
             addToBatch(pending);
           } else if (proposal.begin()) {
-            gate.propose(stamper.encode(request), proposal);
+            gate.propose(proposal.payload, proposal);
           }
         });
   }
@@ -158,7 +153,7 @@ final class RenewalBatcher {
       entriesInFlight++;
       Request request = new Request(principal, null, new Renew(renewals));
       gate.propose(
-          stamper.encode(request),
+          RequestCodec.encode(request),
           new BatchCompletion(
               begun, clock.nanoTime(), () -> service.execute(this::entryCompleted)));
     }

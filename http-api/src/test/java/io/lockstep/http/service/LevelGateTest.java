@@ -31,6 +31,22 @@ class LevelGateTest {
   }
 
   @Test
+  void idleLeaderProposesItsWallClockOnceIfExpiriesWouldGetTooEarlyATime() {
+    node.submit(new Command.RaiseLevel(Level.NEWEST), 1_000);
+    node.commit();
+    node.submit(new Command.LeaseGrant(60_000, 1), 1_000);
+    node.commit();
+    node.wallMillis += 3_600_000;
+    node.coordinator.start();
+    node.time.advance(1_000);
+    assertEquals(new Command.Compact(0), node.proposed.getFirst().command());
+    assertEquals(node.wallMillis, node.proposed.getFirst().request().wallMillis());
+    node.commit();
+    node.time.advance(2_000);
+    assertEquals(List.of(), node.proposed);
+  }
+
+  @Test
   void forwardedCommandIsProposedOnlyAfterTheLeaderHasAppliedItsLevel() {
     Bytes payload = RequestCodec.encode(new Request("t", null, OF_SECOND_LEVEL));
     node.arrive(OTHER, new ServiceMessage.Forward(3, 1, RequestPriority.SERVICE, payload));

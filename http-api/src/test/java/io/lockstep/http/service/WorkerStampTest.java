@@ -12,7 +12,6 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestPriority;
-import io.lockstep.kv.command.Result.LeaseGranted;
 import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.raft.bytes.Bytes;
 import org.junit.jupiter.api.Test;
@@ -68,11 +67,7 @@ class WorkerStampTest {
    * The stamp of a holder's last command puts an upper bound on the timestamps that it has used.
    */
   @Test
-  void renewalsAndRevocationsAreStampedWhileWorkerIdsAreLeased() {
-    Answers granted = node.submit(new Command.LeaseGrant(60_000, 1), 5_000);
-    node.commit();
-    LeaseId plain = ((LeaseGranted) granted.applied().result()).lease();
-    assertEquals(0, stampOf(CoordinatorFixture.renew(plain)), "no worker id is leased");
+  void renewalsAndRevocationsAreStamped() {
     Answers leased = node.submit(leaseWorkerId(), 5_000);
     node.commit();
     LeaseId worker = ((WorkerLeased) leased.applied().result()).lease();
@@ -80,7 +75,6 @@ class WorkerStampTest {
     assertEquals(1_004_000, stampOf(CoordinatorFixture.renew(worker)));
     node.wallMillis = 1_005_000;
     assertEquals(1_005_000, stampOf(new LeaseRevoke(worker)));
-    assertEquals(0, stampOf(new LeaseRevoke(plain)), "no worker id is leased any longer");
   }
 
   private long stampOf(Command command) {

@@ -1,6 +1,7 @@
 package io.lockstep.kv.access;
 
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.OrderedMap;
 
@@ -25,6 +26,15 @@ public record AccessState(AccessTable table, OrderedMap<LeaseId, String> leaseOw
   /** Records {@code user} as the owner of {@code lease}. */
   public AccessState withOwner(LeaseId lease, String user) {
     return new AccessState(table, leaseOwners.put(lease, user));
+  }
+
+  /**
+   * The user to remember for a grant of {@code lease} that ends; empty if the lease has no owner,
+   * and below {@link Level#THIRD}.
+   */
+  public String pastUser(LeaseId lease, int level) {
+    String owner = level >= Level.THIRD ? leaseOwners.get(lease) : null;
+    return owner == null ? "" : owner.intern();
   }
 
   /** Removes the owner of a lease that has ended. */

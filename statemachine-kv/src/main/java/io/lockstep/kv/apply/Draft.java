@@ -9,6 +9,7 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.LostGrants;
+import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.Lease;
@@ -35,6 +36,7 @@ import io.lockstep.kv.watch.Event.MemberChange;
 import io.lockstep.kv.watch.Event.NumberKind;
 import io.lockstep.kv.watch.Event.OnceChange;
 import io.lockstep.kv.watch.EventLog;
+import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -56,6 +58,9 @@ final class Draft {
 
   /** The leader's wall clock when it proposed the entry; 0 if the entry does not contain it. */
   long wallMillis;
+
+  /** The user whose request is executed; empty while the cluster itself changes the state. */
+  String author = "";
 
   /** The {@link Level} whose rules apply to this entry. */
   int level;
@@ -93,6 +98,9 @@ final class Draft {
    */
   private @Nullable List<EndingLease> endedLeases;
 
+  /** The last result of {@link #stamp()}, or the stamp of the latest revision. */
+  private Stamp stamp;
+
   private EventLog log;
   private List<Event> events = new ArrayList<>(1);
 
@@ -121,6 +129,7 @@ final class Draft {
     access = state.access();
     expiryLagMillis = state.expiryLagMillis();
     log = state.log();
+    stamp = log.latest().stamp();
   }
 
   /** Replaces a waiter in the queue of {@code lock}, and in the index of tickets. */
@@ -188,10 +197,26 @@ final class Draft {
     return events.isEmpty() ? revision() : nextRevision();
   }
 
+  /** Sets the clock of revisions to the wall clock of an entry; 0 if the entry has none. */
+  void setClock(long entryWallMillis) {
+    if (entryWallMillis > 0 && level >= Level.THIRD) {
+      log = log.withClock(log.clock().set(entryWallMillis, now));
+    }
+  }
+
+  /** The time and author of {@link #nextRevision}. */
+  Stamp stamp() {
+    RevisionClock clock = log.clock();
+    if (clock.isSet()) {
+      stamp = stamp.next(clock.wallMillisAt(now), author);
+    }
+    return stamp;
+  }
+
   /** Appends the pending events to the history as one revision. Does nothing if there are none. */
   void closeRevision() {
     if (!events.isEmpty()) {
-      log = log.append(now, keys, events);
+      log = log.append(now, stamp(), keys, events);
       events = new ArrayList<>(1);
       pendingBytes = 0;
     }
@@ -230,7 +255,7 @@ final class Draft {
   void raiseRevision(long revision) {
     closeRevision();
     if (revision > revision()) {
-      log = EventLog.startingAt(revision, now, keys, List.of());
+      log = EventLog.startingAt(revision, now, stamp(), keys, List.of()).withClock(log.clock());
     }
   }
 

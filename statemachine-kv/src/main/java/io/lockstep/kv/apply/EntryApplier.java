@@ -48,6 +48,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Done;
 import io.lockstep.kv.command.Result.LimitsSet;
 import io.lockstep.raft.Entry;
+import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,9 @@ public final class EntryApplier {
   /** Applies {@code entry}, which must be the next one after {@code state}. */
   public Step apply(State state, Entry entry) {
     Draft draft = new Draft(state, rules, entry.index(), entry.term(), entry.clusterTimeMillis());
+    if (entry.kind() == EntryKind.COMMAND) {
+      draft.setClock(RequestCodec.wallMillisOf(entry.payload()));
+    }
     Expiry.run(draft);
     AppliedResult applied =
         switch (entry.kind()) {
@@ -97,6 +101,7 @@ public final class EntryApplier {
       return replayed;
     }
     draft.wallMillis = request.wallMillis();
+    draft.author = request.author();
     int level = CommandTraits.of(request.command()).level();
     Result result =
         draft.level < level ? new LevelTooLow(level) : execute(draft, request.command());
@@ -183,6 +188,7 @@ public final class EntryApplier {
       draft.limits = draft.limits.withLargeValues();
     }
     draft.level = Math.max(draft.level, level);
+    draft.setClock(draft.wallMillis);
     return new Done();
   }
 

@@ -160,10 +160,12 @@ final class LeaseCommands {
       GrantEnd grantEnd,
       String reason,
       SortedSet<LockName> freed) {
+    String user = draft.access.pastUser(lease.id(), draft.level);
     endWithKeys(draft, lease, leaseEnd);
     MapCursor<LockName, TicketId> locks = lease.locks().cursor();
     for (var held = locks.next(); held != null; held = locks.next()) {
-      LockGrants.endGrant(draft, draft.locks.require(held.key()), held.value(), grantEnd, reason);
+      LockGrants.endGrant(
+          draft, draft.locks.require(held.key()), held.value(), grantEnd, reason, user);
       freed.add(held.key());
     }
     MapCursor<LockName, TicketId> waits = lease.waitingFor().cursor();

@@ -72,8 +72,9 @@ final class LockGrants {
   }
 
   /** Ends the grant of a lease that has ended. The caller must call {@link #grantNext}. */
-  static void endGrant(Draft draft, Lock lock, TicketId ticket, GrantEnd end, String reason) {
-    removeGrant(draft, lock, lock.grants().require(ticket), end, reason);
+  static void endGrant(
+      Draft draft, Lock lock, TicketId ticket, GrantEnd end, String reason, String user) {
+    removeGrant(draft, lock, lock.grants().require(ticket), end, reason, user);
   }
 
   /**
@@ -83,6 +84,7 @@ final class LockGrants {
   private static List<LockName> removeFromAllLocks(
       Draft draft, Grant grant, GrantEnd end, String reason) {
     List<LockName> names = draft.tickets.locksOf(grant.ticket());
+    String user = draft.access.pastUser(grant.lease(), draft.level);
     for (LockName name : names) {
       Lock lock = draft.locks.require(name);
       Lease lease = draft.leases.require(grant.lease()).withoutLock(name);
@@ -90,14 +92,14 @@ final class LockGrants {
         lease = lease.withLost(LostGrant.of(name, grant.token()));
       }
       draft.leases = draft.leases.withLockChanged(lease, name);
-      removeGrant(draft, lock, lock.grants().require(grant.ticket()), end, reason);
+      removeGrant(draft, lock, lock.grants().require(grant.ticket()), end, reason, user);
     }
     return names;
   }
 
   private static void removeGrant(
-      Draft draft, Lock lock, Grant grant, GrantEnd end, String reason) {
-    Lock ended = lock.ended(grant, end, reason, draft.now);
+      Draft draft, Lock lock, Grant grant, GrantEnd end, String reason, String user) {
+    Lock ended = lock.ended(grant, end, reason, draft.now, user);
     Lock rest =
         end == GrantEnd.EXPIRED
             ? ended.closedUntil(draft.rules.closedUntil(grant, draft.now))

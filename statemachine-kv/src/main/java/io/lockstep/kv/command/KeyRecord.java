@@ -5,7 +5,10 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a key after one put. Immutable, except that it caches its digest. */
+/**
+ * The state of a key after one put. Immutable, except that it caches its digest. {@link #equals}
+ * and {@link #toString} ignore the stamp, because the encoding of results does not contain it.
+ */
 public final class KeyRecord {
   /**
    * The memory that a key uses in addition to its name and value: its Java objects and its share of
@@ -17,15 +20,22 @@ public final class KeyRecord {
   private final Bytes value;
   private final String contentType;
   private final KeyMeta meta;
+  private final Stamp stamp;
 
   /** The cached digest; 0 until it is computed. The key tree and up to two events each need it. */
   private volatile long digest;
 
+  /** A record without a time and an author. */
   public KeyRecord(Bytes key, Bytes value, String contentType, KeyMeta meta) {
+    this(key, value, contentType, meta, Stamp.NONE);
+  }
+
+  public KeyRecord(Bytes key, Bytes value, String contentType, KeyMeta meta, Stamp stamp) {
     this.key = key;
     this.value = value;
     this.contentType = contentType;
     this.meta = meta;
+    this.stamp = stamp;
   }
 
   public Bytes key() {
@@ -42,6 +52,15 @@ public final class KeyRecord {
 
   public KeyMeta meta() {
     return meta;
+  }
+
+  /** The time and author of the put. */
+  public Stamp stamp() {
+    return stamp;
+  }
+
+  public KeyRecord with(Stamp other) {
+    return new KeyRecord(key, value, contentType, meta, other);
   }
 
   /** How many bytes this record counts against the quota. */
@@ -65,15 +84,16 @@ public final class KeyRecord {
   }
 
   private long computeDigest() {
-    return new Digest(key.length())
-        .add(key)
-        .add(value)
-        .add(contentType)
-        .add(meta.createRevision())
-        .add(meta.modRevision())
-        .add(meta.version())
-        .addNullable(meta.lease())
-        .value();
+    Digest fields =
+        new Digest(key.length())
+            .add(key)
+            .add(value)
+            .add(contentType)
+            .add(meta.createRevision())
+            .add(meta.modRevision())
+            .add(meta.version())
+            .addNullable(meta.lease());
+    return stamp.addTo(fields).value();
   }
 
   @Override

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param principal the name of the client; at most 256 bytes of UTF-8
  * @param key null for a request without an idempotency key
- * @param wallMillis the wall clock of the leader when it proposed this request; 0 if the command
- *     does not need it
+ * @param wallMillis the wall clock of the leader when it proposed this request; 0 if the entry does
+ *     not contain it
  */
 public record Request(
     String principal, @Nullable RequestKey key, Command command, long wallMillis) {
@@ -18,6 +18,11 @@ public record Request(
   /** A request as a client sends it. */
   public Request(String principal, @Nullable RequestKey key, Command command) {
     this(principal, key, command, 0);
+  }
+
+  /** The user who sent the request; empty if a node sent it on its own. */
+  public String author() {
+    return principal.equals(Principal.NODES) ? "" : Principal.parse(principal).user();
   }
 
   /** Returns this request with the wall clock of the leader that proposes it. */

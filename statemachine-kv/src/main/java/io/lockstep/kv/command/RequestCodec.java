@@ -4,6 +4,7 @@ import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,24 @@ public final class RequestCodec {
     }
     CommandCodec.write(out, request.command());
     return out.toBytes();
+  }
+
+  /** Adds the leader's wall clock to an encoded request that has none, without decoding it. */
+  public static Bytes withWallMillis(Bytes payload, long wallMillis) {
+    ByteWriter head = new ByteWriter(0).u8(TIMED).varint(wallMillis);
+    byte[] timed = Arrays.copyOf(head.array(), head.size() + payload.length());
+    payload.copyTo(timed, head.size());
+    return Bytes.wrap(timed);
+  }
+
+  /** The leader's wall clock in an encoded request; 0 if it contains no valid one. */
+  public static long wallMillisOf(Bytes payload) {
+    try {
+      ByteReader in = new ByteReader(payload);
+      return in.u8() == TIMED ? FieldCodec.number(in, Request.WALL_MILLIS_MAX) : 0;
+    } catch (Malformed e) {
+      return 0;
+    }
   }
 
   /** Whether this version of Lockstep supports the format of {@code payload}. */

@@ -159,12 +159,12 @@ public record Lock(
   }
 
   /** Ends a grant and remembers it as a past one. */
-  public Lock ended(Grant grant, GrantEnd end, String reason, long clusterTimeMillis) {
+  public Lock ended(Grant grant, GrantEnd end, String reason, long clusterTimeMillis, String user) {
     List<PastGrant> remembered = new ArrayList<>(past);
     if (remembered.size() == PAST_MAX) {
       remembered.removeFirst();
     }
-    remembered.add(PastGrant.of(grant, end, reason, clusterTimeMillis));
+    remembered.add(PastGrant.of(grant, end, reason, clusterTimeMillis, user));
     return new Lock(
         name,
         grants.without(grant),
@@ -173,6 +173,10 @@ public record Lock(
         clusterTimeMillis,
         delayEndMillis,
         nextWaiter);
+  }
+
+  public Lock withPast(List<PastGrant> changed) {
+    return new Lock(name, grants, queue, changed, idleSinceMillis, delayEndMillis, nextWaiter);
   }
 
   /** Replaces the grant with the same ticket. */

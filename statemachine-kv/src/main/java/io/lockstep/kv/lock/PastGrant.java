@@ -12,6 +12,7 @@ import io.lockstep.kv.map.Digest;
  * @param sinceMillis when it was granted, in cluster time
  * @param endedMillis when it ended, in cluster time
  * @param reason why it was ended by force; else empty
+ * @param user the user who owned its lease; empty if none is known
  */
 public record PastGrant(
     long token,
@@ -22,8 +23,10 @@ public record PastGrant(
     boolean tokenShared,
     long sinceMillis,
     long endedMillis,
-    String reason) {
-  static PastGrant of(Grant grant, GrantEnd end, String reason, long clusterTimeMillis) {
+    String reason,
+    String user) {
+  static PastGrant of(
+      Grant grant, GrantEnd end, String reason, long clusterTimeMillis, String user) {
     return new PastGrant(
         grant.token(),
         grant.lease(),
@@ -33,7 +36,13 @@ public record PastGrant(
         grant.tokenShared(),
         grant.sinceMillis(),
         clusterTimeMillis,
-        reason);
+        reason,
+        user);
+  }
+
+  public PastGrant withUser(String name) {
+    return new PastGrant(
+        token, lease, mode, owner, end, tokenShared, sinceMillis, endedMillis, reason, name);
   }
 
   /** Whether {@code claim} refers to this grant. */
@@ -61,6 +70,9 @@ public record PastGrant(
         .add(endedMillis);
     if (end == GrantEnd.FORCED) {
       digest.add(reason);
+    }
+    if (!user.isEmpty()) {
+      digest.add(user);
     }
   }
 }

@@ -50,6 +50,11 @@ final class LockTableBuilder {
     }
   }
 
+  /** Replaces a lock with one that has the same grants and waiters. */
+  void replace(Lock lock) {
+    table = table.with(lock);
+  }
+
   LockTable table() {
     return table;
   }

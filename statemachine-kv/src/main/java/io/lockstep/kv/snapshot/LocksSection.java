@@ -198,7 +198,7 @@ final class LocksSection {
     long since = Fields.number(in);
     long ended = Fields.number(in);
     String reason = end == GrantEnd.FORCED ? FieldCodec.text(in) : "";
-    return new PastGrant(token, lease, mode, owner, end, tokenShared, since, ended, reason);
+    return new PastGrant(token, lease, mode, owner, end, tokenShared, since, ended, reason, "");
   }
 
   private static GrantEnd end(int code) {

@@ -10,6 +10,7 @@ import io.lockstep.kv.command.LostGrant;
 import io.lockstep.kv.command.LostGrants;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Sequence;
+import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
@@ -135,7 +136,7 @@ public final class NewEpoch {
         now,
         before.level(),
         before.limits(),
-        EventLog.startingAt(offset.revision(), now, keys(), List.of()),
+        log(),
         leases,
         locks(),
         TicketIndex.EMPTY,
@@ -146,6 +147,13 @@ public final class NewEpoch {
         MemberTable.EMPTY,
         access(leases),
         0);
+  }
+
+  /** The first revision has the time of the last old one, so that times do not go backwards. */
+  private EventLog log() {
+    Stamp stamp = new Stamp(before.log().latest().stamp().timeMillis(), "");
+    return EventLog.startingAt(offset.revision(), now, stamp, keys(), List.of())
+        .withClock(before.log().clock());
   }
 
   /** Users and roles stay, and so do the owners of the leases that are still alive. */
@@ -174,7 +182,9 @@ public final class NewEpoch {
               renumber(meta.modRevision()),
               meta.version(),
               meta.lease());
-      keys.add(new KeyRecord(record.key(), record.value(), record.contentType(), renumbered));
+      keys.add(
+          new KeyRecord(
+              record.key(), record.value(), record.contentType(), renumbered, record.stamp()));
     }
     return keys.build();
   }
@@ -260,7 +270,13 @@ public final class NewEpoch {
     Lock lock = held;
     var grants = held.grants().cursor();
     for (Grant grant = grants.nextValue(); grant != null; grant = grants.nextValue()) {
-      lock = lock.ended(grant, GrantEnd.FORCED, REASON, now);
+      lock =
+          lock.ended(
+              grant,
+              GrantEnd.FORCED,
+              REASON,
+              now,
+              before.access().pastUser(grant.lease(), before.level()));
       if (grant.request().delayMillis() > 0) {
         lock = lock.closedUntil(now + grant.request().delayMillis());
       }

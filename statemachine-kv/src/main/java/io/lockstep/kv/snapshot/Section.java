@@ -14,6 +14,7 @@ import io.lockstep.kv.primitive.RequestTableCodec;
 import io.lockstep.kv.primitive.SequenceFenceTableCodec;
 import io.lockstep.kv.primitive.WorkerTableCodec;
 import io.lockstep.kv.watch.EventLogCodec;
+import io.lockstep.kv.watch.StampCodec;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.spi.ItemReader;
 import io.lockstep.raft.spi.ItemWriter;
@@ -123,7 +124,21 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               1,
               Level.THIRD,
               Section::writeEtcdCompaction,
-              Section::readEtcdCompaction));
+              Section::readEtcdCompaction),
+          new Section(
+              15,
+              "times and authors",
+              1,
+              Level.THIRD,
+              (state, out) -> StampCodec.write(out, state.log()),
+              (in, state) -> state.log = StampCodec.read(in, state.log)),
+          new Section(
+              16,
+              "users of past grants",
+              1,
+              Level.THIRD,
+              PastUsersSection::write,
+              PastUsersSection::read));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {

@@ -1,6 +1,7 @@
 package io.lockstep.kv.watch;
 
 import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.MapCursor;
@@ -36,23 +37,26 @@ public final class EventLog {
   private final long compactedWeightSum;
 
   private final long etcdCompaction;
+  private final RevisionClock clock;
 
   private EventLog(
       OrderedMap<Long, RevisionChunk> closed,
       RevisionChunk open,
       long compacted,
       long compactedWeightSum,
-      long etcdCompaction) {
+      long etcdCompaction,
+      RevisionClock clock) {
     this.closed = closed;
     this.open = open;
     this.compacted = compacted;
     this.compactedWeightSum = compactedWeightSum;
     this.etcdCompaction = etcdCompaction;
+    this.clock = clock;
   }
 
   /** The log of an empty cluster, at revision 1. */
   public static EventLog start() {
-    return startingAt(1, 0, KeySpace.EMPTY, List.of());
+    return startingAt(1, 0, Stamp.NONE, KeySpace.EMPTY, List.of());
   }
 
   /**
@@ -64,12 +68,12 @@ public final class EventLog {
    * @param events the events of the revision
    */
   public static EventLog startingAt(
-      long number, long clusterTimeMillis, KeySpace keys, List<Event> events) {
+      long number, long clusterTimeMillis, Stamp stamp, KeySpace keys, List<Event> events) {
     long weight = events.isEmpty() ? 0 : weightOf(events);
-    Revision first = new Revision(number, clusterTimeMillis, events, weight);
+    Revision first = new Revision(number, clusterTimeMillis, stamp, events, weight);
     OrderedMap<Long, RevisionChunk> none =
         OrderedMap.natural((last, chunk) -> chunk.sumOfDigests());
-    return new EventLog(none, RevisionChunk.of(first, keys), number - 1, 0, 0);
+    return new EventLog(none, RevisionChunk.of(first, keys), number - 1, 0, 0, RevisionClock.UNSET);
   }
 
   /** The latest revision. */
@@ -102,7 +106,48 @@ public final class EventLog {
 
   /** Returns this log with another {@link #etcdCompaction}. */
   public EventLog withEtcdCompaction(long revision) {
-    return new EventLog(closed, open, compacted, compactedWeightSum, revision);
+    return new EventLog(closed, open, compacted, compactedWeightSum, revision, clock);
+  }
+
+  public RevisionClock clock() {
+    return clock;
+  }
+
+  public EventLog withClock(RevisionClock changed) {
+    return new EventLog(closed, open, compacted, compactedWeightSum, etcdCompaction, changed);
+  }
+
+  /** The earliest wall-clock time for which {@link #revisionAt} has a result; 0 for none. */
+  public long oldestTimeMillis() {
+    Stamp oldest = at(compacted + 1).stamp();
+    return oldest.isKnown() ? oldest.timeMillis() : clock.firstMillis();
+  }
+
+  /**
+   * The revision that was the latest one at a wall-clock time. Returns 0 if that revision is
+   * compacted, or if revisions had no times yet.
+   */
+  public long revisionAt(long timeMillis) {
+    long oldestTime = oldestTimeMillis();
+    return oldestTime == 0 || timeMillis < oldestTime ? 0 : lastNotAfter(timeMillis);
+  }
+
+  /**
+   * The last revision that has no time, or a time that is not after {@code timeMillis}. If there is
+   * none, returns the last compacted revision.
+   */
+  public long lastNotAfter(long timeMillis) {
+    long low = compacted;
+    long high = latest().number();
+    while (low < high) {
+      long middle = (low + high + 1) >>> 1;
+      if (at(middle).stamp().timeMillis() <= timeMillis) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return low;
   }
 
   /** Whether {@code revision} exists and is not compacted. */
@@ -162,21 +207,22 @@ public final class EventLog {
     return REVISION_OVERHEAD_BYTES + EVENT_OVERHEAD_BYTES + previousWeight;
   }
 
-  public EventLog append(long clusterTimeMillis, KeySpace keys, List<Event> events) {
+  public EventLog append(long clusterTimeMillis, Stamp stamp, KeySpace keys, List<Event> events) {
     Invariant.check(!events.isEmpty(), "a revision changes something");
     Revision before = open.last();
     long weightSum = before.weightSum() + weightOf(events);
-    Revision next = new Revision(before.number() + 1, clusterTimeMillis, events, weightSum);
+    Revision next = new Revision(before.number() + 1, clusterTimeMillis, stamp, events, weightSum);
     if (open.hasRoomFor(next.events())) {
       return new EventLog(
-          closed, open.with(next, keys), compacted, compactedWeightSum, etcdCompaction);
+          closed, open.with(next, keys), compacted, compactedWeightSum, etcdCompaction, clock);
     }
     return new EventLog(
         closed.put(before.number(), open),
         RevisionChunk.of(next, keys),
         compacted,
         compactedWeightSum,
-        etcdCompaction);
+        etcdCompaction,
+        clock);
   }
 
   /**
@@ -192,7 +238,7 @@ public final class EventLog {
     long weightSum = at(floor).weightSum();
     OrderedMap<Long, RevisionChunk> later = closed.from(oldest);
     if (isInOpenChunk(oldest)) {
-      return new EventLog(later, open.from(oldest), floor, weightSum, etcdCompaction);
+      return new EventLog(later, open.from(oldest), floor, weightSum, etcdCompaction, clock);
     }
     RevisionChunk first = chunkOf(oldest);
     return new EventLog(
@@ -200,7 +246,8 @@ public final class EventLog {
         open,
         floor,
         weightSum,
-        etcdCompaction);
+        etcdCompaction,
+        clock);
   }
 
   /**
@@ -243,7 +290,7 @@ public final class EventLog {
   /** A hash of all revisions and events. */
   public long digest() {
     long sum = closed.sumOfDigests() + open.sumOfDigests();
-    Digest digest = new Digest(latest().number() - compacted).add(sum);
+    Digest digest = clock.addTo(new Digest(latest().number() - compacted).add(sum));
     return (etcdCompaction == 0 ? digest : digest.add(etcdCompaction)).value();
   }
 

@@ -1,6 +1,7 @@
 package io.lockstep.kv.watch;
 
 import io.lockstep.kv.command.Fields;
+import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
@@ -13,7 +14,7 @@ import java.util.List;
 /**
  * The encoding of an {@link EventLog} in snapshots: its revisions, the oldest first, each followed
  * by its events. A reader computes the keys at each revision from the keys at the oldest revision
- * and the events.
+ * and the events. {@link StampCodec} adds the times and authors.
  */
 public final class EventLogCodec {
   private EventLogCodec() {}
@@ -64,7 +65,7 @@ public final class EventLogCodec {
       events.add(EventCodec.read(item, number, i, true, keys));
       item.end();
     }
-    return EventLog.startingAt(number, clusterTimeMillis, keys, events);
+    return EventLog.startingAt(number, clusterTimeMillis, Stamp.NONE, keys, events);
   }
 
   private static EventLog readNext(ItemReader in, long number, EventLog log) throws IOException {
@@ -86,6 +87,6 @@ public final class EventLogCodec {
         keys = keys.replaced(change.previous(), change.current());
       }
     }
-    return log.append(clusterTimeMillis, keys, events);
+    return log.append(clusterTimeMillis, Stamp.NONE, keys, events);
   }
 }

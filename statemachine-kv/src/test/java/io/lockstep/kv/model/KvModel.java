@@ -59,6 +59,7 @@ public final class KvModel {
   /** The wall clock of the leader; 0 if the entry does not state it. */
   long wallMillis;
 
+  final ModelClock clock = new ModelClock(this);
   public final ModelHistory history = new ModelHistory(this);
   public final ModelKeys keys = new ModelKeys(this);
   final ModelGuards guards = new ModelGuards(this);
@@ -86,6 +87,8 @@ public final class KvModel {
     now = entry.clusterTimeMillis();
     term = entry.term();
     wallMillis = 0;
+    clock.principal = "lockstep";
+    clock.read(entry.kind() == EntryKind.COMMAND ? RequestCodec.wallMillisOf(entry.payload()) : 0);
     answers.removeOld();
     locks.removeIdle();
     waiters.endWaits();
@@ -113,7 +116,9 @@ public final class KvModel {
   /** Executes a request that was not executed before. */
   Result execute(Request request) {
     wallMillis = request.wallMillis();
+    clock.principal = request.principal();
     Result result = execute(request.command());
+    clock.read(wallMillis);
     access.recordOwner(request, result);
     history.close();
     return result;

@@ -262,6 +262,10 @@ public final class ModelAccess {
     return owners.get(lease);
   }
 
+  String pastUser(LeaseId lease) {
+    return model.level >= 3 ? owners.getOrDefault(lease, "") : "";
+  }
+
   boolean allows(String principal, Need need) {
     Principal client = Principal.parse(principal);
     if (client.user().equals("lockstep")) {

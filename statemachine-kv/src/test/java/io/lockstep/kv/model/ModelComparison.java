@@ -32,6 +32,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that a view shows the state of the model. */
 public final class ModelComparison {
@@ -148,8 +149,15 @@ public final class ModelComparison {
     assertEquals(List.copyOf(expected.values()), all, () -> "keys at revision " + revision);
     for (Bytes key : expected.keySet()) {
       assertEquals(expected.get(key), view.get(key, revision));
+      compareStamp(view.get(key, revision));
     }
     assertNull(view.get(Bytes.utf8("unused"), revision));
+  }
+
+  private void compareStamp(@Nullable KeyRecord record) {
+    if (record != null) {
+      assertEquals(model.history.at(record.meta().modRevision()).stamp(), record.stamp(), "stamp");
+    }
   }
 
   private void comparePages(SplittableRandom random) {
@@ -317,6 +325,13 @@ public final class ModelComparison {
       List<Event> expected = model.history.at(revision).events();
       if (view.readable(revision)) {
         assertEquals(expected, view.events().at(revision).events(), "events");
+        assertEquals(model.history.at(revision).stamp(), view.events().at(revision).stamp());
+        for (Event event : view.events().at(revision).events()) {
+          if (event instanceof Event.OfKey change) {
+            compareStamp(change.current());
+            compareStamp(change.previous());
+          }
+        }
       }
     }
   }

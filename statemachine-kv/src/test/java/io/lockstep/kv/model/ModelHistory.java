@@ -6,6 +6,7 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.member.MemberRole;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Event.ElectionChange;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** The revisions, each with its events and a full copy of the keys after it. */
 public final class ModelHistory {
   public record RevisionState(
-      long revision, long time, TreeMap<Bytes, KeyRecord> keys, List<Event> events) {
+      long revision, long time, Stamp stamp, TreeMap<Bytes, KeyRecord> keys, List<Event> events) {
     long weight() {
       long sum = events.isEmpty() ? 0 : 1200;
       for (Event event : events) {
@@ -57,7 +58,7 @@ public final class ModelHistory {
 
   ModelHistory(KvModel model) {
     this.model = model;
-    add(new RevisionState(1, 0, new TreeMap<>(), List.of()));
+    add(new RevisionState(1, 0, Stamp.NONE, new TreeMap<>(), List.of()));
   }
 
   private void add(RevisionState state) {
@@ -77,7 +78,9 @@ public final class ModelHistory {
     while (revision() < target) {
       compacted = revision();
       etcdCompaction = 0;
-      add(new RevisionState(next(), model.now, at(revision()).keys(), List.of()));
+      add(
+          new RevisionState(
+              next(), model.now, model.clock.stamp(), at(revision()).keys(), List.of()));
     }
     return new Result.Done();
   }
@@ -190,7 +193,11 @@ public final class ModelHistory {
     if (!openEvents.isEmpty()) {
       add(
           new RevisionState(
-              next(), model.now, new TreeMap<>(model.keys.records), List.copyOf(openEvents)));
+              next(),
+              model.now,
+              model.clock.stamp(),
+              new TreeMap<>(model.keys.records),
+              List.copyOf(openEvents)));
       openEvents.clear();
     }
   }

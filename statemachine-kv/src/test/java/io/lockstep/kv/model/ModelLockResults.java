@@ -16,6 +16,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.LockGranted;
 import io.lockstep.kv.command.Result.LockQueued;
 import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.lock.PastGrant;
 import io.lockstep.kv.model.ModelLocks.Grant;
 import io.lockstep.kv.model.ModelLocks.Lock;
@@ -176,5 +177,19 @@ public final class ModelLockResults {
         grant.lease(),
         grant.token(),
         Math.max(0, model.leases.expiresIn(grant.lease())));
+  }
+
+  PastGrant pastGrant(ModelLocks.Grant ended, GrantEnd end, String reason) {
+    return new PastGrant(
+        ended.token(),
+        ended.lease(),
+        ended.mode(),
+        ended.owner(),
+        end,
+        ended.tokenShared(),
+        ended.since(),
+        model.now,
+        reason,
+        model.access.pastUser(ended.lease()));
   }
 }

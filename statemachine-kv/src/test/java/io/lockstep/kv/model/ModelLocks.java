@@ -437,17 +437,7 @@ public final class ModelLocks {
     if (end == GrantEnd.EXPIRED && ended.waiter().delay > 0) {
       lock.delayEnd = Math.max(lock.delayEnd, model.now + ended.waiter().delay);
     }
-    lock.past.add(
-        new PastGrant(
-            ended.token(),
-            ended.lease(),
-            ended.mode(),
-            ended.owner(),
-            end,
-            ended.tokenShared(),
-            ended.since(),
-            model.now,
-            reason));
+    lock.past.add(results.pastGrant(ended, end, reason));
     if (lock.past.size() > 16) {
       lock.past.removeFirst();
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.lockstep.kv.command.KeyMeta;
 import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.watch.Event.KeyChange;
 import io.lockstep.raft.bytes.Bytes;
@@ -49,7 +50,7 @@ class EventLogTest {
       KeyChange change = current == null ? KeyChange.DELETE : KeyChange.PUT;
       events.add(new Event.OfKey(number, i, change, key, current, previous));
     }
-    log = log.append(number * 10, keys, events);
+    log = log.append(number * 10, Stamp.NONE, keys, events);
     spaces.put(number, keys);
     changes.put(number, events);
   }
@@ -112,9 +113,10 @@ class EventLogTest {
     }
     for (long oldest : new long[] {2, 40, 700, REVISIONS - 5}) {
       EventLog rebuilt =
-          EventLog.startingAt(oldest, oldest * 10, spaces.get(oldest), changes.get(oldest));
+          EventLog.startingAt(
+              oldest, oldest * 10, Stamp.NONE, spaces.get(oldest), changes.get(oldest));
       for (long number = oldest + 1; number <= log.latest().number(); number++) {
-        rebuilt = rebuilt.append(number * 10, spaces.get(number), changes.get(number));
+        rebuilt = rebuilt.append(number * 10, Stamp.NONE, spaces.get(number), changes.get(number));
       }
       assertEquals(log.compact(oldest - 1).digest(), rebuilt.digest());
     }

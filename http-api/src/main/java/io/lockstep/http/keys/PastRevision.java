@@ -1,0 +1,62 @@
+package io.lockstep.http.keys;
+
+import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Query;
+import io.lockstep.http.request.Times;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
+
+/**
+ * The revision at which a client reads keys. At most one of the components is not 0.
+ *
+ * @param revision the parameter {@code at_revision}
+ * @param timeMillis the parameter {@code at_time}
+ */
+record PastRevision(long revision, long timeMillis) {
+  static PastRevision of(Exchange exchange) {
+    long revision = exchange.query().revision("at_revision");
+    long timeMillis = time(exchange, "at_time");
+    if (revision != 0 && timeMillis != 0) {
+      throw Query.bad("at_time", "and at_revision exclude each other: send only one");
+    }
+    return new PastRevision(revision, timeMillis);
+  }
+
+  /** Reads a time from the query, as {@link Times#of} does with this node's clock. */
+  static long time(Exchange exchange, String parameter) {
+    return Times.of(exchange.query(), parameter, exchange.serverContext().nodeInfo().wallMillis());
+  }
+
+  /** The revision to read in {@code view}. Throws if it is compacted or does not exist yet. */
+  long in(KvView view) {
+    if (revision != 0) {
+      KvGet.requireReadable(view, revision);
+      return revision;
+    }
+    return timeMillis == 0 ? view.revision() : at(view, timeMillis);
+  }
+
+  /** The revision that was the latest one at a time. Throws if the history does not tell. */
+  static long at(KvView view, long timeMillis) {
+    long found = view.events().revisionAt(timeMillis);
+    if (found != 0) {
+      return found;
+    }
+    long oldest = view.events().oldestTimeMillis();
+    Problem problem =
+        oldest == 0
+            ? Problem.of(
+                ProblemCode.COMPACTED,
+                "revisions have no times below level 3: use a revision, or finish the upgrade")
+            : Problem.of(
+                    ProblemCode.COMPACTED,
+                    "the history does not reach back to "
+                        + Times.text(timeMillis)
+                        + "; the oldest time is "
+                        + Times.text(oldest))
+                .with("oldest_time", Times.text(oldest));
+    throw new ProblemException(problem.with("oldest_revision", view.compactedRevision() + 1));
+  }
+}

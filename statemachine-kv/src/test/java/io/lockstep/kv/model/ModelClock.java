@@ -1,0 +1,37 @@
+package io.lockstep.kv.model;
+
+import io.lockstep.kv.command.Stamp;
+
+/** The time and author that the next revision gets. */
+final class ModelClock {
+  private final KvModel model;
+
+  /** The last wall clock that an entry at the third level stated; 0 for none. */
+  private long reading;
+
+  private long readAt;
+
+  /** The principal of the request that is executed; that of the nodes at all other times. */
+  String principal = "lockstep";
+
+  ModelClock(KvModel model) {
+    this.model = model;
+  }
+
+  void read(long wallMillis) {
+    if (wallMillis > 0 && model.level >= 3) {
+      reading = wallMillis;
+      readAt = model.now;
+    }
+  }
+
+  Stamp stamp() {
+    if (reading == 0) {
+      return Stamp.NONE;
+    }
+    long before = model.history.all.getLast().stamp().timeMillis();
+    return new Stamp(
+        Math.max(before, reading + model.now - readAt),
+        principal.equals("lockstep") ? "" : principal.split(" ", -1)[0]);
+  }
+}
