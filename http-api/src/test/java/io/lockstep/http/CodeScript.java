@@ -38,6 +38,7 @@ final class CodeScript {
     leaseWithLostGrant();
     conflictingRequests();
     forgottenGrants();
+    movedEnds();
     sharedUnderOneToken();
     permitsUnderOneToken();
     watches();
@@ -88,6 +89,19 @@ final class CodeScript {
     expectProblem("key-exists", "POST", add, "{\"delta\":1}", "If-None-Match: *");
     expectProblem("key-missing", "POST", "/v1/counters/none:add", "{\"delta\":1}", "If-Match: *");
     expectProblem("stale-token", "POST", add, "{\"delta\":1}", "If-Lock: none;token=7");
+  }
+
+  private void movedEnds() throws IOException {
+    String path = "/v1/locks/fixed";
+    Response own = expectSuccess("POST", path + ":acquire", "{\"ttl\":\"1h\"}");
+    expectSuccess("POST", path + ":renew", token(own) + ",\"ttl\":\"2h\"}");
+    expectProblem("ttl-out-of-range", "POST", path + ":renew", token(own) + ",\"ttl\":\"2d\"}");
+    String lease = "{\"lease\":\"" + own.json().get("lease").asText() + "\"}";
+    Response second = expectSuccess("POST", path + "2:acquire", lease);
+    expectProblem("separate-lease", "POST", path + "2:renew", token(second) + ",\"ttl\":\"2h\"}");
+    expectProblem(
+        "separate-lease", "POST", path + "2:release", token(second) + ",\"after\":\"1h\"}");
+    expectSuccess("POST", path + ":release", token(own) + ",\"after\":\"1h\"}");
   }
 
   private void txn(String code, String steps) throws IOException {

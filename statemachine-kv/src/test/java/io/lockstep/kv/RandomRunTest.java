@@ -42,7 +42,7 @@ class RandomRunTest {
       assertTrue(resultCounts.getOrDefault("TogetherLockGranted", 0) >= 100, "several locks");
       assertTrue(
           resultCounts.getOrDefault("ConfirmedLockGranted", 0) >= 100,
-          "confirmations that grant a lock");
+          () -> "confirmations that grant a lock: " + resultCounts);
       assertTrue(
           resultCounts.getOrDefault("ConfirmedLockQueued", 0) >= 100,
           "confirmations of waiters that are not next");

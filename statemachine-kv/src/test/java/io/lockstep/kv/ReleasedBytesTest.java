@@ -45,7 +45,13 @@ class ReleasedBytesTest {
   @Test
   void commandsOfLaterReleasesAreListed() throws IOException {
     assertEquals(
-        Set.of("ChangeAccess", "EtcdCompact", "RaiseLevel", "RaiseRevision"),
+        Set.of(
+            "ChangeAccess",
+            "EtcdCompact",
+            "RaiseLevel",
+            "RaiseRevision",
+            "ReleaseAfter",
+            "RenewWithTtl"),
         typesOfLaterReleases("requests.txt", Command.class));
   }
 
@@ -66,6 +72,7 @@ class ReleasedBytesTest {
             "NoLeaseToKeep",
             "RequestSuperseded",
             "ReservedName",
+            "SeparateLease",
             "TooManyAccessNames"),
         typesOfLaterReleases("results.txt", Result.class));
   }

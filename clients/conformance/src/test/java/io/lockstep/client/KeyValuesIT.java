@@ -130,6 +130,24 @@ class KeyValuesIT {
   }
 
   @Test
+  void fixedLockIsExtendedAndReleasedAfterADelay() throws InterruptedException {
+    FixedLock lock = ls.lock("fixed").tryAcquireFor(LONG).orElseThrow();
+    assertEquals(Optional.empty(), ls.lock("fixed").tryAcquireFor(LONG));
+    assertTrue(lock.extend(Duration.ofHours(1)));
+    assertThrows(LockstepException.class, () -> lock.extend(Duration.ofMillis(1)));
+    assertTrue(lock.remaining().compareTo(LONG) > 0);
+
+    assertTrue(lock.releaseAfter(LONG));
+    assertFalse(lock.extend(LONG));
+    kv.put("kv/fixed", "still held", Condition.ifLock("fixed", lock.token()));
+    assertTrue(lock.releaseAfter(Duration.ofNanos(1)));
+    try (Grant next = ls.lock("fixed").ttl(LONG).acquire(Duration.ofSeconds(60))) {
+      assertTrue(next.token() > lock.token());
+    }
+    assertTrue(lock.release());
+  }
+
+  @Test
   void eachKindOfGrantGuardsWritesUntilItsRelease() {
     assertGuards(ls.election("kv/election").tryCampaign().orElseThrow());
     assertGuards(ls.semaphore("kv/semaphore", 2).tryAcquire().orElseThrow());

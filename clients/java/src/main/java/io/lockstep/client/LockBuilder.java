@@ -15,6 +15,14 @@ public interface LockBuilder {
   Optional<Grant> tryAcquire();
 
   /**
+   * Acquires the lock for a fixed time, without waiting. The client does not renew it, and ignores
+   * {@link #ttl}. The result is empty only if the lock is busy.
+   *
+   * @param time 1 s to 24 h
+   */
+  Optional<FixedLock> tryAcquireFor(Duration time);
+
+  /**
    * Acquires the lock, and waits for up to this time if it is busy.
    *
    * <p>Waiting needs the permission {@code lease write}. The client keeps its position in the queue

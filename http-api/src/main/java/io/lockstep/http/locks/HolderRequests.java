@@ -1,14 +1,17 @@
 package io.lockstep.http.locks;
 
+import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.resource.LeaseFields;
 import io.lockstep.http.resource.Mutations;
+import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Renewal;
@@ -48,17 +51,31 @@ final class HolderRequests {
     return new GrantReference.ByLease(id);
   }
 
-  /** Releases a lock or permits, or resigns from an election. */
+  /** Releases a lock or permits, or resigns from an election. A lock can have a delay. */
   void release(Exchange exchange, LockName name) {
     exchange.query().finish();
     exchange.body(
         body -> {
           JsonBody json = JsonBody.parse(body);
           GrantReference grant = grant(json);
+          long after = name.kind() == LockKind.LOCK ? json.duration("after", 0) : 0;
           json.finish();
-          mutations.submit(
-              exchange, new Command.LockRelease(name, grant), json, HolderRequests::released);
+          if (after > Limits.LEASE_TTL_MILLIS_HIGHEST) {
+            throw Durations.outOfRange("after", 0, Limits.LEASE_TTL_MILLIS_HIGHEST);
+          }
+          if (after == 0) {
+            mutations.submit(
+                exchange, new Command.LockRelease(name, grant), json, HolderRequests::released);
+          } else {
+            Command release = new Command.ReleaseAfter(name, grant, after);
+            mutations.submit(exchange, release, json, HolderRequests::releasing);
+          }
         });
+  }
+
+  private static void releasing(Exchange exchange, AppliedResult applied, Result.Success result) {
+    Result.LockReleased released = Mutations.expect(Result.LockReleased.class, result);
+    answer(exchange, applied, "releasing", released.name(), released.token(), null);
   }
 
   private static void released(Exchange exchange, AppliedResult applied, Result.Success result) {
@@ -135,7 +152,7 @@ final class HolderRequests {
     exchange.answer(200, applied.revision(), json.field("revision", applied.revision()).end());
   }
 
-  /** Renews the lease of the grant. */
+  /** Renews the lease of the grant. A lock can get a new TTL. */
   void renew(Exchange exchange, LockName name) {
     exchange.query().finish();
     exchange.body(
@@ -143,13 +160,16 @@ final class HolderRequests {
           JsonBody json = JsonBody.parse(body);
           GrantReference grant = grant(json);
           boolean signed = AcquireBody.signed(json);
+          long ttl = name.kind() == LockKind.LOCK ? TimeToLive.of(json, -1) : -1;
           json.finish();
           if (signed) {
             grants.requireKey();
           }
           mutations.submit(
               exchange,
-              new Command.Renew(List.of(new Renewal.OfGrant(name, grant))),
+              ttl < 0
+                  ? new Command.Renew(List.of(new Renewal.OfGrant(name, grant)))
+                  : new Command.RenewWithTtl(name, grant, ttl),
               json,
               (x, applied, result) -> renewed(x, signed, applied, result));
         });

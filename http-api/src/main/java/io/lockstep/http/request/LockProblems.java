@@ -46,6 +46,7 @@ public final class LockProblems {
                   "no candidate has this owner: see the candidates with GET on the election")
               .with("to", none.owner());
       case Failure.ModeConflict conflict -> ofMode(conflict.mode());
+      case Failure.SeparateLease _ -> separateLease();
       case Failure.PermitsDiffer differ ->
           Problem.of(
                   ProblemCode.PERMITS_DIFFER,
@@ -167,5 +168,12 @@ public final class LockProblems {
     return problem
         .with(new Problem.Member.Json("holder", json))
         .with("expires_in_ms", holder.expiresInMillis());
+  }
+
+  private static Problem separateLease() {
+    return Problem.of(
+        ProblemCode.SEPARATE_LEASE,
+        "this grant uses a lease that was created separately, so it cannot have an end of its"
+            + " own: acquire it with \"ttl\" instead of \"lease\"");
   }
 }

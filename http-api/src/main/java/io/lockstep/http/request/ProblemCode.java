@@ -114,6 +114,11 @@ public enum ProblemCode {
       "The lease holds a different number of the semaphore's permits, or waits for a different"
           + " number. That number never changes: release the permits and acquire again, or use"
           + " another lease."),
+  SEPARATE_LEASE(
+      409,
+      "Separate lease",
+      "A new ttl and a delayed release need a grant that was acquired with a ttl. This one was"
+          + " acquired with an existing lease."),
   SEMAPHORE_LIMIT_DIFFERS(
       409,
       "Semaphore limit differs",

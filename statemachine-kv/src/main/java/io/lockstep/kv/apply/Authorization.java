@@ -63,9 +63,13 @@ public final class Authorization {
     }
     FirstMissing first = new FirstMissing();
     Needs.of(command, first);
-    return first.need == null && command instanceof Command.Renew renew
-        ? missingToExtend(renew)
-        : first.need;
+    if (first.need != null) {
+      return first.need;
+    }
+    if (command instanceof Command.RenewWithTtl renew) {
+      return leases.missingToExtend(renew.renewal());
+    }
+    return command instanceof Command.Renew renew ? missingToExtend(renew) : null;
   }
 
   private @Nullable Need missingToExtend(Command.Renew renew) {

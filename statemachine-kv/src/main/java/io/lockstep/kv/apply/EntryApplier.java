@@ -26,7 +26,9 @@ import io.lockstep.kv.command.Command.PublishKey;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Command.RaiseRevision;
+import io.lockstep.kv.command.Command.ReleaseAfter;
 import io.lockstep.kv.command.Command.Renew;
+import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLimits;
@@ -136,6 +138,8 @@ public final class EntryApplier {
       case LeaseRevoke revoke -> LeaseCommands.revoke(draft, revoke);
       case LockAcquire acquire -> LockCommands.acquire(draft, acquire);
       case LockRelease release -> LockCommands.release(draft, release);
+      case ReleaseAfter release -> GrantEnds.releaseAfter(draft, release);
+      case RenewWithTtl renew -> GrantEnds.renew(draft, renew);
       case CancelWait cancel -> LockCommands.cancel(draft, cancel);
       case ConfirmWaiter answer -> WaiterConfirmation.answer(draft, answer);
       case LockForce force -> LockCommands.force(draft, force);

@@ -4,6 +4,7 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.Lease;
+import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.lock.WaiterStatus;
@@ -129,7 +130,8 @@ final class Expiry {
         break;
       }
       draft.expiryLagMillis = draft.now - lease.deadlineMillis();
-      LeaseCommands.end(draft, lease, LeaseEnd.EXPIRED);
+      boolean released = lease.kind() == LeaseKind.RELEASING;
+      LeaseCommands.end(draft, lease, released ? LeaseEnd.RELEASED : LeaseEnd.EXPIRED);
       draft.closeRevision();
     }
     draft.removeEndedLeases();

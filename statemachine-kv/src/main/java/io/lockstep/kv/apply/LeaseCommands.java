@@ -228,7 +228,7 @@ final class LeaseCommands {
 
   static Alive renew(Draft draft, Lease lease) {
     WorkerCommands.recordTime(draft, lease);
-    Lease renewed = lease.renewed(draft.now);
+    Lease renewed = lease.renewed(draft.now, lease.ttlMillis());
     draft.leases = draft.leases.with(renewed);
     return new Alive(lease.id(), lease.ttlMillis(), renewed.expiresInMillis(draft.now));
   }

@@ -29,10 +29,12 @@ import io.lockstep.kv.command.Command.PublishKey;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Command.RaiseRevision;
+import io.lockstep.kv.command.Command.ReleaseAfter;
 import io.lockstep.kv.command.Command.RemoveLatch;
 import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
 import io.lockstep.kv.command.Command.Renew;
+import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
@@ -149,6 +151,8 @@ public final class Needs {
         }
       }
       case LockRelease release -> lock(Verb.WRITE, release.name());
+      case ReleaseAfter release -> lock(Verb.WRITE, release.name());
+      case RenewWithTtl renew -> renewal(renew.renewal());
       case CancelWait cancel -> lock(Verb.WRITE, cancel.name());
       case Proclaim proclaim -> lock(Verb.WRITE, proclaim.name());
       case Transfer transfer -> lock(Verb.WRITE, transfer.name());

@@ -174,6 +174,23 @@ public sealed interface Command {
   }
 
   /**
+   * Releases a grant after a delay, or at the end of its lease if that comes first. Later renewals
+   * do not postpone the release. The lease must have been created for the grant. Idempotent.
+   */
+  record ReleaseAfter(LockName name, GrantReference grant, long delayMillis) implements Command {}
+
+  /**
+   * Gives the lease of a grant a new TTL, and renews it. The lease must have been created for the
+   * grant. The result is that of a {@link Renew} with {@link #renewal}.
+   */
+  record RenewWithTtl(LockName name, GrantReference grant, long ttlMillis) implements Command {
+    /** The same renewal without the new TTL. */
+    public Renewal renewal() {
+      return new Renewal.OfGrant(name, grant);
+    }
+  }
+
+  /**
    * Cancels one waiting acquire request, or all that wait with the same ticket.
    *
    * @param request the nonce of the acquire request; null for all of them

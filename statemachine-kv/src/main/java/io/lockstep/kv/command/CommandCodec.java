@@ -23,7 +23,9 @@ import io.lockstep.kv.command.Command.PublishKey;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Command.RaiseRevision;
+import io.lockstep.kv.command.Command.ReleaseAfter;
 import io.lockstep.kv.command.Command.Renew;
+import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLimits;
@@ -94,6 +96,8 @@ final class CommandCodec {
       case LeaseRevoke revoke -> FieldCodec.write(out.u8(6), revoke.lease());
       case LockAcquire acquire -> LockRequestCodec.write(out, acquire);
       case LockRelease release -> LockCodec.write(out, release);
+      case ReleaseAfter release -> LockCodec.write(out, release);
+      case RenewWithTtl renew -> LockCodec.write(out, renew);
       case CancelWait cancel -> LockCodec.write(out, cancel);
       case ConfirmWaiter confirm -> LockCodec.write(out, confirm);
       case LockForce force -> LockCodec.write(out, force);
@@ -150,6 +154,8 @@ final class CommandCodec {
       case 15 -> readLabelledGrant(in);
       case 14 -> new Txn(TxnCodec.read(in), GuardCodec.readList(in));
       case LockCodec.RELEASE -> LockCodec.readRelease(in);
+      case LockCodec.RELEASE_AFTER -> LockCodec.readReleaseAfter(in);
+      case LockCodec.RENEW_WITH_TTL -> LockCodec.readRenewWithTtl(in);
       case LockCodec.CANCEL_ALL -> LockCodec.readCancelAll(in);
       case LockCodec.CANCEL_REQUEST -> LockCodec.readCancelRequest(in);
       case LockCodec.SERVER_GONE -> new ServerGone(FieldCodec.server(in));

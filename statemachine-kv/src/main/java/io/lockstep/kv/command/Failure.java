@@ -107,6 +107,9 @@ public sealed interface Failure extends Result {
    */
   record PermitsDiffer(long permits) implements OfLock {}
 
+  /** The command changes the end of a grant whose lease was not created for it. */
+  record SeparateLease() implements OfLock {}
+
   /**
    * The request names the limit {@code given} for a semaphore whose holders and waiters have named
    * the limit {@code stored}.

@@ -37,6 +37,7 @@ import io.lockstep.kv.command.Failure.RequestSuperseded;
 import io.lockstep.kv.command.Failure.ReservedName;
 import io.lockstep.kv.command.Failure.RevisionUnreadable;
 import io.lockstep.kv.command.Failure.SemaphoreLimitDiffers;
+import io.lockstep.kv.command.Failure.SeparateLease;
 import io.lockstep.kv.command.Failure.StaleToken;
 import io.lockstep.kv.command.Failure.TicketEnded;
 import io.lockstep.kv.command.Failure.TicketNotFound;
@@ -138,6 +139,7 @@ final class FailureCodec {
       case TicketNotFound(TicketId ticket) -> FieldCodec.write(out.u8(41), ticket);
       case AmbiguousToken(long token) -> out.u8(80).varint(token);
       case ModeConflict(LockMode mode) -> out.u8(81).u8(mode.code());
+      case SeparateLease() -> out.u8(100);
       case PermitsDiffer(long permits) -> out.u8(88).varint(permits);
       case SemaphoreLimitDiffers(long given, long stored) ->
           out.u8(89).varint(given).varint(stored);
@@ -182,6 +184,7 @@ final class FailureCodec {
       case 84 -> new LastBusyLock(LockName.lock(in.bytes()), readHeld(in.u8(), in));
       case 85 -> readHeld(tag, in);
       case 82 -> new CandidateNotFound(FieldCodec.text(in));
+      case 100 -> new SeparateLease();
       case 88 -> new PermitsDiffer(in.varint());
       case 89 -> new SemaphoreLimitDiffers(in.varint(), in.varint());
       case 80 -> new AmbiguousToken(in.varint());

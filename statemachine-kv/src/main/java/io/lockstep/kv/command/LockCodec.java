@@ -5,6 +5,8 @@ import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.LockForce;
 import io.lockstep.kv.command.Command.LockRelease;
 import io.lockstep.kv.command.Command.Proclaim;
+import io.lockstep.kv.command.Command.ReleaseAfter;
+import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.GrantReference.ByLease;
 import io.lockstep.kv.command.GrantReference.ByToken;
@@ -25,6 +27,8 @@ final class LockCodec {
   static final int CANCEL_REQUEST = 51;
   static final int SERVER_GONE = 52;
   static final int CONFIRM_WAITER = 57;
+  static final int RELEASE_AFTER = 100;
+  static final int RENEW_WITH_TTL = 101;
 
   private LockCodec() {}
 
@@ -55,6 +59,26 @@ final class LockCodec {
 
   static LockRelease readRelease(ByteReader in) {
     return new LockRelease(FieldCodec.electionOrSemaphoreName(in), readGrantReference(in));
+  }
+
+  static void write(ByteWriter out, ReleaseAfter release) {
+    FieldCodec.write(out.u8(RELEASE_AFTER), release.name());
+    write(out, release.grant());
+    out.varint(release.delayMillis());
+  }
+
+  static ReleaseAfter readReleaseAfter(ByteReader in) {
+    return new ReleaseAfter(FieldCodec.lockName(in), readGrantReference(in), FieldCodec.millis(in));
+  }
+
+  static void write(ByteWriter out, RenewWithTtl renew) {
+    FieldCodec.write(out.u8(RENEW_WITH_TTL), renew.name());
+    write(out, renew.grant());
+    out.varint(renew.ttlMillis());
+  }
+
+  static RenewWithTtl readRenewWithTtl(ByteReader in) {
+    return new RenewWithTtl(FieldCodec.lockName(in), readGrantReference(in), FieldCodec.millis(in));
   }
 
   static void write(ByteWriter out, CancelWait cancel) {

@@ -81,7 +81,7 @@ public record Lease(
    * released.
    */
   public boolean isForOneGrant() {
-    return kind == LeaseKind.OF_LOCK;
+    return kind == LeaseKind.OF_LOCK || kind == LeaseKind.RELEASING;
   }
 
   /** The time left until the lease expires, as of {@code clusterTimeMillis}. */
@@ -99,9 +99,33 @@ public record Lease(
     return !locks.isEmpty() || !waitingFor.isEmpty();
   }
 
-  /** Returns this lease with its deadline reset to {@code clusterTimeMillis} plus its TTL. */
-  public Lease renewed(long clusterTimeMillis) {
-    return with(clusterTimeMillis + ttlMillis, keys, locks, shared, waitingFor);
+  /**
+   * Returns this lease with a new TTL that starts at {@code clusterTimeMillis}. A lease that is
+   * {@link LeaseKind#RELEASING} stays as it is.
+   */
+  public Lease renewed(long clusterTimeMillis, long newTtlMillis) {
+    return kind == LeaseKind.RELEASING
+        ? this
+        : withEnd(newTtlMillis, clusterTimeMillis + newTtlMillis, kind);
+  }
+
+  /** Returns this lease with its grant released at this time, or at its deadline if earlier. */
+  public Lease releasingAt(long clusterTimeMillis) {
+    return withEnd(ttlMillis, Math.min(deadlineMillis, clusterTimeMillis), LeaseKind.RELEASING);
+  }
+
+  private Lease withEnd(long newTtlMillis, long newDeadlineMillis, LeaseKind newKind) {
+    return new Lease(
+        id,
+        newTtlMillis,
+        newDeadlineMillis,
+        newKind,
+        labels,
+        keys,
+        locks,
+        shared,
+        waitingFor,
+        lost);
   }
 
   public Lease withKey(Bytes key) {
@@ -184,7 +208,7 @@ public record Lease(
             .add(keys.digest())
             .add(locks.digest())
             .add(waitingFor.digest());
-    if (kind == LeaseKind.OF_KEY) {
+    if (kind == LeaseKind.OF_KEY || kind == LeaseKind.RELEASING) {
       digest.add(kind.code());
     }
     for (Label label : labels) {

@@ -9,7 +9,12 @@ public enum LeaseKind {
   /**
    * A lease created for one key by a put with a TTL. It ends as soon as nothing is attached to it.
    */
-  OF_KEY(2);
+  OF_KEY(2),
+  /**
+   * A lease of the kind {@link #OF_LOCK} whose grant is released at its deadline. Renewals do not
+   * change it. Exists from the third level on.
+   */
+  RELEASING(3);
 
   private final int code;
 

@@ -163,6 +163,7 @@ class ResultCodecTest {
           new AmbiguousToken(47),
           new ModeConflict(LockMode.SHARED),
           new PermitsDiffer(3),
+          new Failure.SeparateLease(),
           new SemaphoreLimitDiffers(10, 12),
           new LockGranted(SEMAPHORE, LockMode.SHARED, 47, LEASE, TICKET, 5_000, 4_000),
           new LockReleased(SEMAPHORE, 47),

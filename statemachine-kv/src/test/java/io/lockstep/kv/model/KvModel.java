@@ -140,6 +140,9 @@ public final class KvModel {
       case LeaseRevoke revoke -> leases.revoke(revoke);
       case LockAcquire acquire -> locks.acquire(acquire);
       case LockRelease release -> locks.release(release);
+      case Command.ReleaseAfter release ->
+          level < 3 ? new LevelTooLow(3) : leases.releaseAfter(release);
+      case Command.RenewWithTtl renew -> level < 3 ? new LevelTooLow(3) : leases.renew(renew);
       case CancelWait cancel -> waiters.cancel(cancel);
       case Command.ConfirmWaiter confirm -> confirmations.confirm(confirm);
       case LockForce force -> locks.force(force);

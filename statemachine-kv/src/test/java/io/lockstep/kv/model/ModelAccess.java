@@ -254,6 +254,9 @@ public final class ModelAccess {
         return isKnown && need instanceof Need.OnLease onLease ? leases.missing(onLease) : need;
       }
     }
+    if (command instanceof Command.RenewWithTtl renew) {
+      return leases.missing(renew.renewal());
+    }
     List<Renewal> renewals = command instanceof Command.Renew renew ? renew.renewals() : List.of();
     return renewals.stream().map(leases::missing).filter(Objects::nonNull).findFirst().orElse(null);
   }

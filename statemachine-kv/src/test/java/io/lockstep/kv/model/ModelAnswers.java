@@ -220,6 +220,7 @@ public final class ModelAnswers {
           Command.ConfirmWaiter _,
           Command.LockForce _ ->
           true;
+      case Command.ReleaseAfter _, Command.RenewWithTtl _ -> true;
       case Command.Delete _, Command.DeletePrefix _ -> true;
       case Command.RemoveLatch _, Command.FinishOnce _ -> true;
       case Command.RemoveOnce _, Command.RemovePool _ -> true;

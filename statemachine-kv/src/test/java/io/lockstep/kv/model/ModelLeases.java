@@ -2,8 +2,11 @@ package io.lockstep.kv.model;
 
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
+import io.lockstep.kv.command.Command.LockRelease;
 import io.lockstep.kv.command.Command.NamedLeaseGrant;
+import io.lockstep.kv.command.Command.ReleaseAfter;
 import io.lockstep.kv.command.Command.Renew;
+import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.GrantLost;
 import io.lockstep.kv.command.Failure.KeyNotFound;
@@ -58,13 +61,16 @@ public final class ModelLeases {
   /** A live lease. The model finds its keys and locks by scanning all keys and locks. */
   public static final class Lease {
     public final LeaseId id;
-    public final long ttl;
+    public long ttl;
 
     /** Whether it was granted for the TTL of one key. */
     public final boolean madeForKey;
 
     /** Whether it was granted together with a lock. */
     boolean madeForLock;
+
+    /** Whether its grant is released at the deadline. */
+    boolean releasing;
 
     public final List<Label> labels;
     public long deadline;
@@ -203,7 +209,7 @@ public final class ModelLeases {
   private RenewalResult renewById(LeaseId id) {
     RenewalResult renewed = renewRunning(id);
     long ttl = running.get(id).ttl;
-    return model.level < 3 ? renewed : new Alive(id, ttl, ttl, report(id));
+    return model.level < 3 ? renewed : new Alive(id, ttl, expiresIn(id), report(id));
   }
 
   /** The grants of a lease. No random run reaches the size limit for the reports of one result. */
@@ -225,8 +231,51 @@ public final class ModelLeases {
   private RenewalResult renewRunning(LeaseId id) {
     Lease lease = running.get(id);
     model.workers.recordClock(id, lease.ttl);
-    lease.deadline = model.now + lease.ttl;
-    return new Alive(id, lease.ttl, lease.ttl);
+    lease.deadline = lease.releasing ? lease.deadline : model.now + lease.ttl;
+    return new Alive(id, lease.ttl, expiresIn(id));
+  }
+
+  Result renew(RenewWithTtl renew) {
+    if (!ttlAllowed(renew.ttlMillis())) {
+      return ttlFailure();
+    }
+    ModelLocks.Grant grant = heldGrant(renew.name(), renew.grant());
+    if (grant != null) {
+      if (!ownsLease(grant)) {
+        return new Failure.SeparateLease();
+      }
+      Lease lease = running.get(grant.lease());
+      lease.ttl = lease.releasing ? lease.ttl : renew.ttlMillis();
+    }
+    return new Renewed(List.of(renewGrant(renew.name(), renew.grant())));
+  }
+
+  Result releaseAfter(ReleaseAfter release) {
+    ModelLocks.Grant grant = heldGrant(release.name(), release.grant());
+    if (grant == null) {
+      return model.locks.release(new LockRelease(release.name(), release.grant()));
+    }
+    if (!ownsLease(grant)) {
+      return new Failure.SeparateLease();
+    }
+    Lease lease = running.get(grant.lease());
+    lease.releasing = true;
+    lease.deadline = Math.min(lease.deadline, model.now + release.delayMillis());
+    return new Result.LockReleased(release.name(), grant.token());
+  }
+
+  private static boolean ownsLease(ModelLocks.Grant grant) {
+    return grant.lease().equals(new LeaseId(grant.ticket().index(), grant.ticket().nonce()));
+  }
+
+  private ModelLocks.@Nullable Grant heldGrant(LockName name, GrantReference claim) {
+    ModelLocks.Lock lock = model.locks.byName.get(name);
+    return lock == null || claim instanceof ByToken by && lock.ambiguous(by.token())
+        ? null
+        : lock.find(
+            grant ->
+                ModelLocks.matches(claim, grant.token(), grant.lease())
+                    && isRunning(grant.lease()));
   }
 
   private RenewalResult renewKey(Bytes key) {
@@ -239,17 +288,10 @@ public final class ModelLeases {
   }
 
   private RenewalResult renewGrant(LockName name, GrantReference claim) {
-    ModelLocks.Lock lock = model.locks.byName.get(name);
-    if (lock != null && !(claim instanceof ByToken by && lock.ambiguous(by.token()))) {
-      ModelLocks.Grant grant =
-          lock.find(
-              candidate ->
-                  ModelLocks.matches(claim, candidate.token(), candidate.lease())
-                      && isRunning(candidate.lease()));
-      if (grant != null) {
-        renewRunning(grant.lease());
-        return new Held(model.locks.results.granted(lock, grant));
-      }
+    ModelLocks.Grant grant = heldGrant(name, claim);
+    if (grant != null) {
+      renewRunning(grant.lease());
+      return new Held(model.locks.results.granted(model.locks.byName.get(name), grant));
     }
     Failure failure = model.locks.results.lost(name, claim);
     boolean ended = claim instanceof ByLease by && !isRunning(by.lease());
@@ -287,7 +329,7 @@ public final class ModelLeases {
       if (first == null || model.now <= first.deadline) {
         return;
       }
-      end(first.id, LeaseEnd.EXPIRED);
+      end(first.id, first.releasing ? LeaseEnd.RELEASED : LeaseEnd.EXPIRED);
       model.history.close();
     }
   }

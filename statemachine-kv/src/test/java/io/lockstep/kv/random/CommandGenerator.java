@@ -190,7 +190,7 @@ public final class CommandGenerator {
           : new LeaseGrant(ttl(), random.nextLong(), labels());
     }
     if (kind < 55) {
-      return renew();
+      return allGuards && random.nextInt(8) == 0 ? locks.moveEnd(ttl()) : renew();
     }
     if (kind < 58) {
       return new LeaseRevoke(lease());

@@ -232,6 +232,15 @@ final class LockGenerator {
     return new LockRelease(grant.name(), claim(grant));
   }
 
+  /** Gives a grant a new TTL, or releases it after a delay. */
+  Command moveEnd(long millis) {
+    LockGranted grant = grants.isEmpty() ? null : grants.recent();
+    LockRelease of = grant == null ? release() : new LockRelease(grant.name(), claim(grant));
+    return random.nextBoolean()
+        ? new Command.RenewWithTtl(of.name(), of.grant(), millis)
+        : new Command.ReleaseAfter(of.name(), of.grant(), millis / 4);
+  }
+
   private GrantReference claim(LockGranted grant) {
     return random.nextBoolean() ? new ByToken(grant.token()) : new ByLease(grant.lease());
   }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Acquires grants of every kind. */
 final class GrantClient {
@@ -41,8 +42,13 @@ final class GrantClient {
   }
 
   Optional<Acquired> tryAcquire(GrantRequest request) {
+    return unlessBusy(() -> acquireNow(request));
+  }
+
+  /** Returns the result of an acquire, or nothing if another client has the grant. */
+  static <T> Optional<T> unlessBusy(Supplier<T> acquire) {
     try {
-      return Optional.of(acquireNow(request));
+      return Optional.of(acquire.get());
     } catch (LockstepException e) {
       if (BUSY.contains(e.code())) {
         return Optional.empty();
@@ -51,12 +57,16 @@ final class GrantClient {
     }
   }
 
+  /** Asks for the grant without waiting, and without renewing it. */
+  Response send(GrantRequest request) {
+    return api.call(
+        request
+            .immediate()
+            .afterInterrupt(late -> leases.cleanUp(request.granted(late.json()).release())));
+  }
+
   Acquired acquireNow(GrantRequest request) {
-    Response response =
-        api.call(
-            request
-                .immediate()
-                .afterInterrupt(late -> leases.cleanUp(request.granted(late.json()).release())));
+    Response response = send(request);
     Json body = response.json();
     GrantId id = request.granted(body);
     LeaseTimer timer = leases.startRenewing(id.lease(), id, Expiry.of(body, response.sentAt()));

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.FixedLock;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockBuilder;
 import java.time.Duration;
@@ -23,6 +24,11 @@ record LockRequest(GrantClient grants, GrantRequest request) implements LockBuil
   @Override
   public Optional<Grant> tryAcquire() {
     return grants.tryAcquire(request).map(acquired -> new HeldGrant(grants.leases, acquired));
+  }
+
+  @Override
+  public Optional<FixedLock> tryAcquireFor(Duration time) {
+    return GrantClient.unlessBusy(() -> HeldFixedLock.acquire(grants, request, time));
   }
 
   @Override
