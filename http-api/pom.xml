@@ -62,6 +62,18 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The simulator uses the checker of `lockstep check`, and nothing else of the clients. -->
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-cli</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>raft-core</artifactId>

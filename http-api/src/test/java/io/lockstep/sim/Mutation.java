@@ -1,9 +1,9 @@
 package io.lockstep.sim;
 
+import io.lockstep.linearizability.Operation;
+import io.lockstep.linearizability.VersionedModel.Call;
+import io.lockstep.linearizability.VersionedModel.Response;
 import io.lockstep.raft.sim.check.ExactlyOnce;
-import io.lockstep.raft.sim.check.Operation;
-import io.lockstep.raft.sim.check.VersionedModel.Call;
-import io.lockstep.raft.sim.check.VersionedModel.Response;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

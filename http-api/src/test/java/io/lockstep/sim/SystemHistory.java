@@ -1,14 +1,14 @@
 package io.lockstep.sim;
 
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.linearizability.Linearizability;
+import io.lockstep.linearizability.Operation;
+import io.lockstep.linearizability.Verdict;
+import io.lockstep.linearizability.VersionedModel;
+import io.lockstep.linearizability.VersionedModel.Call;
+import io.lockstep.linearizability.VersionedModel.Response;
 import io.lockstep.raft.sim.check.ExactlyOnce;
-import io.lockstep.raft.sim.check.Linearizability;
 import io.lockstep.raft.sim.check.LockSafety;
-import io.lockstep.raft.sim.check.Operation;
-import io.lockstep.raft.sim.check.Verdict;
-import io.lockstep.raft.sim.check.VersionedModel;
-import io.lockstep.raft.sim.check.VersionedModel.Call;
-import io.lockstep.raft.sim.check.VersionedModel.Response;
 import io.lockstep.raft.sim.check.Violation;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.lockstep.cli.admin.RoleCommands;
 import io.lockstep.cli.admin.StatusCommand;
 import io.lockstep.cli.admin.TokenCommands;
 import io.lockstep.cli.admin.UserCommands;
+import io.lockstep.cli.check.CheckCommand;
 import io.lockstep.cli.common.BaseCommand;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.data.DeleteCommand;
@@ -78,6 +79,7 @@ final class Commands {
 
           // Administration
           command("status", StatusCommand.class),
+          command("check", CheckCommand.class),
           group("member", "Add, remove and promote members."),
           command("member add", MemberAddCommand.class),
           command("member remove", MemberCommands.Remove.class),

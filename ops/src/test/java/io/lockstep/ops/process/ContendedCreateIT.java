@@ -3,12 +3,12 @@ package io.lockstep.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.linearizability.Operation;
+import io.lockstep.linearizability.VersionedModel.Call;
+import io.lockstep.linearizability.VersionedModel.Condition;
+import io.lockstep.linearizability.VersionedModel.Response;
 import io.lockstep.raft.peer.LinkProxy;
 import io.lockstep.raft.peer.LinkProxy.Way;
-import io.lockstep.raft.sim.check.Operation;
-import io.lockstep.raft.sim.check.VersionedModel.Call;
-import io.lockstep.raft.sim.check.VersionedModel.Condition;
-import io.lockstep.raft.sim.check.VersionedModel.Response;
 import io.lockstep.raft.sim.check.WatchCompleteness.Watcher;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.lockstep.linearizability.Operation;
+import io.lockstep.linearizability.VersionedModel.Call;
+import io.lockstep.linearizability.VersionedModel.Condition;
+import io.lockstep.linearizability.VersionedModel.Response;
 import io.lockstep.raft.sim.check.LockSafety;
-import io.lockstep.raft.sim.check.Operation;
-import io.lockstep.raft.sim.check.VersionedModel.Call;
-import io.lockstep.raft.sim.check.VersionedModel.Condition;
-import io.lockstep.raft.sim.check.VersionedModel.Response;
 import io.lockstep.raft.sim.check.Violation;
 import io.lockstep.raft.sim.check.WatchCompleteness.Frame;
 import io.lockstep.raft.sim.check.WatchCompleteness.Watcher;

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.linearizability.Operation;
+import io.lockstep.linearizability.VersionedModel.Call;
+import io.lockstep.linearizability.VersionedModel.Condition;
+import io.lockstep.linearizability.VersionedModel.Response;
 import io.lockstep.raft.peer.LinkProxy;
 import io.lockstep.raft.peer.LinkProxy.Way;
 import io.lockstep.raft.sim.check.LockSafety;
-import io.lockstep.raft.sim.check.Operation;
-import io.lockstep.raft.sim.check.VersionedModel.Call;
-import io.lockstep.raft.sim.check.VersionedModel.Condition;
-import io.lockstep.raft.sim.check.VersionedModel.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.lockstep.ops.process;
 
-import io.lockstep.raft.sim.check.Operation;
-import io.lockstep.raft.sim.check.VersionedModel.Call;
-import io.lockstep.raft.sim.check.VersionedModel.Condition;
-import io.lockstep.raft.sim.check.VersionedModel.Response;
+import io.lockstep.linearizability.Operation;
+import io.lockstep.linearizability.VersionedModel.Call;
+import io.lockstep.linearizability.VersionedModel.Condition;
+import io.lockstep.linearizability.VersionedModel.Response;
 import io.lockstep.raft.sim.check.WatchCompleteness.Frame;
 import io.lockstep.raft.sim.check.WatchCompleteness.Watcher;
 import java.io.IOException;

@@ -116,7 +116,7 @@ final class Call {
         return result;
       }
       api.failOver(endpoint);
-      if (request.retry == Retry.AT_MOST_ONCE && maybeApplied) {
+      if (request.retry == Retry.NEVER || (request.retry == Retry.AT_MOST_ONCE && maybeApplied)) {
         throw failure();
       }
       if (attempts % endpoints.size() == 0) {

@@ -27,7 +27,9 @@ public final class Request {
     /** The request has no key, because a second application does no harm. */
     REPEATABLE,
     /** The request has no key, and is repeated only while it is certainly not applied. */
-    AT_MOST_ONCE
+    AT_MOST_ONCE,
+    /** The request has no key, and gets one attempt. */
+    NEVER
   }
 
   private static final HexFormat HEX = HexFormat.of().withUpperCase();

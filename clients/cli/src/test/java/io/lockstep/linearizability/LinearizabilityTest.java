@@ -1,10 +1,10 @@
-package io.lockstep.raft.sim.check;
+package io.lockstep.linearizability;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.raft.sim.check.RegisterModel.Call;
+import io.lockstep.linearizability.RegisterModel.Call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -25,8 +25,6 @@ class LinearizabilityTest {
     RegisterModel model = new RegisterModel(history.initial());
     Verdict realTime = Linearizability.check(model, history.operations());
     assertEquals(history.linearizable(), realTime.isLegal(), () -> "linearizable: " + realTime);
-    Verdict program = Linearizability.checkSequential(model, history.operations());
-    assertEquals(history.sequential(), program.isLegal(), () -> "sequential: " + program);
   }
 
   /** Compares the search with a trial of every order of every subset of the unknown calls. */

@@ -1,6 +1,5 @@
-package io.lockstep.raft.sim.check;
+package io.lockstep.linearizability;
 
-import io.lockstep.raft.sim.check.Linearizability.Order;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,7 +8,6 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class OrderSearch<S, C, R> {
   private final Model<S, C, R> model;
   private final List<Operation<C, R>> history;
-  private final Order order;
   private final long stepsMax;
 
   /**
@@ -45,11 +42,10 @@ final class OrderSearch<S, C, R> {
   private int depthBest = -1;
   private String stuck = "";
 
-  OrderSearch(Model<S, C, R> model, List<Operation<C, R>> history, Order order, long stepsMax) {
+  OrderSearch(Model<S, C, R> model, List<Operation<C, R>> history, long stepsMax) {
     this.model = model;
     this.history = new ArrayList<>(history);
     this.history.sort(Comparator.comparingLong(Operation::invokedAt));
-    this.order = order;
     this.stepsMax = stepsMax;
     head = history.size();
     next = new int[head + 1];
@@ -137,16 +133,11 @@ final class OrderSearch<S, C, R> {
   }
 
   private Frame<S> open() {
-    int[] candidates =
-        switch (order) {
-          case REAL_TIME -> candidatesInRealTime();
-          case PROGRAM -> candidatesInProgramOrder();
-        };
-    return new Frame<>(candidates, state);
+    return new Frame<>(candidates(), state);
   }
 
   /** Returns the calls that began before any unordered call returned, answered calls first. */
-  private int[] candidatesInRealTime() {
+  private int[] candidates() {
     Candidates candidates = new Candidates();
     long returnedMin = Long.MAX_VALUE;
     for (int call = next[head]; call != head; call = next[call]) {
@@ -156,25 +147,6 @@ final class OrderSearch<S, C, R> {
       }
       candidates.add(call, operation.isAnswered());
       returnedMin = Math.min(returnedMin, operation.returnedAt());
-    }
-    return candidates.toArray();
-  }
-
-  /**
-   * Returns the calls whose client has no earlier call that is answered but still unordered.
-   * Answered calls come first.
-   */
-  private int[] candidatesInProgramOrder() {
-    Candidates candidates = new Candidates();
-    Set<String> waiting = new TreeSet<>();
-    for (int call = next[head]; call != head; call = next[call]) {
-      Operation<C, R> operation = history.get(call);
-      if (!waiting.contains(operation.client())) {
-        candidates.add(call, operation.isAnswered());
-      }
-      if (operation.isAnswered()) {
-        waiting.add(operation.client());
-      }
     }
     return candidates.toArray();
   }
@@ -240,6 +212,7 @@ final class OrderSearch<S, C, R> {
   }
 
   /** The set of ordered calls, and the state after them. */
+  @SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the elements
   private record Configuration(long[] ordered, Object state) {
     @Override
     public boolean equals(Object other) {

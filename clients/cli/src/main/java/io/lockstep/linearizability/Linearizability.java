@@ -1,4 +1,4 @@
-package io.lockstep.raft.sim.check;
+package io.lockstep.linearizability;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class Linearizability {
    */
   public static <S, C, R> Verdict check(
       Model<S, C, R> model, List<Operation<C, R>> history, long stepsMax) {
-    return new OrderSearch<>(model, history, Order.REAL_TIME, stepsMax).verdict();
+    return new OrderSearch<>(model, history, stepsMax).verdict();
   }
 
   /** Checks a history of many independent objects. It is legal if the part of each object is. */
@@ -53,22 +53,5 @@ public final class Linearizability {
       }
     }
     return new Verdict.Legal();
-  }
-
-  /**
-   * Decides whether a history is sequentially consistent (Lamport 1979). The order must respect the
-   * order in which each client made its calls, but not real time.
-   */
-  public static <S, C, R> Verdict checkSequential(
-      Model<S, C, R> model, List<Operation<C, R>> history) {
-    return new OrderSearch<>(model, history, Order.PROGRAM, STEPS_MAX).verdict();
-  }
-
-  /** The order that the search must respect. */
-  enum Order {
-    /** A call that returned before another one began comes first. */
-    REAL_TIME,
-    /** The calls of each client keep their order. */
-    PROGRAM
   }
 }

@@ -1,4 +1,4 @@
-package io.lockstep.raft.sim.check;
+package io.lockstep.linearizability;
 
 /** The result of checking a history. */
 public sealed interface Verdict {

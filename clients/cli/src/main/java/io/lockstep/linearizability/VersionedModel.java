@@ -1,8 +1,8 @@
-package io.lockstep.raft.sim.check;
+package io.lockstep.linearizability;
 
-import io.lockstep.raft.sim.check.VersionedModel.Call;
-import io.lockstep.raft.sim.check.VersionedModel.Cell;
-import io.lockstep.raft.sim.check.VersionedModel.Response;
+import io.lockstep.linearizability.VersionedModel.Call;
+import io.lockstep.linearizability.VersionedModel.Cell;
+import io.lockstep.linearizability.VersionedModel.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,22 +90,17 @@ public final class VersionedModel implements Model<Cell, Call, Response> {
 
   @Override
   public @Nullable Cell step(Cell cell, Call call, @Nullable Response response) {
-    return switch (call) {
-      case Call.Get get -> get(cell, response);
-      case Call.Put put -> write(cell, put.value(), put.condition(), response);
-      case Call.Delete delete -> write(cell, null, delete.condition(), response);
-    };
+    if (call instanceof Call.Put put) {
+      return write(cell, put.value(), put.condition(), response);
+    } else if (call instanceof Call.Delete delete) {
+      return write(cell, null, delete.condition(), response);
+    }
+    return get(cell, response);
   }
 
   @Override
   public boolean isReadOnly(Call call, Response response) {
-    return switch (response) {
-      case Response.Written written -> false;
-      case Response.Deleted deleted -> false;
-      case Response.Found found -> true;
-      case Response.Missing missing -> true;
-      case Response.Refused refused -> true;
-    };
+    return !(response instanceof Response.Written || response instanceof Response.Deleted);
   }
 
   private static @Nullable Cell get(Cell cell, @Nullable Response response) {
@@ -123,37 +118,28 @@ public final class VersionedModel implements Model<Cell, Call, Response> {
   private static @Nullable Cell write(
       Cell cell, @Nullable String value, Condition condition, @Nullable Response response) {
     Holds holds = holds(cell, condition);
-    return switch (response) {
-      case null ->
-          holds == Holds.NO || value == null && cell.value == null
-              ? null
-              : new Cell(value, 0, cell.after(), version(cell, value));
-      case Response.Written written ->
-          value == null || holds == Holds.NO || written.revision() <= cell.after()
-              ? null
-              : written(cell, value, written.revision(), condition);
-      case Response.Deleted deleted ->
-          value != null
-                  || holds == Holds.NO
-                  || cell.value == null
-                  || deleted.revision() <= cell.after()
-              ? null
-              : written(cell, null, deleted.revision(), condition);
-      case Response.Missing missing ->
-          value == null && cell.value == null && !(condition instanceof Condition.Absent)
-              ? cell
-              : null;
-      case Response.Refused refused ->
-          holds == Holds.YES ? null : refused(cell, condition, refused);
-      case Response.Found found -> null;
-    };
+    boolean deletesNothing = value == null && cell.value == null;
+    boolean applies = holds != Holds.NO && !deletesNothing;
+    if (response == null) {
+      return applies ? new Cell(value, 0, cell.after(), version(cell, value)) : null;
+    } else if (response instanceof Response.Written written) {
+      return applies && value != null ? written(cell, value, written.revision(), condition) : null;
+    } else if (response instanceof Response.Deleted deleted) {
+      return applies && value == null ? written(cell, null, deleted.revision(), condition) : null;
+    } else if (response instanceof Response.Missing) {
+      return deletesNothing && !(condition instanceof Condition.Absent) ? cell : null;
+    } else if (response instanceof Response.Refused refused) {
+      return holds == Holds.YES ? null : refused(cell, condition, refused);
+    }
+    return null;
   }
 
   private static @Nullable Cell written(
       Cell cell, @Nullable String value, long revision, Condition condition) {
-    boolean laterThanExpected =
-        !(condition instanceof Condition.RevisionIs is) || revision > is.revision();
-    return laterThanExpected ? new Cell(value, revision, revision, version(cell, value)) : null;
+    boolean later =
+        revision > cell.after()
+            && (!(condition instanceof Condition.RevisionIs is) || revision > is.revision());
+    return later ? new Cell(value, revision, revision, version(cell, value)) : null;
   }
 
   private static @Nullable Cell refused(Cell cell, Condition condition, Response.Refused refused) {
@@ -173,16 +159,16 @@ public final class VersionedModel implements Model<Cell, Call, Response> {
   }
 
   private static Holds holds(Cell cell, Condition condition) {
-    return switch (condition) {
-      case Condition.Always always -> Holds.YES;
-      case Condition.Absent absent -> cell.value == null ? Holds.YES : Holds.NO;
-      case Condition.Present present -> cell.value != null ? Holds.YES : Holds.NO;
-      case Condition.RevisionIs is -> {
-        if (cell.value == null || !cell.couldHave(is.revision())) {
-          yield Holds.NO;
-        }
-        yield cell.revision == 0 ? Holds.MAYBE : Holds.YES;
+    if (condition instanceof Condition.RevisionIs is) {
+      if (cell.value == null || !cell.couldHave(is.revision())) {
+        return Holds.NO;
       }
-    };
+      return cell.revision == 0 ? Holds.MAYBE : Holds.YES;
+    } else if (condition instanceof Condition.Absent) {
+      return cell.value == null ? Holds.YES : Holds.NO;
+    } else if (condition instanceof Condition.Present) {
+      return cell.value != null ? Holds.YES : Holds.NO;
+    }
+    return Holds.YES;
   }
 }

@@ -1,4 +1,4 @@
-package io.lockstep.raft.sim.check;
+package io.lockstep.linearizability;
 
 import org.jspecify.annotations.Nullable;
 

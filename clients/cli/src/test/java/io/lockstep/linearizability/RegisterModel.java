@@ -1,6 +1,6 @@
-package io.lockstep.raft.sim.check;
+package io.lockstep.linearizability;
 
-import io.lockstep.raft.sim.check.RegisterModel.Call;
+import io.lockstep.linearizability.RegisterModel.Call;
 import org.jspecify.annotations.Nullable;
 
 /** One register of text with read, write, compare-and-set, and fetch-and-add on decimal numbers. */

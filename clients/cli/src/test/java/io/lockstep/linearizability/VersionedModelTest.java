@@ -1,11 +1,11 @@
-package io.lockstep.raft.sim.check;
+package io.lockstep.linearizability;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.raft.sim.check.VersionedModel.Call;
-import io.lockstep.raft.sim.check.VersionedModel.Condition;
-import io.lockstep.raft.sim.check.VersionedModel.Response;
+import io.lockstep.linearizability.VersionedModel.Call;
+import io.lockstep.linearizability.VersionedModel.Condition;
+import io.lockstep.linearizability.VersionedModel.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
