@@ -20,6 +20,7 @@ public final class ApiDescription {
       List.of(
           "base",
           "keys",
+          "revert",
           "leases",
           "locks",
           "semaphores",

@@ -21,6 +21,7 @@ import io.lockstep.http.etcd.gateway.EtcdResource;
 import io.lockstep.http.etcd.grpc.GrpcResource;
 import io.lockstep.http.keys.CountersResource;
 import io.lockstep.http.keys.KvResource;
+import io.lockstep.http.keys.RevertResource;
 import io.lockstep.http.keys.TouchResource;
 import io.lockstep.http.keys.TxnResource;
 import io.lockstep.http.leases.LeasesResource;
@@ -305,6 +306,7 @@ public final class HttpService {
             new LocksResource(LockKind.SEMAPHORE, coordinator, mutations, reads, grants))
         .prefix(WatchResource.PREFIX, watch)
         .exact(TxnResource.PATH, new TxnResource(coordinator, mutations))
+        .prefix(RevertResource.PREFIX, new RevertResource(mutations, reads))
         .prefix(CountersResource.PREFIX, new CountersResource(mutations))
         .prefix(IdsResource.PREFIX, new IdsResource(mutations))
         .prefix(LatchesResource.PREFIX, new LatchesResource(coordinator, mutations, reads))

@@ -44,6 +44,7 @@ final class CodeScript {
     watches();
     canceledTickets();
     lowLimits();
+    new RevertScript(contract, node).exceedLowLimits();
     expectProblem(
         "member-too-old",
         "POST",

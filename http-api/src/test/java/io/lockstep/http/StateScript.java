@@ -35,6 +35,7 @@ final class StateScript {
     byBase64();
     transactions();
     counters();
+    new RevertScript(contract, node).run();
     locks();
     multiLocks();
     semaphores();
@@ -497,6 +498,8 @@ final class StateScript {
     Compaction.compactTo(node, node.coordinator.view().revision() - 2);
     request(410, "GET", "/v1/kv/for-ever?at_revision=2", "");
     request(410, "GET", "/v1/kv?key_b64=YQ&at_revision=2", "");
+    request(410, "GET", "/v1/revert/a?to_revision=2", "");
+    request(410, "POST", "/v1/revert/a", RevertScript.body(2, 2));
     request(410, "GET", "/v1/watch/for-ever?from=2", "");
     request(410, "GET", "/v1/watch?key_b64=YQ&from=2", "");
   }

@@ -42,6 +42,7 @@ final class KeyCalls {
   private final String name;
   private final ClientTurns turns;
   private final Map<String, Long> revisions = new TreeMap<>();
+  private @Nullable KeyRecord lastRead;
 
   KeyCalls(SystemWorkload workload, ClientCalls calls, String name, ClientTurns turns) {
     this.workload = workload;
@@ -55,8 +56,9 @@ final class KeyCalls {
     return workload.simulation().now();
   }
 
+  /** No key is the prefix of another. */
   private String key() {
-    return "k" + chance.below(KEYS) + "." + workload.operations() / (CALLS_PER_KEY * KEYS);
+    return "k" + chance.below(KEYS) + "." + workload.operations() / (CALLS_PER_KEY * KEYS) + ".";
   }
 
   void get() {
@@ -75,6 +77,7 @@ final class KeyCalls {
                 .history()
                 .read(Operation.answered(name, new Call.Get(key), response(found), invoked, now()));
             revisions.put(key, found == null ? 0 : found.meta().modRevision());
+            lastRead = found;
           }
           turns.end(turn, fresh);
         });
@@ -179,7 +182,21 @@ final class KeyCalls {
         Bytes.utf8(key), Bytes.utf8(value), "text/plain", binding, condition, guards, false);
   }
 
+  /** Reverts a key to the revision before its creation, which is a conditional delete. */
+  private void revertCreation(KeyRecord read) {
+    long seen = read.meta().modRevision();
+    Call call = new Call.Delete(read.key().utf8(), new Condition.RevisionIs(seen));
+    mutate(
+        new Mutation(name, call, null, true, now()),
+        new Command.Revert(read.key(), read.meta().createRevision() - 1, seen),
+        chance.oneIn(2) ? requestKey("r" + turns.nextNumber()) : null);
+  }
+
   void delete() {
+    if (lastRead != null && chance.oneIn(2)) {
+      revertCreation(lastRead);
+      return;
+    }
     String key = key();
     Mutation mutation =
         new Mutation(name, new Call.Delete(key, new Condition.Always()), null, true, now());
@@ -243,6 +260,12 @@ final class KeyCalls {
           case Result.KeyPut put -> new Response.Written(put.meta().modRevision());
           case Result.TxnDone txn -> responseOfTransaction(txn);
           case Result.KeysDeleted deleted -> new Response.Deleted(done.applied().revision());
+          case Result.Reverted reverted -> {
+            workload.tally().reverts.increment();
+            yield new Response.Deleted(done.applied().revision());
+          }
+          case Failure.KeysChanged changed -> new Response.Refused(-1);
+          case Failure.RevertOutOfHistory _, Failure.LevelTooLow _ -> null;
           case Failure.KeyNotFound none -> new Response.Missing();
           case Failure.ConditionFailed failed ->
               new Response.Refused(failed.current() == null ? 0 : failed.current().modRevision());

@@ -45,6 +45,7 @@ final class SystemWorkload implements Workload<AppliedResult> {
   private final List<IdClient> idClients = new ArrayList<>();
   private final List<SystemWatcher> watchers = new ArrayList<>();
   private final Guests guests;
+  private final SystemTally tally;
   private boolean stopped;
   private int floods;
 
@@ -72,6 +73,7 @@ final class SystemWorkload implements Workload<AppliedResult> {
       watchers.add(new SystemWatcher(this, i, bug));
     }
     guests = new Guests(this, tally::used);
+    this.tally = tally;
     tally.follow(cluster);
   }
 
@@ -85,6 +87,10 @@ final class SystemWorkload implements Workload<AppliedResult> {
 
   Simulation simulation() {
     return simulation;
+  }
+
+  SystemTally tally() {
+    return tally;
   }
 
   Chance chance() {

@@ -51,7 +51,8 @@ class ReleasedBytesTest {
             "RaiseLevel",
             "RaiseRevision",
             "ReleaseAfter",
-            "RenewWithTtl"),
+            "RenewWithTtl",
+            "Revert"),
         typesOfLaterReleases("requests.txt", Command.class));
   }
 
@@ -68,11 +69,15 @@ class ReleasedBytesTest {
             "AccessNameNotFound",
             "Forbidden",
             "GrantForgotten",
+            "KeysChanged",
             "LevelTooLow",
             "NoLeaseToKeep",
             "RequestSuperseded",
             "ReservedName",
             "SeparateLease",
+            "RevertOutOfHistory",
+            "RevertTooLarge",
+            "Reverted",
             "TooManyAccessNames"),
         typesOfLaterReleases("results.txt", Result.class));
   }

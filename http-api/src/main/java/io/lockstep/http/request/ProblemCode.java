@@ -124,6 +124,7 @@ public enum ProblemCode {
       "Semaphore limit differs",
       "The semaphore is in use with a different limit. The limit can change only when no client"
           + " holds or waits for permits. Wait until then, or use another name."),
+  KEYS_CHANGED(409, "Keys changed", "A key changed after the preview of the revert."),
   CONDITIONS_FALSE(
       409,
       "Conditions false",
@@ -212,6 +213,7 @@ public enum ProblemCode {
       "Key written twice",
       "A branch of the transaction writes a key more than once, or writes and deletes it. A key"
           + " changes only once at a revision: keep only the last write."),
+  REVERT_TOO_LARGE(422, "Revert too large", "The revert covers too many keys or bytes."),
   TRANSACTION_TOO_LARGE(
       422,
       "Transaction too large",

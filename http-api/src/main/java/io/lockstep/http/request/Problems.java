@@ -142,12 +142,7 @@ public final class Problems {
                   "requests can wait for one lock: retry later",
                   full.limit())
               .retryAfter(jittered());
-      case Failure.AnswersFull full ->
-          Problem.of(
-                  ProblemCode.ANSWERS_FULL,
-                  "all " + full.limit() + " slots for stored answers are in use: retry later")
-              .with("limit", full.limit())
-              .retryAfter(jittered());
+      case Failure.AnswersFull full -> ofAnswers(full);
       case Failure.RequestMismatch mismatch ->
           Problem.of(
               ProblemCode.REQUEST_MISMATCH,
@@ -161,6 +156,7 @@ public final class Problems {
               .with("limit", length.limit());
       case Failure.OfPrimitives refused -> IdProblems.of(refused);
       case Failure.OfTransaction refused -> TxnProblems.of(refused);
+      case Failure.OfRevert refused -> RevertProblems.of(refused);
       case Failure.OfGateway other ->
           Problem.of(
               ProblemCode.INTERNAL,
@@ -230,6 +226,14 @@ public final class Problems {
                 + " /v1/cluster/limits")
         .with("used", quota.usedBytes())
         .with("limit", quota.quotaBytes());
+  }
+
+  private static Problem ofAnswers(Failure.AnswersFull full) {
+    return Problem.of(
+            ProblemCode.ANSWERS_FULL,
+            "all " + full.limit() + " slots for stored answers are in use: retry later")
+        .with("limit", full.limit())
+        .retryAfter(jittered());
   }
 
   private static Problem ofRange(Failure.TooManyKeysInRange many) {

@@ -70,6 +70,7 @@ final class FullState {
   long updateRevision() throws IOException {
     long revision = one(Variant.of("GET", "/v1/kv/absent?prefix", "")).number("revision");
     values.put("revision", Long.toString(revision));
+    values.put("previousRevision", Long.toString(revision - 1));
     return revision;
   }
 

@@ -179,6 +179,11 @@ final class Draft {
     return revision >= oldestRevision() && revision <= revision() ? log.keysAt(revision) : null;
   }
 
+  /** The closed revisions. */
+  EventLog log() {
+    return log;
+  }
+
   /** The oldest revision that etcd's API can read. */
   long oldestRevision() {
     return log.oldestForEtcd();

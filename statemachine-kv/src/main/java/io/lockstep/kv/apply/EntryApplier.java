@@ -132,6 +132,7 @@ public final class EntryApplier {
       case DeletePrefix delete -> KeyCommands.deletePrefix(draft, delete);
       case Add add -> KeyCommands.add(draft, add);
       case Txn txn -> Transactions.run(draft, txn);
+      case Command.Revert revert -> RevertCommands.revert(draft, revert);
       case LeaseGrant grant -> LeaseCommands.grant(draft, grant);
       case NamedLeaseGrant grant -> LeaseCommands.grant(draft, grant);
       case Renew renew -> LeaseCommands.renew(draft, renew);

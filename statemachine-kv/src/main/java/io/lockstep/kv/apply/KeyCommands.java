@@ -165,7 +165,7 @@ final class KeyCommands {
   }
 
   /** Removes a key, and detaches it from its lease. */
-  private static void remove(Draft draft, KeyRecord record, KeyChange change) {
+  static void remove(Draft draft, KeyRecord record, KeyChange change) {
     LeaseId lease = record.meta().lease();
     if (lease != null) {
       detach(draft, lease, record.key());

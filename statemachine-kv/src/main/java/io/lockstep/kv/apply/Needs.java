@@ -138,6 +138,10 @@ public final class Needs {
         transaction(txn.transaction());
         guards(txn.guards());
       }
+      case Command.Revert revert -> {
+        keys(Verb.READ, KeyRange.prefix(revert.prefix()));
+        keys(Verb.WRITE, KeyRange.prefix(revert.prefix()));
+      }
       case LeaseGrant _, NamedLeaseGrant _ -> out.accept(Need.on(ObjectKind.LEASE, Verb.WRITE));
       case LeaseRevoke revoke -> out.accept(new Need.OnLease(revoke.lease(), Verb.WRITE));
       case Renew renew -> {

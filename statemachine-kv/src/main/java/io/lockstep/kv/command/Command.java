@@ -70,6 +70,15 @@ public sealed interface Command {
     }
   }
 
+  /**
+   * Returns the keys that start with {@code prefix} to their values at {@code toRevision}, in one
+   * new revision. Fails if one of these keys differs from its record at {@code previewRevision}.
+   */
+  record Revert(Bytes prefix, long toRevision, long previewRevision) implements Command {
+    /** The maximum size of the earlier values of the keys that were written. Part of the format. */
+    public static final int BYTES_MAX = 16 << 20;
+  }
+
   /** Executes one branch of a transaction: all of it at one revision, or nothing. */
   record Txn(Transaction transaction, List<LockGuard> guards) implements Command, Guarded {
     public Txn {

@@ -81,6 +81,7 @@ final class CommandCodec {
         out.u8(3).bytes(delete.prefix()).varint(delete.limit());
         GuardCodec.write(out, delete.guards());
       }
+      case Command.Revert revert -> RevertCodec.write(out, revert);
       case LeaseGrant(long ttlMillis, long nonce, List<Label> labels) -> {
         out.u8(labels.isEmpty() ? 4 : 15).varint(ttlMillis).i64(nonce);
         if (!labels.isEmpty()) {
@@ -111,13 +112,7 @@ final class CommandCodec {
           out.u8(PUBLISH).text(member.text()).bytes(publicKey);
       case Compact compact -> out.u8(11).varint(compact.revision());
       case EtcdCompact compact -> out.u8(ETCD_COMPACT).varint(compact.revision());
-      case SetLimits set -> {
-        if (set.changesAll()) {
-          LimitsCodec.write(out.u8(12), Limits.DEFAULT.with(set.changes()));
-        } else {
-          LimitsCodec.write(out.u8(SET_LIMITS), set.changes());
-        }
-      }
+      case SetLimits set -> writeSetLimits(out, set);
       case FirstQuota first -> out.u8(FIRST_QUOTA).varint(first.bytes());
       case ChangeAccess(long ifVersion, AccessChange change) ->
           AccessCodec.write(out.u8(CHANGE_ACCESS).varint(ifVersion), change);
@@ -140,6 +135,7 @@ final class CommandCodec {
       case 1 -> readPut(in);
       case 2 -> new Delete(in.bytes(), readCondition(in), GuardCodec.readList(in), in.bool());
       case 3 -> new DeletePrefix(in.bytes(), in.varint(), GuardCodec.readList(in));
+      case RevertCodec.REVERT -> RevertCodec.readRevert(in);
       case 4 -> new LeaseGrant(FieldCodec.millis(in), in.i64());
       case 5 -> new Renew(readRenewals(in));
       case 6 -> new LeaseRevoke(FieldCodec.leaseId(in));
@@ -187,6 +183,14 @@ final class CommandCodec {
             : LatchOnceCodec.read(tag, in);
       }
     };
+  }
+
+  private static void writeSetLimits(ByteWriter out, SetLimits set) {
+    if (set.changesAll()) {
+      LimitsCodec.write(out.u8(12), Limits.DEFAULT.with(set.changes()));
+    } else {
+      LimitsCodec.write(out.u8(SET_LIMITS), set.changes());
+    }
   }
 
   private static PublishKey readPublish(ByteReader in) {

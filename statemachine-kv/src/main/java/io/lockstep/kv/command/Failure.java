@@ -28,6 +28,18 @@ public sealed interface Failure extends Result {
   /** The key has no lease that could be renewed. */
   record KeyWithoutLease() implements Failure {}
 
+  /** Failures of {@link Command.Revert}. */
+  sealed interface OfRevert extends Failure {}
+
+  /** This key, and perhaps others, was written, created or deleted after the preview. */
+  record KeysChanged(Bytes key) implements OfRevert {}
+
+  /** The revert exceeds {@code keysMax} written keys, or {@link Command.Revert#BYTES_MAX}. */
+  record RevertTooLarge(long keysMax) implements OfRevert {}
+
+  /** The revert names a revision before {@code oldest} or after {@code present}. */
+  record RevertOutOfHistory(long oldest, long present) implements OfRevert {}
+
   /**
    * There is no lease with this id, and none is known to have existed. A lease with a client-chosen
    * name also gets this failure after it has ended, because the state does not remember such

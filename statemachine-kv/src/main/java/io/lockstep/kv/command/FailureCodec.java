@@ -68,6 +68,7 @@ final class FailureCodec {
       }
       case TtlOutOfRange(long min, long max) -> out.u8(36).varint(min).varint(max);
       case Failure.OfLock lock -> writeOfLock(out, lock);
+      case Failure.OfRevert revert -> RevertCodec.write(out, revert);
       case StaleToken stale -> writeStale(out, stale);
       case QuotaExceeded(long used, long quota) -> out.u8(43).varint(used).varint(quota);
       case TooManyKeysOnLease(long limit) -> out.u8(44).varint(limit);
@@ -197,6 +198,7 @@ final class FailureCodec {
       case 57 -> new TxnTooLarge(readBound(in), in.varint());
       case 112 -> new Forbidden(AccessCodec.readNeed(in));
       case 117 -> new LevelTooLow((int) FieldCodec.number(in, Integer.MAX_VALUE));
+      case 121, 122, 123 -> RevertCodec.readFailure(tag, in);
       case 113 -> new AccessHasChanged();
       case 114 -> new AccessNameNotFound(FieldCodec.text(in));
       case 115 -> new ReservedName(FieldCodec.text(in));

@@ -25,6 +25,9 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
    */
   record KeysDeleted(long deleted, boolean more) implements Success {}
 
+  /** How many keys a revert changed, and how many it skipped because their leases have ended. */
+  record Reverted(long created, long updated, long deleted, long skipped) implements Success {}
+
   /** The counter has its new value. {@code created} is true if the key did not exist before. */
   record Added(KeyMeta meta, long value, boolean created) implements Success {}
 

@@ -108,6 +108,7 @@ public final class ResultCodec {
     return switch (tag) {
       case 1 -> new KeyPut(readMeta(in), in.bool());
       case 2 -> new KeysDeleted(in.varint(), in.bool());
+      case RevertCodec.REVERTED -> RevertCodec.readReverted(in);
       case 3 -> new LeaseGranted(FieldCodec.leaseId(in), in.varint(), in.varint());
       case 4 -> readRenewed(in);
       case 5 -> new LeaseRevoked(FieldCodec.leaseId(in), in.varint());
@@ -144,6 +145,7 @@ public final class ResultCodec {
         out.bool(created);
       }
       case KeysDeleted(long deleted, boolean more) -> out.u8(2).varint(deleted).bool(more);
+      case Result.Reverted reverted -> RevertCodec.write(out, reverted);
       case LeaseGranted(LeaseId lease, long ttl, long expiresIn) -> {
         FieldCodec.write(out.u8(3), lease);
         out.varint(ttl).varint(expiresIn);

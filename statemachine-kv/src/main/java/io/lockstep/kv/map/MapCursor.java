@@ -67,6 +67,24 @@ public final class MapCursor<K, V> {
   }
 
   /**
+   * If both cursors are at the same place in a node that their maps share, moves both to the end of
+   * the largest such node.
+   */
+  public void skipShared(MapCursor<K, V> other) {
+    if (leaf != other.leaf || position != other.position) {
+      return;
+    }
+    position = leaf.width();
+    other.position = position;
+    while (!path.isEmpty()
+        && !other.path.isEmpty()
+        && path.getLast().branch == other.path.getLast().branch) {
+      path.removeLast();
+      other.path.removeLast();
+    }
+  }
+
+  /**
    * Moves to the next leaf if this one has no entries left. Returns false at the end of the map.
    */
   private boolean findEntry() {

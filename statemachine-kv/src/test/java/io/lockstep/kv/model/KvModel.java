@@ -134,6 +134,7 @@ public final class KvModel {
       case DeletePrefix delete -> keys.deletePrefix(delete);
       case Add add -> keys.add(add);
       case Txn txn -> txns.run(txn);
+      case Command.Revert revert -> new ModelReverts(this).revert(revert);
       case LeaseGrant grant -> leases.grant(grant);
       case Command.NamedLeaseGrant grant -> leases.grant(grant);
       case Renew renew -> leases.renew(renew);

@@ -179,7 +179,9 @@ public final class CommandGenerator {
       return new Txn(txns.next(0), guards());
     }
     if (kind < 34) {
-      return new Delete(key(), condition(), guards(), random.nextBoolean());
+      return allGuards && kind >= 32
+          ? revert()
+          : new Delete(key(), condition(), guards(), random.nextBoolean());
     }
     if (kind < 37) {
       return new DeletePrefix(prefix(), random.nextInt(4), guards());
@@ -247,6 +249,13 @@ public final class CommandGenerator {
       }
     }
     return some;
+  }
+
+  /** A revert that mostly follows its preview at once. */
+  private Command revert() {
+    long preview = random.nextInt(4) == 0 ? revisions.any() : revisions.all().getLast();
+    long back = random.nextBoolean() ? 0 : random.nextInt(100);
+    return new Command.Revert(prefix(), Math.max(0, revisions.any() - back), preview);
   }
 
   private Put put() {

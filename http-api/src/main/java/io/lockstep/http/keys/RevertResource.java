@@ -1,0 +1,105 @@
+package io.lockstep.http.keys;
+
+import io.lockstep.http.request.JsonBody;
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Query;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Keys;
+import io.lockstep.http.resource.Mutations;
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.raft.bytes.Bytes;
+
+/**
+ * {@code /v1/revert/{prefix}}: {@code GET} shows how the keys differ from an earlier revision, and
+ * {@code POST} returns them to it.
+ */
+public final class RevertResource implements Resource {
+  /** The part of a path before the prefix. */
+  public static final String PREFIX = "/v1/revert/";
+
+  private static final int LIMIT_DEFAULT = 100;
+  private static final int LIMIT_MAX = 10_000;
+
+  private final Mutations mutations;
+  private final Reads reads;
+
+  public RevertResource(Mutations mutations, Reads reads) {
+    this.mutations = mutations;
+    this.reads = reads;
+  }
+
+  @Override
+  public void serve(Exchange exchange) {
+    switch (exchange.method()) {
+      case "GET", "HEAD" -> preview(exchange);
+      case "POST" -> revert(exchange);
+      default -> {
+        exchange.route("revert");
+        AllowedMethods.notAllowed(exchange, "GET, HEAD, POST");
+      }
+    }
+  }
+
+  private void preview(Exchange exchange) {
+    exchange.route("GET /v1/revert");
+    exchange.refuseBody();
+    AcceptHeader.json(exchange);
+    Bytes prefix = Keys.of(exchange, PREFIX);
+    Query query = exchange.query();
+    long toRevision = query.revision("to_revision");
+    int limit = (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT);
+    query.finish();
+    if (toRevision == 0) {
+      throw Query.bad("to_revision", "or to_time must name the earlier state: send one of them");
+    }
+    Keys.requirePrefix(prefix);
+    reads.current(
+        exchange,
+        new Need.OnRange(ObjectKind.KEY, Verb.READ, KeyRange.prefix(prefix)),
+        (x, view) -> {
+          long target = toRevision;
+          new RevertPreview(x, view, prefix, target, limit).advance();
+        });
+  }
+
+  private void revert(Exchange exchange) {
+    exchange.route("POST /v1/revert");
+    AcceptHeader.json(exchange);
+    Bytes prefix = Keys.of(exchange, PREFIX);
+    boolean all = exchange.query().flag("all");
+    exchange.query().finish();
+    Keys.requirePrefix(prefix);
+    if (prefix.isEmpty() && !all) {
+      throw new ProblemException(
+          ProblemCode.PREFIX_IS_EVERYTHING,
+          "the empty prefix reverts every key: add all=true to confirm");
+    }
+    exchange.body(
+        body -> {
+          JsonBody json = JsonBody.parse(body);
+          Command command =
+              new Command.Revert(
+                  prefix, json.number("to_revision", 1), json.number("preview_revision", 1));
+          json.finish();
+          mutations.submit(exchange, command, json, RevertResource::reverted);
+        });
+  }
+
+  private static void reverted(Exchange exchange, AppliedResult applied, Result.Success result) {
+    JsonWriter json = exchange.json().begin();
+    RevertPreview.write(json, Mutations.expect(Result.Reverted.class, result));
+    exchange.answer(200, applied.revision(), json.field("revision", applied.revision()).end());
+  }
+}

@@ -1,0 +1,41 @@
+package io.lockstep.http.request;
+
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.raft.bytes.Bytes;
+
+/** The problems of reverts. */
+final class RevertProblems {
+  private RevertProblems() {}
+
+  static Problem of(Failure.OfRevert failure) {
+    return switch (failure) {
+      case Failure.KeysChanged(Bytes key) -> {
+        Problem problem =
+            Problem.of(
+                ProblemCode.KEYS_CHANGED,
+                "a key under the prefix changed after the preview, so nothing was reverted: get a"
+                    + " new preview");
+        yield Utf8.valid(key) ? problem.with("key", key.utf8()) : problem;
+      }
+      case Failure.RevertTooLarge(long keysMax) ->
+          Problem.of(
+                  ProblemCode.REVERT_TOO_LARGE,
+                  "one revert covers at most "
+                      + keysMax
+                      + " written keys and "
+                      + (Command.Revert.BYTES_MAX >> 20)
+                      + " MiB of earlier values: revert longer prefixes, one after the other")
+              .with("limit", keysMax);
+      case Failure.RevertOutOfHistory(long oldest, long present) ->
+          Problem.of(
+                  ProblemCode.COMPACTED,
+                  "the history has only the revisions "
+                      + oldest
+                      + " to "
+                      + present
+                      + ": choose one of them, or take the keys from a backup")
+              .with("oldest_revision", oldest);
+    };
+  }
+}

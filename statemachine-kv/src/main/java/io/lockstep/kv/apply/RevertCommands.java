@@ -1,0 +1,100 @@
+package io.lockstep.kv.apply;
+
+import io.lockstep.kv.command.Command.Revert;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Failure.KeysChanged;
+import io.lockstep.kv.command.Failure.RevertOutOfHistory;
+import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.LeaseBinding;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.key.KeyDifferences;
+import io.lockstep.kv.key.KeyDifferences.Difference;
+import io.lockstep.kv.key.RevertPlan;
+import io.lockstep.kv.key.RevertPlan.Action;
+import io.lockstep.kv.key.RevertPlan.Change;
+import io.lockstep.kv.lease.Lease;
+import io.lockstep.kv.lease.LeaseKind;
+import io.lockstep.kv.watch.Event.KeyChange;
+import io.lockstep.kv.watch.EventLog;
+import org.jspecify.annotations.Nullable;
+
+/** Returns the keys under a prefix to an earlier revision: all of them, or none. */
+final class RevertCommands {
+  private RevertCommands() {}
+
+  static Result revert(Draft draft, Revert revert) {
+    EventLog log = draft.log();
+    if (!log.contains(revert.toRevision()) || !log.contains(revert.previewRevision())) {
+      return new RevertOutOfHistory(log.compacted() + 1, draft.revision());
+    }
+    Failure refusal = changedSincePreview(draft, revert);
+    if (refusal != null) {
+      return refusal;
+    }
+    RevertPlan plan =
+        new RevertPlan(
+            log.keysAt(revert.toRevision()),
+            draft.keys,
+            revert.prefix(),
+            id -> acceptsKeys(draft.leases.get(id)),
+            draft.limits.keysOfRangeDeleteMax());
+    plan.advance(Long.MAX_VALUE);
+    refusal = plan.refusal();
+    if (refusal != null) {
+      return refusal;
+    }
+    Draft.Savepoint before = draft.savepoint();
+    refusal = execute(draft, plan);
+    if (refusal != null) {
+      draft.rollBack(before);
+      return refusal;
+    }
+    return plan.totals();
+  }
+
+  private static @Nullable Failure changedSincePreview(Draft draft, Revert revert) {
+    KeyDifferences differences =
+        new KeyDifferences(
+            draft.log().keysAt(revert.previewRevision()), draft.keys, revert.prefix());
+    while (!differences.isDone()) {
+      Difference difference = differences.step();
+      if (difference != null) {
+        return new KeysChanged(difference.key());
+      }
+    }
+    return null;
+  }
+
+  /** The lease of a TTL ends with its last key, which could happen in the middle of a revert. */
+  private static boolean acceptsKeys(@Nullable Lease lease) {
+    return lease != null && lease.kind() != LeaseKind.OF_KEY;
+  }
+
+  /** Deletes first, to make room for the puts. */
+  private static @Nullable Failure execute(Draft draft, RevertPlan plan) {
+    for (Change change : plan.changes()) {
+      KeyRecord current = change.current();
+      if (change.action() == Action.DELETE && current != null) {
+        KeyCommands.remove(draft, current, KeyChange.DELETE);
+      }
+    }
+    for (Change change : plan.changes()) {
+      KeyRecord target = change.target();
+      if (change.action() != Action.SKIP
+          && target != null
+          && restore(draft, target) instanceof Failure failure) {
+        return failure;
+      }
+    }
+    return null;
+  }
+
+  private static Result restore(Draft draft, KeyRecord target) {
+    LeaseId lease = target.meta().lease();
+    LeaseBinding binding =
+        lease == null ? new LeaseBinding.Detach() : new LeaseBinding.Attach(lease);
+    return KeyCommands.put(
+        draft, KeyCommands.plainPut(target.key(), target.value(), target.contentType(), binding));
+  }
+}

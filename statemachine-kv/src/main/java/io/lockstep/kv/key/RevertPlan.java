@@ -1,0 +1,123 @@
+package io.lockstep.kv.key;
+
+import io.lockstep.kv.command.Command.Revert;
+import io.lockstep.kv.command.Failure.RevertTooLarge;
+import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Result.Reverted;
+import io.lockstep.kv.key.KeyDifferences.Difference;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes that return the keys under a prefix to an earlier revision. The preview and the
+ * command both use this class, so they agree. Owned by one thread.
+ */
+public final class RevertPlan {
+  /** The effect of a revert on one key. */
+  public enum Action {
+    CREATE,
+    UPDATE,
+    DELETE,
+    /** The key stays as it is, because its earlier lease has ended. */
+    SKIP
+  }
+
+  /**
+   * One key that differs.
+   *
+   * @param target the record to restore; null if the key did not exist
+   * @param current null if the key does not exist
+   */
+  public record Change(
+      Action action, Bytes key, @Nullable KeyRecord target, @Nullable KeyRecord current) {}
+
+  private final KeyDifferences differences;
+  private final Predicate<LeaseId> acceptsKeys;
+  private final long keysMax;
+  private final List<Change> changes = new ArrayList<>();
+  private long keys;
+  private long bytes;
+
+  /**
+   * Creates an empty plan; {@link #advance} fills it.
+   *
+   * @param acceptsKeys whether a lease is alive, and was not made for the TTL of one key
+   * @param keysMax how many keys may have been written since {@code target}
+   */
+  public RevertPlan(
+      KeySpace target,
+      KeySpace current,
+      Bytes prefix,
+      Predicate<LeaseId> acceptsKeys,
+      long keysMax) {
+    this.differences = new KeyDifferences(target, current, prefix);
+    this.acceptsKeys = acceptsKeys;
+    this.keysMax = keysMax;
+  }
+
+  /** Compares up to {@code steps} keys. Returns whether the plan is complete or too large. */
+  public boolean advance(long steps) {
+    for (long i = 0; i < steps && !isOver(); i++) {
+      Difference difference = differences.step();
+      if (difference != null) {
+        add(difference.key(), difference.earlier(), difference.later());
+      }
+    }
+    return isOver();
+  }
+
+  private boolean isOver() {
+    return differences.isDone() || refusal() != null;
+  }
+
+  /** Null if the plan is within its limits. */
+  public @Nullable RevertTooLarge refusal() {
+    return keys > keysMax || bytes > Revert.BYTES_MAX ? new RevertTooLarge(keysMax) : null;
+  }
+
+  /** The changes, in key order. */
+  public List<Change> changes() {
+    return changes;
+  }
+
+  /** The number of changes of each kind. */
+  public Reverted totals() {
+    return new Reverted(
+        count(Action.CREATE), count(Action.UPDATE), count(Action.DELETE), count(Action.SKIP));
+  }
+
+  private long count(Action action) {
+    return changes.stream().filter(change -> change.action() == action).count();
+  }
+
+  private void add(Bytes key, @Nullable KeyRecord target, @Nullable KeyRecord current) {
+    keys++;
+    bytes += target == null ? 0 : target.value().length();
+    if (target == null || current == null || !hasSameContent(target, current)) {
+      changes.add(new Change(action(target, current), key, target, current));
+    }
+  }
+
+  private Action action(@Nullable KeyRecord target, @Nullable KeyRecord current) {
+    if (target == null) {
+      return Action.DELETE;
+    }
+    LeaseId lease = target.meta().lease();
+    boolean keepsLease = current != null && Objects.equals(lease, current.meta().lease());
+    if (lease != null && !keepsLease && !acceptsKeys.test(lease)) {
+      return Action.SKIP;
+    }
+    return current == null ? Action.CREATE : Action.UPDATE;
+  }
+
+  private static boolean hasSameContent(KeyRecord one, KeyRecord other) {
+    return one.value().equals(other.value())
+        && one.contentType().equals(other.contentType())
+        && Objects.equals(one.meta().lease(), other.meta().lease());
+  }
+}
