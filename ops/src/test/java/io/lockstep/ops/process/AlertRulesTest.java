@@ -3,29 +3,12 @@ package io.lockstep.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.ops.config.Address;
-import io.lockstep.ops.config.NodeConfig;
-import io.lockstep.ops.config.NodeConfig.Journal;
-import io.lockstep.ops.config.TlsFolders;
-import io.lockstep.ops.node.NodeProcess;
-import io.lockstep.raft.NodeId;
-import io.lockstep.raft.peer.PeerAddress;
-import io.lockstep.raft.peer.Ports;
-import io.lockstep.raft.tls.CertificateAuthority;
-import io.lockstep.raft.tls.TlsIdentity;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -71,53 +54,10 @@ class AlertRulesTest {
 
   /** The metrics of a node with TLS after one request. */
   private static String metrics(Path directory) throws Exception {
-    CertificateAuthority ca = CertificateAuthority.create(directory.resolve("ca"), "prod");
-    Path certificate = ca.node("n1", "127.0.0.1").writeTo(directory.resolve("tls"));
-    int port = Ports.free();
-    NodeProcess node = NodeProcess.start(config(directory.resolve("n1"), port, certificate));
-    Vertx vertx = Vertx.vertx();
-    try {
-      TlsIdentity identity = TlsIdentity.load(certificate);
-      HttpClientOptions options =
-          new HttpClientOptions()
-              .setSsl(true)
-              .setVerifyHost(false)
-              .setKeyCertOptions(identity.keyCert())
-              .setTrustOptions(identity.trust());
-      HttpClient client = vertx.createHttpClient(options);
-      get(client, port, "/livez");
-      String metrics = get(client, port, "/metrics");
-      client.close().await(10, TimeUnit.SECONDS);
-      return metrics;
-    } finally {
-      node.stop();
-      vertx.close().await(10, TimeUnit.SECONDS);
+    try (MonitoredNode node = new MonitoredNode(directory)) {
+      node.send(HttpMethod.GET, "/livez", "");
+      return node.send(HttpMethod.GET, "/metrics", "");
     }
-  }
-
-  private static String get(HttpClient client, int port, String path) throws Exception {
-    return client
-        .request(HttpMethod.GET, port, "127.0.0.1", path)
-        .compose(HttpClientRequest::send)
-        .compose(HttpClientResponse::body)
-        .await(20, TimeUnit.SECONDS)
-        .toString();
-  }
-
-  private static NodeConfig config(Path data, int port, Path certificate) {
-    NodeId id = new NodeId("n1");
-    PeerAddress peer = PeerAddress.parse("127.0.0.1:" + Ports.free());
-    TreeMap<NodeId, PeerAddress> cluster = new TreeMap<>();
-    cluster.put(id, peer);
-    return NodeConfig.small(
-        id,
-        data,
-        Address.parse("127.0.0.1:" + port),
-        peer,
-        cluster,
-        Journal.CHRONICLE,
-        null,
-        new TlsFolders(certificate, null));
   }
 
   @Test

@@ -75,6 +75,8 @@ class PackageIT {
             "LICENSE",
             "CHANGELOG.md",
             "systemd/lockstep@.service",
+            "prometheus/lockstep.rules.yml",
+            "grafana/lockstep.json",
             "share/man/man1/lockstep.1",
             "share/bash-completion/completions/lockstep",
             "docs/how-to/install.md")) {
