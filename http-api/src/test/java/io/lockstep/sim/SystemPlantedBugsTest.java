@@ -1,21 +1,13 @@
 package io.lockstep.sim;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.raft.sim.BugTable;
 import io.lockstep.raft.sim.Hunt;
-import io.lockstep.raft.sim.PlantedBug;
-import io.lockstep.raft.sim.RaftScenario;
 import io.lockstep.raft.sim.RunReport;
 import io.lockstep.raft.sim.Scenario;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -25,7 +17,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * bug.
  */
 class SystemPlantedBugsTest {
-  private static final Path PAGE = Path.of("..", "docs", "internals", "simulator.md");
   private static final int SEEDS_MAX = 200;
 
   /** The recorded seed usually shows the bug, so a second thread would run the next one in vain. */
@@ -47,19 +38,5 @@ class SystemPlantedBugsTest {
     assertTrue(hunt.violatesRecordedProperty(), () -> hunt + ": " + found.violation());
     RunReport without = CORRECT_RUNS.computeIfAbsent(found.seed(), scenario::run);
     assertTrue(without.passed(), () -> "seed " + found.seed() + ": " + without.violation());
-  }
-
-  @Test
-  void documentedTableMatchesTheCode() {
-    assertEquals(List.of(), BugTable.differences(PAGE, List.of(SystemBug.values())));
-  }
-
-  @Test
-  void documentedTablesHaveNoOtherBugs() {
-    List<String> names = new ArrayList<>();
-    new RaftScenario().bugs().stream().map(PlantedBug::name).forEach(names::add);
-    scenario.bugs().stream().map(PlantedBug::name).forEach(names::add);
-    names.sort(null);
-    assertEquals(names, BugTable.names(PAGE, "## Planted bugs"));
   }
 }

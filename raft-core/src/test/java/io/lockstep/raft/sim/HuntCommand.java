@@ -7,8 +7,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Searches for planted bugs from seed 1 on, one after the other. Prints a row of the table in
- * {@code docs/internals/simulator.md} for each.
+ * Searches for planted bugs from seed 1 on, one after the other. Prints the seed and the violated
+ * invariant of each.
  */
 final class HuntCommand {
   /** The processor time of each thread after which a bug counts as not found. */
@@ -43,11 +43,18 @@ final class HuntCommand {
       return;
     }
     long seed = Objects.requireNonNull(hunt.found()).seed();
-    out.println(BugTable.row(hunt.bug(), seed, hunt.seconds()));
+    out.printf(
+        Locale.ROOT,
+        "%s: seed %d after %.1f s: %s%n",
+        hunt.bug().name(),
+        seed,
+        hunt.seconds(),
+        hunt.property());
     RunReport without = scenario.run(seed);
     if (!hunt.violatesRecordedProperty() || !without.passed()) {
       missed++;
-      out.println("  violated: " + hunt.property() + "; without the bug: " + without.violation());
+      out.println(
+          "  recorded: " + hunt.bug().breaks() + "; without the bug: " + without.violation());
     } else {
       found++;
     }

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -46,14 +48,14 @@ class RaftBugTest {
   }
 
   @Test
-  void theTableInTheDocsMatchesTheCode() {
-    assertEquals(List.of(), BugTable.differences(PAGE, List.of(RaftBug.values())));
-  }
-
-  @Test
-  void theDocsListEveryClassOfFault() {
-    List<String> names = new ArrayList<>(Arrays.stream(Fault.values()).map(Fault::name).toList());
-    names.sort(null);
-    assertEquals(names, BugTable.names(PAGE, "## Faults"));
+  void theDocsListEveryClassOfFault() throws IOException {
+    List<String> documented =
+        Pattern.compile("(?m)^\\| ([A-Z_]+) \\|")
+            .matcher(Files.readString(PAGE))
+            .results()
+            .map(row -> row.group(1))
+            .sorted()
+            .toList();
+    assertEquals(Arrays.stream(Fault.values()).map(Fault::name).sorted().toList(), documented);
   }
 }
