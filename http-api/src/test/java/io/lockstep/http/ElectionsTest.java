@@ -180,7 +180,7 @@ class ElectionsTest {
     assertEquals(404, call("b", "acquire", "{}").status());
     assertEquals(400, http.delete("/v1/elections/b").status());
     assertEquals(409, call("b", "proclaim", "{\"token\":4,\"value\":\"x\"}").status());
-    assertEquals(400, http.get("/v1/elections/b?history").status());
+    assertEquals(400, http.get("/v1/elections/b?past").status());
     assertEquals(422, call("", "campaign", "{}").status());
     assertEquals(404, http.get("/v1/elections/b").status());
   }

@@ -173,6 +173,49 @@ class ListsTest {
     assertEquals(List.of(), names("/v1/locks?prefix=age/&held_over=1h"));
   }
 
+  @Test
+  void sortedListBeginsWithTheLongestHoldOrWaitOfTheWholePrefix() throws IOException {
+    for (String name : List.of("z", "y", "x")) {
+      post("/v1/locks/sort/" + name + ":acquire", HOUR);
+      awaitAge("/v1/locks?prefix=sort/" + name, "/holders/0/held_ms");
+    }
+    for (String name : List.of("x", "y")) {
+      post("/v1/locks/sort/" + name + ":acquire", QUEUED);
+      awaitAge("/v1/locks?prefix=sort/" + name, "/longest_wait_ms");
+    }
+    acquireMany("sort/many", 40);
+    String[] shown = {"items/0/name", "items/1/name", "items/2/name", "count", "more", "next"};
+    String list = "/v1/locks?prefix=sort/&limit=3&sort=";
+    assertEquals("sort/z sort/y sort/x 1283 true -", fields(page(list + "held"), shown));
+    assertEquals("sort/x sort/y sort/z 1283 true -", fields(page(list + "waited"), shown));
+    assertEquals("sort/y sort/x - 2 false -", fields(page(list + "held&waiting"), shown));
+    for (String bad : List.of("sort=age", "sort=held&after=a", "sort=held&limit=1001")) {
+      assertEquals(4, node.client().get("/v1/locks?" + bad).status() / 100, bad);
+    }
+  }
+
+  @Test
+  void longestWaitOfAnElectionIsThatOfItsOldestCandidate() throws IOException {
+    post("/v1/elections/aged:campaign", HOUR);
+    post("/v1/elections/aged:campaign", QUEUED);
+    awaitAge("/v1/elections?prefix=aged", "/longest_wait_ms");
+    long before = only("/v1/elections?prefix=aged").get("longest_wait_ms").asLong();
+    post("/v1/elections/aged:campaign", QUEUED.replace("}", ",'priority':5}"));
+    assertTrue(only("/v1/elections?prefix=aged").get("longest_wait_ms").asLong() >= before);
+  }
+
+  @Test
+  void electionShowsItsLastLeaders() throws IOException {
+    JsonNode grant = post("/v1/elections/past:campaign", "{'ttl':'1h','owner':'db1'}");
+    post("/v1/elections/past:resign", "{'token':" + grant.get("token") + "}");
+    JsonNode past = page("/v1/elections/past?history");
+    assertEquals("db1 released", fields(past, "history/0/owner", "history/0/end"));
+  }
+
+  private void awaitAge(String list, String field) {
+    Waiting.until("time passes", () -> only(list).at(field).asLong() > 0);
+  }
+
   /** Acquires {@code batches} times 32 locks whose names start with {@code prefix}. */
   private void acquireMany(String prefix, int batches) throws IOException {
     for (int batch = 0; batch < batches; batch++) {

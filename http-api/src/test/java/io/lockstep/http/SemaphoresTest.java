@@ -186,7 +186,7 @@ class SemaphoresTest {
     assertRefused(
         410, "lease-expired", acquire("b", "{\"limit\":5,\"lease\":\"" + endedLease() + "\"}"));
     assertEquals(400, http.delete("/v1/semaphores/b").status());
-    assertEquals(400, http.get("/v1/semaphores/b?history").status());
+    assertEquals(400, http.get("/v1/semaphores/b?past").status());
     assertRefused(404, "unknown-verb", http.post("/v1/semaphores/b:resize", "{}"));
     assertEquals("free", semaphore("b").get("state").asText(), "refused requests have no effect");
   }

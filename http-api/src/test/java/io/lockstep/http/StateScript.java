@@ -80,6 +80,7 @@ final class StateScript {
     request(200, "POST", "/v1/cluster/limits", "{\"idle_lock_age_max\":\"2h\"}");
     request(200, "GET", "/v1/cluster/limits", "");
     request(504, "GET", "/v1/cluster/limits?min_revision=99999", "", SHORT_TIMEOUT);
+    request(504, "GET", "/v1/auth?min_revision=99999", "", SHORT_TIMEOUT);
     request(504, "GET", "/v1/backup?min_revision=99999", "", SHORT_TIMEOUT);
   }
 

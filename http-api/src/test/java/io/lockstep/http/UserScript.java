@@ -58,6 +58,7 @@ final class UserScript {
     request(200, "DELETE", "/v1/roles/app", "");
     request(404, "DELETE", "/v1/roles/app", "");
     request(200, "GET", "/v1/auth", "");
+    request(200, "GET", "/v1/auth?permissions&consistency=stale", "");
     request(200, "POST", "/v1/auth", "{\"mode\":\"observe\"}");
     for (String target : new String[] {"/v1/users", "/v1/users/boss", "/v1/roles", "/v1/roles/a"}) {
       contract.request(

@@ -6,12 +6,14 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.HolderInfo;
 import io.lockstep.kv.command.Label;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.lease.LeaseListing;
 import io.lockstep.kv.lease.LeaseView;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
+import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.primitive.Latch;
@@ -72,6 +74,24 @@ public final class Listings {
   /** The time since a grant was made, up to the last applied entry. */
   public long heldMillis(Grant grant) {
     return state.clusterTimeMillis() - grant.sinceMillis();
+  }
+
+  /** The time since the oldest waiter was queued, up to the last applied entry; -1 without one. */
+  public long longestWaitMillis(Lock lock) {
+    long longest = -1;
+    for (Waiter waiter : lock.queue().first(waitersToScan(lock))) {
+      longest = Math.max(longest, state.clusterTimeMillis() - waiter.sinceMillis());
+    }
+    return longest;
+  }
+
+  /**
+   * The number of waiters that {@link #longestWaitMillis} reads. The oldest waiter is the first
+   * one, except in an election, whose candidates have priorities.
+   */
+  public static int waitersToScan(Lock lock) {
+    int waiters = lock.queue().size();
+    return lock.name().kind() == LockKind.ELECTION ? waiters : Math.min(1, waiters);
   }
 
   /** The remaining time of the lock delay; 0 without a delay. */

@@ -80,7 +80,7 @@ final class ListPage {
       if (name == null || !name.startsWith(range.prefix())) {
         break;
       }
-      boolean full = items == range.limit() || scanned >= SCANNED_MAX || json.size() >= bytesMax;
+      boolean full = items == range.limit() || !hasRoom();
       if (full && last != null) {
         json.endArray().field("next", PageCursor.of(last)).field("more", true);
         return;
@@ -95,6 +95,11 @@ final class ListPage {
       scanned++;
     }
     json.endArray().field("more", false);
+  }
+
+  /** Whether the page is within its bounds on scanned entries and written bytes. */
+  boolean hasRoom() {
+    return scanned < SCANNED_MAX && json.size() < bytesMax;
   }
 
   /** Counts entries that were scanned within an item against the bound of the page. */

@@ -11,6 +11,7 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.Router;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.Need;
@@ -73,8 +74,9 @@ public final class ListResource implements Resource {
     exchange.route(route);
     AllowedMethods.readOnly(exchange);
     Query query = exchange.query();
-    ListPage.Range range = range(query);
     Consumer<ListPage> writer = list.apply(query);
+    LockList sorted = writer instanceof LockList locks && locks.sort() != null ? locks : null;
+    ListPage.Range range = range(query, sorted != null);
     Consistency consistency = Consistency.of(query);
     query.finish();
     Keys.requirePrefix(range.prefix());
@@ -83,19 +85,40 @@ public final class ListResource implements Resource {
         consistency,
         new Need.OnRange(kind, Verb.READ, KeyRange.prefix(range.prefix())),
         (x, view, stale) -> {
-          JsonWriter json = x.json().begin();
-          int bytesMax = x.loop().options().sizes().pageBytesMax();
-          writer.accept(new ListPage(json, view.listings(), stale, range, bytesMax));
-          x.answer(200, view.revision(), json.field("revision", view.revision()).end());
+          if (sorted == null) {
+            answer(x, view, stale, range, writer);
+          } else {
+            new LockRanking(sorted, view.listings(), range)
+                .scan(
+                    x,
+                    (first, count) ->
+                        answer(
+                            x, view, stale, range, page -> sorted.writeSorted(page, first, count)));
+          }
         });
   }
 
-  private static ListPage.Range range(Query query) {
+  private static void answer(
+      Exchange exchange,
+      KvView view,
+      boolean stale,
+      ListPage.Range range,
+      Consumer<ListPage> writer) {
+    JsonWriter json = exchange.json().begin();
+    int bytesMax = exchange.loop().options().sizes().pageBytesMax();
+    writer.accept(new ListPage(json, view.listings(), stale, range, bytesMax));
+    exchange.answer(200, view.revision(), json.field("revision", view.revision()).end());
+  }
+
+  private static ListPage.Range range(Query query, boolean sorted) {
     Bytes prefix = query.bytes("prefix");
     Bytes after = query.bytes("after");
+    if (sorted && after != null) {
+      throw Query.bad("after", "needs the order of the names: omit sort, or raise limit");
+    }
     return new ListPage.Range(
         prefix == null ? Bytes.EMPTY : prefix,
         after == null ? null : PageCursor.keyOf(after),
-        (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT));
+        (int) query.number("limit", 1, sorted ? LockRanking.LIMIT_MAX : LIMIT_MAX, LIMIT_DEFAULT));
   }
 }

@@ -3,20 +3,26 @@ package io.lockstep.http.locks;
 import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Query;
+import io.lockstep.kv.Listings;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the locks, elections or semaphores that have a holder, a waiter or a lock delay.
  *
  * @param heldOverMillis selects those with a holder that has held for at least this long
  * @param waiting selects those with a waiter
+ * @param sort null for the order of the names
  */
-record LockList(LockKind kind, long heldOverMillis, boolean waiting) implements Consumer<ListPage> {
+record LockList(
+    LockKind kind, long heldOverMillis, boolean waiting, LockRanking.@Nullable Sort sort)
+    implements Consumer<ListPage> {
   private static final long NO_FILTER = -1;
 
   /** Of a longer value of an election, the list shows only the length. */
@@ -28,7 +34,8 @@ record LockList(LockKind kind, long heldOverMillis, boolean waiting) implements 
     return new LockList(
         kind,
         heldOver == null ? NO_FILTER : Durations.millis("held_over", heldOver),
-        query.flag("waiting"));
+        query.flag("waiting"),
+        LockRanking.Sort.of(query));
   }
 
   @Override
@@ -36,17 +43,33 @@ record LockList(LockKind kind, long heldOverMillis, boolean waiting) implements 
     page.write(
         page.listings.locks(new LockName(kind, page.from())),
         name -> name.kind() == kind ? name.text() : null,
-        lock -> selects(page, lock),
+        lock -> selects(page.listings, lock),
         lock -> write(page, lock));
   }
 
-  private boolean selects(ListPage page, Lock lock) {
+  /** Writes the result of a {@link LockRanking}, as far as the page has room. */
+  void writeSorted(ListPage page, List<Lock> first, int count) {
+    page.json.name("items").beginArray();
+    int items = 0;
+    while (items < first.size() && (items == 0 || page.hasRoom())) {
+      Lock lock = first.get(items++);
+      page.json.begin().key("name", lock.name().text());
+      write(page, lock);
+      page.json.end();
+    }
+    page.json.endArray().field("count", count).field("more", items < count);
+  }
+
+  boolean selects(Listings listings, Lock lock) {
     if (lock.idle() || waiting && lock.queue().isEmpty()) {
       return false;
     }
-    return heldOverMillis == NO_FILTER
-        || !lock.grants().isEmpty()
-            && page.listings.heldMillis(lock.grants().oldest(1).getFirst()) >= heldOverMillis;
+    return heldOverMillis == NO_FILTER || longestHoldMillis(listings, lock) >= heldOverMillis;
+  }
+
+  /** The time for which the oldest holder has held; -1 without a holder. */
+  static long longestHoldMillis(Listings listings, Lock lock) {
+    return lock.grants().isEmpty() ? -1 : listings.heldMillis(lock.grants().oldest(1).getFirst());
   }
 
   private void write(ListPage page, Lock lock) {
@@ -70,6 +93,10 @@ record LockList(LockKind kind, long heldOverMillis, boolean waiting) implements 
     json.endArray()
         .field("holder_count", lock.grants().size())
         .field("waiters", lock.queue().size());
+    if (!lock.queue().isEmpty()) {
+      json.field("longest_wait_ms", page.listings.longestWaitMillis(lock));
+      page.countScanned(Listings.waitersToScan(lock) - 1);
+    }
   }
 
   private void write(ListPage page, Grant grant) {

@@ -131,7 +131,7 @@ public final class LocksResource implements Resource {
   private void show(Exchange exchange, LockName name) {
     Query query = exchange.query();
     Consistency consistency = Consistency.of(query);
-    boolean history = kind == LockKind.LOCK && query.flag("history");
+    boolean history = query.flag("history");
     query.finish();
     Need need = Need.onLock(Verb.READ, name);
     if (history) {

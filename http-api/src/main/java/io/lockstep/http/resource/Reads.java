@@ -92,11 +92,6 @@ public final class Reads {
     readChecked(exchange, wanted, atRevision, checked(wanted, need, reading));
   }
 
-  /** As {@link #current}, for a response that contains only the client's own data. */
-  public void currentOwn(Exchange exchange, Reading reading) {
-    readOwn(exchange, new Consistency.Linearizable(), reading);
-  }
-
   /** As {@link #read}, for a response that contains only the client's own data. */
   public void readOwn(Exchange exchange, Consistency wanted, Reading reading) {
     readChecked(

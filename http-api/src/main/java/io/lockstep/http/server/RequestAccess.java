@@ -7,6 +7,7 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.AccessTable;
+import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
@@ -212,6 +213,11 @@ public final class RequestAccess {
   /** Whether the client has the permission {@code need}, whether or not it is enforced. */
   public boolean allows(KvView view, Need need) {
     return view.authorization(caller().principal().text()).allows(need);
+  }
+
+  /** All permissions of the client, whether or not they are enforced. */
+  public Rights rights(KvView view) {
+    return view.authorization(caller().principal().text()).rights();
   }
 
   /**

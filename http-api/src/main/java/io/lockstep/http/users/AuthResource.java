@@ -2,6 +2,7 @@ package io.lockstep.http.users;
 
 import io.lockstep.http.auth.RefusedRequests;
 import io.lockstep.http.request.AccessProblems;
+import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.resource.AcceptHeader;
@@ -11,11 +12,14 @@ import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
+import java.util.List;
 
 /**
  * {@code /v1/auth}: shows and sets the enforcement mode, and lists the requests that lacked a
@@ -24,6 +28,9 @@ import io.lockstep.kv.command.Verb;
 public final class AuthResource implements Resource {
   /** The path. */
   public static final String PATH = "/v1/auth";
+
+  /** A response lists at most this many permissions for each kind of object and each verb. */
+  private static final int RANGES_MAX = 100;
 
   private final AccessChanges changes;
   private final Reads reads;
@@ -47,8 +54,10 @@ public final class AuthResource implements Resource {
       case "GET", "HEAD" -> {
         exchange.route("GET /v1/auth");
         exchange.refuseBody();
+        boolean permissions = exchange.query().flag("permissions");
+        Consistency consistency = Consistency.of(exchange.query());
         exchange.query().finish();
-        reads.currentOwn(exchange, this::show);
+        reads.readOwn(exchange, consistency, (x, view) -> show(x, view, permissions));
       }
       case "POST" -> {
         exchange.route("POST /v1/auth");
@@ -63,7 +72,7 @@ public final class AuthResource implements Resource {
    * Responds with the mode and the client's own user. Includes the requests that lacked a
    * permission only if the client may read users.
    */
-  private void show(Exchange exchange, KvView view) {
+  private void show(Exchange exchange, KvView view, boolean permissions) {
     JsonWriter json =
         exchange
             .json()
@@ -71,6 +80,10 @@ public final class AuthResource implements Resource {
             .field("mode", view.access().mode().text())
             .field("user", exchange.access().user())
             .field("credential", exchange.access().credential());
+    if (permissions) {
+      int bytesMax = exchange.loop().options().sizes().pageBytesMax();
+      writePermissions(json, exchange.access().rights(view), bytesMax);
+    }
     if (exchange.access().allows(view, Need.on(ObjectKind.USER, Verb.READ))) {
       json.name("would_refuse").beginArray();
       for (RefusedRequests.Count count : refused.list()) {
@@ -85,6 +98,19 @@ public final class AuthResource implements Resource {
       json.endArray();
     }
     exchange.answer(200, json.end());
+  }
+
+  private static void writePermissions(JsonWriter json, Rights rights, int bytesMax) {
+    json.name("permissions").beginArray();
+    for (Verb verb : Verb.values()) {
+      for (ObjectKind kind : ObjectKind.values()) {
+        List<KeyRange> ranges = rights.allowedRanges(kind, verb);
+        for (int i = 0; i < Math.min(ranges.size(), RANGES_MAX) && json.size() < bytesMax; i++) {
+          AccessProblems.write(json, new Need.OnRange(kind, verb, ranges.get(i)));
+        }
+      }
+    }
+    json.endArray();
   }
 
   private void setMode(Exchange exchange, JsonBody json) {

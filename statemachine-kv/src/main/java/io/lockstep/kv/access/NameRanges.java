@@ -47,6 +47,10 @@ final class NameRanges {
     return one.compareTo(other) < 0 ? other : one;
   }
 
+  List<KeyRange> list() {
+    return ranges;
+  }
+
   boolean isEmpty() {
     return ranges.isEmpty();
   }

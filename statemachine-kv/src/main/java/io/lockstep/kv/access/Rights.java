@@ -95,6 +95,11 @@ public final class Rights {
     return unlimited ? Permission.ALL_NAMES : ranges(on, verb).rangeOf(name);
   }
 
+  /** The ranges in which {@code verb} is allowed, in ascending order. */
+  public List<KeyRange> allowedRanges(ObjectKind on, Verb verb) {
+    return unlimited ? List.of(Permission.ALL_NAMES) : ranges(on, verb).list();
+  }
+
   /** Counts the names in {@code map} for which {@code verb} is allowed. */
   public int countAllowed(ObjectKind on, Verb verb, OrderedMap<Bytes, ?> map) {
     return unlimited ? map.size() : ranges(on, verb).count(map);
