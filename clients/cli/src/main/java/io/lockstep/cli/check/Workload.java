@@ -158,7 +158,9 @@ final class Workload {
     } catch (LockstepException e) {
       if (e.code().equals("lease-expired")) {
         throw CommandException.refused(
-            "the lease of the check has ended and removed its keys: run the check again");
+            endpoint.url
+                + " no longer has the lease of the check, or never had it. Check that all"
+                + " endpoints belong to one cluster, and that nobody has revoked the lease");
       } else if (LASTING.contains(e.status())) {
         throw e;
       }
