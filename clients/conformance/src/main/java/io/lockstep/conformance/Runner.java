@@ -28,7 +28,7 @@ public final class Runner {
       return 2;
     }
     List<String> prefixes = arguments.subList(0, separator);
-    List<Scenario> all = Scenario.readAll(SCENARIOS);
+    List<Scenario> all = Scenario.readAll(SCENARIOS, "");
     for (String prefix : prefixes) {
       if (all.stream().noneMatch(scenario -> scenario.name().startsWith(prefix))) {
         System.err.println("No scenario begins with '" + prefix + "'. See " + SCENARIOS + ".");
@@ -42,7 +42,8 @@ public final class Runner {
     Path folder = Files.createTempDirectory("lockstep-conformance");
     List<String> driver = arguments.subList(separator + 1, arguments.size());
     try {
-      return report(new Suite(Path.of("bin/lockstep"), folder, driver).run(chosen));
+      Suite suite = new Suite(Path.of("bin/lockstep"), folder);
+      return report(suite.run(List.of(new Suite.Client(driver, chosen))));
     } catch (IOException e) {
       System.err.println(e.getMessage());
       return 1;

@@ -39,12 +39,16 @@ record Scenario(String name, Content content) {
     @JsonProperty List<ObjectNode> steps = List.of();
   }
 
-  /** Reads all files of a folder. A file with {@code kinds} gives one scenario for each. */
-  static List<Scenario> readAll(Path folder) throws IOException {
+  /**
+   * Reads all files of a folder. A file with {@code kinds} gives one scenario for each.
+   *
+   * @param prefix begins each name, so that several clients can share a cluster
+   */
+  static List<Scenario> readAll(Path folder, String prefix) throws IOException {
     List<Scenario> scenarios = new ArrayList<>();
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.filter(f -> f.toString().endsWith(".json")).sorted().toList()) {
-        String name = file.getFileName().toString().replace(".json", "");
+        String name = prefix + file.getFileName().toString().replace(".json", "");
         Scenario plain = read(file, name, "lock");
         if (plain.content.kinds.isEmpty()) {
           scenarios.add(plain);

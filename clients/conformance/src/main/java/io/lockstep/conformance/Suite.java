@@ -15,17 +15,22 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Runs scenarios against a driver, concurrently. The timed ones run last, because the others and
- * the starts of nodes would take the processors from their short leases.
+ * Runs scenarios against drivers, concurrently. The timed ones run last, because the others and the
+ * starts of nodes would take the processors from their short leases.
  */
 final class Suite {
+  /** The command of a client's driver, and at least one scenario. No two have the same name. */
+  record Client(List<String> driver, List<Scenario> scenarios) {}
+
+  private record Driver(List<String> command, DriverProcess process) {}
+
   private interface Task {
     void run(Scenario scenario) throws IOException, InterruptedException;
   }
 
   private final Path launcher;
   private final Path folder;
-  private final List<String> driverCommand;
+  private final Map<String, Driver> drivers = new ConcurrentHashMap<>();
   private final Map<String, Cluster> clusters = new ConcurrentHashMap<>();
   private final Map<String, Optional<String>> failures = new ConcurrentHashMap<>();
 
@@ -35,30 +40,38 @@ final class Suite {
    * @param launcher the path of {@code bin/lockstep}
    * @param folder an empty folder for the data and logs of nodes
    */
-  Suite(Path launcher, Path folder, List<String> driverCommand) {
+  Suite(Path launcher, Path folder) {
     this.launcher = launcher;
     this.folder = folder;
-    this.driverCommand = driverCommand;
   }
 
   /** Returns the name of each scenario with its failure, if it has one. */
-  Map<String, Optional<String>> run(List<Scenario> scenarios)
-      throws IOException, InterruptedException {
-    try (DriverProcess driver = DriverProcess.start(driverCommand)) {
+  Map<String, Optional<String>> run(List<Client> clients) throws IOException, InterruptedException {
+    List<Scenario> all = clients.stream().flatMap(client -> client.scenarios.stream()).toList();
+    try {
+      for (Client client : clients) {
+        Driver driver = new Driver(client.driver, DriverProcess.start(client.driver));
+        client.scenarios.forEach(scenario -> drivers.put(scenario.name(), driver));
+      }
       Map<String, Scenario> firstUsers = new TreeMap<>();
-      scenarios.forEach(scenario -> firstUsers.putIfAbsent(clusterName(scenario), scenario));
+      all.forEach(scenario -> firstUsers.putIfAbsent(clusterName(scenario), scenario));
       atOnce(List.copyOf(firstUsers.values()), s -> clusters.put(clusterName(s), startCluster(s)));
-      atOnce(scenarios.stream().filter(s -> !s.content().timed).toList(), s -> run(s, driver));
-      atOnce(scenarios.stream().filter(s -> s.content().timed).toList(), s -> run(s, driver));
+      // These scenarios have a few fixed keys, so the clients take turns.
+      for (Client client : clients) {
+        atOnce(client.scenarios.stream().filter(s -> !s.content().timed).toList(), this::perform);
+      }
+      atOnce(all.stream().filter(s -> s.content().timed).toList(), this::perform);
     } finally {
+      drivers.values().forEach(driver -> driver.process.close());
       clusters.values().forEach(Cluster::close);
     }
     return new TreeMap<>(failures);
   }
 
-  private void run(Scenario scenario, DriverProcess driver) throws InterruptedException {
+  private void perform(Scenario scenario) throws InterruptedException {
+    Driver driver = Objects.requireNonNull(drivers.get(scenario.name()));
     Cluster cluster = Objects.requireNonNull(clusters.get(clusterName(scenario)));
-    try (ScenarioRun run = new ScenarioRun(scenario, cluster, driver, driverCommand)) {
+    try (ScenarioRun run = new ScenarioRun(scenario, cluster, driver.process, driver.command)) {
       failures.put(scenario.name(), run.run());
     }
     if (scenario.content().cluster != ClusterType.SHARED) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.conformance.Certificates;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.conformance.Program;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.conformance.Program;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.conformance.Program;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;

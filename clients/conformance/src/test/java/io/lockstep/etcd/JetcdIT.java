@@ -26,6 +26,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.support.Observers;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.conformance.Program;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;

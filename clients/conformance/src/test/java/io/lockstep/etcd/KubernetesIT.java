@@ -13,6 +13,7 @@ import io.lockstep.client.internal.Request;
 import io.lockstep.client.internal.Settings;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.conformance.LongRun;
+import io.lockstep.conformance.Program;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;

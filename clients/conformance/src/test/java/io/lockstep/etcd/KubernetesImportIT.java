@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.conformance.LongRun;
+import io.lockstep.conformance.Program;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.lockstep.etcd;
+package io.lockstep.conformance;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -15,11 +15,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 /** A child process whose standard output and standard error go to files. */
-final class Program implements AutoCloseable {
-  static final Path LOCKSTEP = Path.of(System.getProperty("lockstep.home"), "bin/lockstep");
-  static final Path ETCD = Path.of("/opt/lockstep-tests/etcd-3.5/bin");
-  static final Path KUBERNETES = Path.of("/opt/lockstep-tests/kubernetes-1.34/bin");
-  static final Duration BOUND = Duration.ofMinutes(3);
+public final class Program implements AutoCloseable {
+  public static final Path LOCKSTEP = Path.of(System.getProperty("lockstep.home"), "bin/lockstep");
+  public static final Path ETCD = Path.of("/opt/lockstep-tests/etcd-3.5/bin");
+  public static final Path KUBERNETES = Path.of("/opt/lockstep-tests/kubernetes-1.34/bin");
+  public static final Duration BOUND = Duration.ofMinutes(3);
   private static final int LOG_CHARACTERS = 4_000;
 
   private final String name;
@@ -27,7 +27,8 @@ final class Program implements AutoCloseable {
   private final Process process;
 
   /** Starts a program in {@code folder}, with {@code input} as its standard input. */
-  Program(Path folder, Path program, List<String> arguments, String input) throws IOException {
+  public Program(Path folder, Path program, List<String> arguments, String input)
+      throws IOException {
     name = program.getFileName().toString();
     files = Files.createTempDirectory(folder, name);
     ProcessBuilder builder = new ProcessBuilder(program.toString()).directory(folder.toFile());
@@ -39,12 +40,12 @@ final class Program implements AutoCloseable {
     process = builder.redirectError(files.resolve("err").toFile()).start();
   }
 
-  Program(Path folder, Path program, List<String> arguments) throws IOException {
+  public Program(Path folder, Path program, List<String> arguments) throws IOException {
     this(folder, program, arguments, "");
   }
 
   /** Skips the test if the program is missing. */
-  static void assumeInstalled(Path program) {
+  public static void assumeInstalled(Path program) {
     if (!Files.isExecutable(program)) {
       String reason = program + " is missing; .ci/run installs it";
       // Maven reports nothing if an assumption fails before the first test of a class.
@@ -53,26 +54,26 @@ final class Program implements AutoCloseable {
     }
   }
 
-  static void until(String expectation, Callable<Boolean> condition) {
+  public static void until(String expectation, Callable<Boolean> condition) {
     await(expectation).pollInterval(Duration.ofMillis(100)).atMost(BOUND).until(condition);
   }
 
-  boolean isAlive() {
+  public boolean isAlive() {
     return process.isAlive();
   }
 
-  String output() throws IOException {
+  public String output() throws IOException {
     return Files.readString(files.resolve("out"));
   }
 
   /** The end of the standard error. */
-  String log() throws IOException {
+  public String log() throws IOException {
     String log = Files.readString(files.resolve("err"));
     return name + ": " + log.substring(Math.max(0, log.length() - LOG_CHARACTERS));
   }
 
   /** Waits for a condition. Fails at once if the program ends before the condition holds. */
-  void awaitWhileAlive(String expectation, Callable<Boolean> condition) {
+  public void awaitWhileAlive(String expectation, Callable<Boolean> condition) {
     until(
         expectation,
         () -> {
@@ -83,29 +84,33 @@ final class Program implements AutoCloseable {
         });
   }
 
-  void awaitOutput(String text) {
+  public void awaitOutput(String text) {
     awaitWhileAlive(text, () -> output().contains(text));
   }
 
-  int awaitStatus() throws IOException, InterruptedException {
+  public int awaitStatus() throws IOException, InterruptedException {
     assertTrue(process.waitFor(BOUND.toSeconds(), TimeUnit.SECONDS), log());
     return process.exitValue();
   }
 
   /** Waits until the program succeeds, and returns its output. */
-  String ok() throws IOException, InterruptedException {
+  public String ok() throws IOException, InterruptedException {
     assertEquals(0, awaitStatus(), output() + log());
     return output();
   }
 
   /** Waits until the program fails with this text in its standard error. */
-  void failsWith(String text) throws IOException, InterruptedException {
+  public void failsWith(String text) throws IOException, InterruptedException {
     assertNotEquals(0, awaitStatus(), output());
     assertTrue(log().contains(text), log());
   }
 
+  public long pid() {
+    return process.pid();
+  }
+
   /** Sends SIGTERM. */
-  Program stop() {
+  public Program stop() {
     process.destroy();
     return this;
   }

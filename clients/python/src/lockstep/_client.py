@@ -1,0 +1,168 @@
+"""The entry point of the library."""
+
+import os
+import threading
+import time
+from collections.abc import Iterable, Mapping
+
+from ._acquire import Acquisition
+from ._api import Api
+from ._election import Election
+from ._encoding import Data, Duration, Json, ttl_text
+from ._grant import Grant, Target
+from ._ids import Ids
+from ._keys import Keys
+from ._lease import Lease, Leases
+from ._once import Claim, period_at
+from ._request import Request
+from ._settings import Settings, read_settings
+from ._watch import Watch
+
+
+def connect(
+    endpoints: str | Iterable[str] | None = None,
+    *,
+    certificates: str | os.PathLike[str] | None = None,
+    token: str | None = None,
+    timeout: Duration = 10,
+    owner: str | None = None,
+) -> "Client":
+    """Creates a client, which connects at its first call. A wrong setting raises ValueError.
+
+    Args:
+        endpoints: the URLs of the nodes, as a list or separated by commas. The default is
+            LOCKSTEP_ENDPOINTS, else the three nodes of `lockstep up`.
+        certificates: the folder of `lockstep certs user`. The default is LOCKSTEP_CERTS.
+        token: a bearer token. The default is LOCKSTEP_AUTH_TOKEN.
+        timeout: the time for one call with its retries. A wait is added to it.
+        owner: the name that others see as the holder of a grant. The default is PID@HOST.
+    """
+    return Client(read_settings(os.environ, endpoints, certificates, token, timeout, owner))
+
+
+class Client:
+    """A thread-safe client; `connect` creates it. Durations are seconds or timedeltas."""
+
+    def __init__(self, settings: Settings) -> None:
+        self._api = Api(settings)
+        self._leases = Leases(self._api)
+        self.kv = Keys(self._api)
+        self.ids = Ids(self._leases)
+
+    def lock(
+        self,
+        name: str,
+        *more_names: str,
+        wait: Duration = 0,
+        ttl: Duration = 15,
+        shared: bool = False,
+        cancel: threading.Event | None = None,
+    ) -> Grant:
+        """Acquires a lock, or several together. Raises BusyError when the wait is over.
+
+        Args:
+            wait: the longest time in the queue; math.inf waits without end.
+            ttl: the time after which the cluster frees the lock of a failed client.
+            shared: other shared holders may have the lock at the same time.
+            cancel: ends the wait with CancelledError, and later sets `stop` of the grant.
+        """
+        names = tuple(dict.fromkeys((name, *more_names)))
+        if shared and len(names) > 1:
+            raise ValueError("Several locks cannot be shared. Acquire each one alone.")
+        fields = {"mode": "shared" if shared else None}
+        return self._acquire(Target("lock", names), fields, wait, ttl, cancel)
+
+    def semaphore(
+        self,
+        name: str,
+        *,
+        limit: int,
+        permits: int = 1,
+        wait: Duration = 0,
+        ttl: Duration = 15,
+        cancel: threading.Event | None = None,
+    ) -> Grant:
+        """Acquires `permits` of the `limit` that all clients share. The rest is as for a lock."""
+        fields = {"limit": limit, "permits": permits}
+        return self._acquire(Target("semaphore", (name,)), fields, wait, ttl, cancel)
+
+    def election(
+        self,
+        name: str,
+        *,
+        ttl: Duration = 15,
+        value: str | None = None,
+        priority: int | None = None,
+    ) -> Election:
+        """Returns an election, in which this client publishes `value` when it leads."""
+        return Election(self._leases, name, ttl, value, priority)
+
+    def once(
+        self,
+        name: str,
+        *,
+        every: Duration | None = None,
+        period: str | None = None,
+        ttl: Duration = 15,
+    ) -> Claim:
+        """Claims the work of a period. Raises BusyError if that work runs or is done.
+
+        Args:
+            every: the length of the periods, of which the first began on 1970-01-01 at 00:00 UTC.
+            period: your own name for the period, in place of `every`.
+        """
+        if every is not None and period is None:
+            period = period_at(time.time(), every)
+        elif every is not None or period is None:
+            raise ValueError("Give either every or period.")
+        acquisition = Acquisition(self._leases, Target("once", (name,)), {"period": period}, ttl)
+        return Claim(self._leases, acquisition.acquire(), period)
+
+    def lease(self, ttl: Duration = 15, *, labels: Mapping[str, str] | None = None) -> Lease:
+        """Grants a lease, which the client renews."""
+        body = {"ttl": ttl_text(ttl), "labels": dict(labels) if labels else None}
+        granted = self._api.call(Request("POST", "/v1/leases", body=body))
+        return Lease(self._leases, granted.body["id"], granted)
+
+    def watch(
+        self,
+        key: Data,
+        *,
+        prefix: bool = False,
+        initial: bool = False,
+        from_revision: int | None = None,
+    ) -> Watch:
+        """Watches a key, or all keys with a prefix, from now on.
+
+        Args:
+            initial: the first event is the present State.
+            from_revision: the watch begins with the changes of this revision.
+        """
+        return Watch(self._api, key, prefix, initial, from_revision)
+
+    def close(self) -> None:
+        """Ends calls, watches and renewals.
+
+        Open grants become lost and expire after their TTL. The client does not release them,
+        because their work may still run.
+        """
+        self._api.close()
+        self._leases.close()
+
+    def __enter__(self) -> "Client":
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
+
+    def _acquire(
+        self,
+        target: Target,
+        fields: Json,
+        wait: Duration,
+        ttl: Duration,
+        cancel: threading.Event | None,
+    ) -> Grant:
+        fields = {**fields, "owner": self._api.settings.owner_name()}
+        acquisition = Acquisition(self._leases, target, fields, ttl, cancel)
+        return Grant(self._leases, acquisition.acquire(wait))

@@ -1,0 +1,109 @@
+"""Elections."""
+
+import contextlib
+import math
+import threading
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from ._acquire import Acquisition
+from ._encoding import Duration, read_value
+from ._errors import CancelledError, GrantLostError, LockstepError, UnavailableError
+from ._grant import Grant, Target
+from ._lease import Leases
+from ._request import Request
+from ._timer import GrantState
+
+_RETRY_PAUSE = 0.5
+
+
+@dataclass(frozen=True)
+class Leader:
+    """The present leader of an election, with the value that it has published."""
+
+    owner: str
+    value: str
+    token: int
+
+
+class Leadership(Grant):
+    """The grant of an election."""
+
+    def proclaim(self, value: str) -> None:
+        """Replaces the value that others see, such as the address of the leader."""
+        if self.state is GrantState.LOST:
+            raise self._timer.lost_error()
+        path = f"{self._acquired.target.path()}:proclaim"
+        body = {"lease": self.lease_id, "value": value}
+        try:
+            self._leases.api.call(Request("POST", path, body=body))
+        except GrantLostError as error:
+            self._timer.lose(error.message)
+            raise
+
+
+class Election:
+    """An election, with the settings of this client's candidate."""
+
+    def __init__(
+        self, leases: Leases, name: str, ttl: Duration, value: str | None, priority: int | None
+    ) -> None:
+        self._leases = leases
+        self._target = Target("election", (name,))
+        self._ttl = ttl
+        self._fields = {"value": value, "priority": priority}
+
+    def leader(self) -> Leader | None:
+        """Returns the present leader, if there is one."""
+        try:
+            body = self._leases.api.call(Request("GET", self._target.path())).body
+        except LockstepError as error:
+            if error.code == "election-vacant":
+                return None
+            raise
+        value = read_value(body) if "value" in body or "value_base64" in body else b""
+        return Leader(body.get("owner", ""), value.decode(errors="replace"), body["token"])
+
+    def campaign(self, *, wait: Duration = 0, cancel: threading.Event | None = None) -> Leadership:
+        """Becomes the leader, or raises BusyError after `wait`. The rest is as for a lock."""
+        fields = {**self._fields, "owner": self._leases.api.settings.owner_name()}
+        acquisition = Acquisition(self._leases, self._target, fields, self._ttl, cancel)
+        return Leadership(self._leases, acquisition.acquire(wait))
+
+    def run(
+        self, work: Callable[[Leadership], object], *, cancel: threading.Event | None = None
+    ) -> None:
+        """Calls `work` on this thread as the leader, and resigns when it has returned.
+
+        The work must return when `leadership.stop` is set. If doubt was the cause, the client
+        campaigns again, also during an outage. `run` returns when `cancel` is set, or when the
+        work returns without doubt.
+        """
+        while True:
+            try:
+                leadership = self.campaign(wait=math.inf, cancel=cancel)
+            except CancelledError:
+                return
+            except UnavailableError:
+                time.sleep(_RETRY_PAUSE)
+                continue
+            if _lead(work, leadership):
+                return
+
+
+def _lead(work: Callable[[Leadership], object], leadership: Leadership) -> bool:
+    """Runs the work to its end and resigns. Returns False if the leadership failed first."""
+    timer = leadership._timer
+    try:
+        try:
+            work(leadership)
+            return timer.is_live() and not timer.was_doubted
+        finally:
+            with contextlib.suppress(LockstepError):
+                leadership.release()
+    except LockstepError:
+        # A guarded write can fail before a renewal shows the loss. The resignation then shows it.
+        if timer.was_doubted:
+            return False
+        raise

@@ -1,0 +1,74 @@
+"""The exceptions of the client."""
+
+from collections.abc import Mapping
+from typing import Any, Literal
+
+Outcome = Literal["applied", "not_applied", "unknown"]
+
+
+class LockstepError(Exception):
+    """A call failed, after all retries that were safe and that its timeout allowed.
+
+    Attributes:
+        code: an error code of the HTTP API or of the client. It never changes its meaning.
+        outcome: whether any attempt changed the cluster. After "unknown", read the state
+            before you repeat a write.
+        status: the HTTP status, or 0 if no response caused the error.
+        problem: the body of the response, with fields such as "holder" or "needs".
+    """
+
+    def __init__(
+        self,
+        code: str,
+        message: str,
+        outcome: Outcome = "not_applied",
+        status: int = 0,
+        problem: Mapping[str, Any] | None = None,
+    ) -> None:
+        super().__init__(code, message)
+        self.code = code
+        self.message = message
+        self.outcome = outcome
+        self.status = status
+        self.problem = dict(problem or {})
+
+    def __str__(self) -> str:
+        return f"{self.code}: {self.message}"
+
+
+class BusyError(LockstepError):
+    """Another client has the grant, or the work of the period is done."""
+
+
+class CancelledError(LockstepError):
+    """The event that the caller passed as `cancel` has ended the wait."""
+
+
+class ConditionError(LockstepError):
+    """The key does not have the revision that the write demands."""
+
+
+class GrantLostError(LockstepError):
+    """A grant or lease is in doubt or has ended, or the cluster has refused its token."""
+
+
+class UnavailableError(LockstepError):
+    """No node could serve the call in time. The message names the endpoints tried."""
+
+
+def error_type(code: str) -> type[LockstepError]:
+    """Returns the exception for an error code of the HTTP API."""
+    if code in ("lock-held", "period-running", "period-done"):
+        return BusyError
+    if code in ("revision-mismatch", "key-exists", "key-missing"):
+        return ConditionError
+    if code in ("grant-lost", "grant-forgotten", "not-holder", "stale-token"):
+        return GrantLostError
+    if code in ("lease-expired", "lease-not-found", "ticket-ended", "ticket-not-found"):
+        return GrantLostError
+    return LockstepError
+
+
+def bad_response(fault: str) -> LockstepError:
+    message = f"{fault}. Check that each endpoint is a Lockstep node."
+    return LockstepError("bad-response", message, "unknown")

@@ -1,0 +1,43 @@
+"""Sequences and pools of worker ids."""
+
+from ._encoding import Duration, escape, ttl_text
+from ._lease import Lease, Leases
+from ._request import Request, Response
+
+
+class WorkerId(Lease):
+    """A number that no other client has while this lease is held. Call `check` before each use.
+
+    Attributes:
+        min_timestamp_ms: earlier holders may have used times up to this one, in milliseconds
+            since 1970. Use only later times, and wait if your clock is behind.
+    """
+
+    def __init__(self, leases: Leases, granted: Response) -> None:
+        self.number: int = granted.body["id"]
+        self.min_timestamp_ms: int = granted.body["min_timestamp_ms"]
+        super().__init__(leases, granted.body["lease"], granted)
+
+
+class Ids:
+    """Unique numbers. Those of a sequence increase, and can have gaps."""
+
+    def __init__(self, leases: Leases) -> None:
+        self._leases = leases
+
+    def next(self, sequence: str) -> int:
+        """Returns the next number of a sequence."""
+        return self.reserve(sequence, 1).start
+
+    def reserve(self, sequence: str, count: int) -> range:
+        """Returns `count` consecutive numbers of a sequence."""
+        # A retry without a key only leaves a gap, whereas a key costs a log entry for each call.
+        path = f"/v1/ids/{escape(sequence)}:next"
+        body = self._leases.api.call(Request("POST", path, {"count": count}, repeatable=True)).body
+        return range(int(body["first"]), int(body["last"]) + 1)
+
+    def worker_id(self, pool: str, *, bits: int, ttl: Duration = 15) -> WorkerId:
+        """Leases the smallest free number below 2**bits."""
+        body = {"bits": bits, "ttl": ttl_text(ttl)}
+        request = Request("POST", f"/v1/worker-ids/{escape(pool)}:lease", body=body)
+        return WorkerId(self._leases, self._leases.api.call(request))

@@ -1,0 +1,53 @@
+"""Work that one client does once in each period."""
+
+from datetime import datetime, timedelta
+
+from ._encoding import Duration, millis
+from ._errors import GrantLostError
+from ._grant import Acquired, Grant
+from ._lease import Leases
+from ._timer import GrantState
+
+
+def period_at(unix_time: float, every: Duration) -> str:
+    """Names a period after its start in UTC, as the Java client and the command line do."""
+    length = millis("every", every)
+    if length < 1000:
+        raise ValueError("every is too short. Give at least 1 s.")
+    now = int(unix_time * 1000)
+    start = datetime(1970, 1, 1) + timedelta(milliseconds=now - now % length)
+    return start.isoformat(timespec="milliseconds" if start.microsecond else "seconds") + "Z"
+
+
+class Claim(Grant):
+    """The grant for the work of one period.
+
+    A `with` block completes the claim. If the block raises an exception, it only releases the
+    claim, and a client can claim the period again.
+    """
+
+    def __init__(self, leases: Leases, acquired: Acquired, period: str) -> None:
+        super().__init__(leases, acquired)
+        self.period = period
+
+    def complete(self) -> None:
+        """Marks the period as done and ends the claim. Raises GrantLostError if it was lost.
+
+        After UnavailableError you can call it again.
+        """
+        if self._timer.is_inherited():
+            raise self._timer.lost_error()
+        # The request ends the lease, so a concurrent renewal would report a loss.
+        if self._timer.release() is GrantState.LOST:
+            self.release()
+            raise self._timer.lost_error()
+        self._first_end.acquire(blocking=False)
+        try:
+            self._leases.api.call(self._acquired.target.repeatable("done", {"token": self.token}))
+        except GrantLostError as error:
+            self._timer.lost_before_release(error.message)
+            raise
+
+    def _finish(self) -> None:
+        if not self._first_end.locked():
+            self.complete()

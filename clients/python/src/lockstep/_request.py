@@ -1,0 +1,69 @@
+"""The requests and responses of the HTTP API."""
+
+import json
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from http.client import HTTPResponse
+from urllib.parse import quote, urlencode
+
+from ._connection import Connection
+from ._encoding import Json, without_none
+
+
+@dataclass(frozen=True)
+class Request:
+    """A request, and the rules for its attempts. Parameters and fields with None are left out.
+
+    Attributes:
+        repeatable: a second application does no harm, so the write needs no Idempotency-Key.
+        wait: the wait in the query, which the timeouts allow for.
+        timeout: the time for all attempts, in place of the client's.
+        attempt_timeout: the time for one attempt, in place of a third of the timeout.
+        cancelled: ends the call when it returns True.
+        after_close: the call also runs on a closed client.
+    """
+
+    method: str
+    path: str
+    query: Json = field(default_factory=dict)
+    body: Json | bytes | None = None
+    headers: dict[str, str] = field(default_factory=dict)
+    repeatable: bool = False
+    wait: float = 0
+    timeout: float | None = None
+    attempt_timeout: float | None = None
+    cancelled: Callable[[], bool] | None = None
+    after_close: bool = False
+
+    @property
+    def needs_key(self) -> bool:
+        return self.method != "GET" and not self.repeatable
+
+    def target(self) -> str:
+        query = {
+            name: str(value).lower() if isinstance(value, bool) else value
+            for name, value in without_none(self.query).items()
+        }
+        return f"{self.path}?{urlencode(query, quote_via=quote)}" if query else self.path
+
+    def content(self) -> bytes | None:
+        if isinstance(self.body, dict):
+            return json.dumps(without_none(self.body), ensure_ascii=False).encode()
+        return self.body
+
+
+@dataclass(frozen=True)
+class Response:
+    """A successful response. `sent_at` is the time on the client's clock before its attempt."""
+
+    status: int
+    body: Json
+    sent_at: float
+
+
+@dataclass(frozen=True)
+class Stream:
+    """A successful response whose body is still to be read."""
+
+    connection: Connection
+    response: HTTPResponse

@@ -1,0 +1,188 @@
+"""Derives the state of a lease from its deadline and the clock."""
+
+import enum
+import os
+import threading
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from ._clock import Clock
+from ._errors import GrantLostError
+from ._process import start_thread
+from ._request import Response
+
+Callback = Callable[[], object]
+
+
+class GrantState(enum.Enum):
+    """The state of a grant or lease."""
+
+    HELD = "held"
+    """More than a quarter of the TTL is left."""
+    IN_DOUBT = "in_doubt"
+    """Renewals have failed: stop the work. A successful renewal ends the doubt."""
+    LOST = "lost"
+    """Another client may be the holder now. This state is final."""
+    RELEASED = "released"
+    """The program has released it."""
+
+
+@dataclass(frozen=True)
+class Expiry:
+    """The times of a lease, in seconds on the client's clock."""
+
+    ttl: float
+    renew_at: float
+    deadline: float
+
+    @staticmethod
+    def of(response: Response) -> "Expiry":
+        """Counts from the moment of sending, because the response may have been slow."""
+        body = response.body
+        start = response.sent_at + body.get("waited_ms", 0) / 1000
+        return Expiry(
+            body["ttl_ms"] / 1000,
+            start + body["renew_after_ms"] / 1000,
+            start + body["expires_in_ms"] / 1000,
+        )
+
+    def is_in_doubt(self, now: float) -> bool:
+        return self.deadline - now <= self.ttl / 4
+
+
+class LeaseTimer:
+    """Each method reads the clock itself. Each callback runs on a new thread, so it may block."""
+
+    def __init__(
+        self, subject: str, clock: Clock, expiry: Expiry, cancel: threading.Event | None = None
+    ) -> None:
+        """The subject begins messages, such as "The lock 'backup'"."""
+        self.subject = subject
+        self.expiry = expiry
+        self.stop = threading.Event()
+        self.was_doubted = False
+        self._clock = clock
+        self._cancel = cancel
+        self._pid = os.getpid()
+        # A signal handler may check a grant while its thread is inside this class.
+        self._lock = threading.RLock()
+        self._state = GrantState.HELD
+        self._renew_at: float | None = expiry.renew_at
+        self._renewal_failure = ""
+        self._loss_reason = ""
+        self._on_doubt: list[Callback] = []
+        self._on_lost: list[Callback] = []
+        self._on_renewed: list[Callback] = []
+
+    def is_inherited(self) -> bool:
+        """Returns whether this process is a fork of the holder."""
+        return os.getpid() != self._pid
+
+    def state(self) -> GrantState:
+        if self.is_inherited():
+            return GrantState.LOST
+        with self._lock:
+            now = self._clock()
+            if now >= self.expiry.deadline:
+                self.lose("no renewal succeeded in time." + self._renewal_failure)
+            elif self.expiry.is_in_doubt(now):
+                self._doubt()
+            if self._cancel and self._cancel.is_set():
+                self.stop.set()
+            return self._state
+
+    def is_live(self) -> bool:
+        return self.state() in (GrantState.HELD, GrantState.IN_DOUBT)
+
+    def remaining(self) -> float:
+        return max(0.0, self.expiry.deadline - self._clock()) if self.is_live() else 0.0
+
+    def check(self) -> None:
+        state = self.state()
+        if state is GrantState.IN_DOUBT:
+            message = f"{self.subject} is in doubt, because its renewals fail. Stop the work."
+            raise GrantLostError("grant-in-doubt", message)
+        if state is GrantState.LOST:
+            raise self.lost_error()
+        if state is GrantState.RELEASED:
+            raise GrantLostError("grant-lost", f"{self.subject} was released.")
+
+    def lost_error(self) -> GrantLostError:
+        reason = "it belongs to the parent process." if self.is_inherited() else self._loss_reason
+        return GrantLostError("grant-lost", f"{self.subject} was lost: {reason}")
+
+    def on_doubt(self, callback: Callback) -> None:
+        self._subscribe(self._on_doubt, callback, GrantState.IN_DOUBT, GrantState.LOST)
+
+    def on_lost(self, callback: Callback) -> None:
+        self._subscribe(self._on_lost, callback, GrantState.LOST)
+
+    def on_renewed(self, callback: Callback) -> None:
+        self._subscribe(self._on_renewed, callback)
+
+    def begin_renewal(self) -> bool:
+        """Returns whether the caller must now renew the lease and report the result."""
+        with self._lock:
+            if self._renew_at is None or self._clock() < self._renew_at:
+                return False
+            self._renew_at = None
+            return True
+
+    def renewed(self, expiry: Expiry) -> None:
+        with self._lock:
+            if not self.is_live():
+                return
+            self.expiry = expiry
+            self._renew_at = expiry.renew_at
+            self._renewal_failure = ""
+            if not expiry.is_in_doubt(self._clock()):
+                self._state = GrantState.HELD
+            _notify(self._on_renewed)
+
+    def renewal_failed(self, error: Exception) -> None:
+        with self._lock:
+            self._renewal_failure = f" The last one failed: {error}"
+            self._renew_at = self._clock() + min(1.0, self.remaining() / 50)
+
+    def lose(self, reason: str) -> None:
+        with self._lock:
+            self._doubt()
+            if self._state is GrantState.IN_DOUBT:
+                self._state = GrantState.LOST
+                self._loss_reason = reason
+                _notify(self._on_lost)
+
+    def release(self) -> GrantState:
+        """Ends the renewals, and returns the state before that."""
+        with self._lock:
+            before = self.state()
+            if before is not GrantState.LOST:
+                self._state = GrantState.RELEASED
+                self.stop.set()
+            return before
+
+    def lost_before_release(self, reason: str) -> None:
+        """Records that the release came too late. The work has stopped, so no callback runs."""
+        with self._lock:
+            self._state = GrantState.LOST
+            self.was_doubted = True
+            self._loss_reason = reason
+
+    def _subscribe(self, callbacks: list[Callback], callback: Callback, *due: GrantState) -> None:
+        with self._lock:
+            is_due = self.state() in due
+            callbacks.append(callback)
+            if is_due:
+                _notify([callback])
+
+    def _doubt(self) -> None:
+        if self._state is GrantState.HELD:
+            self._state = GrantState.IN_DOUBT
+            self.was_doubted = True
+            self.stop.set()
+            _notify(self._on_doubt)
+
+
+def _notify(callbacks: list[Callback]) -> None:
+    for callback in callbacks:
+        start_thread("callback", callback)

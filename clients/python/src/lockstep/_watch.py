@@ -1,0 +1,225 @@
+"""Watches, which resume across connections and nodes."""
+
+import random
+import threading
+import time
+from dataclasses import dataclass
+from typing import Literal
+
+from ._api import Api
+from ._connection import NETWORK_ERRORS
+from ._encoding import Data, Json, key_target, parse_json, read_key
+from ._errors import LockstepError, UnavailableError, bad_response
+from ._key_value import KeyValue, read_key_value
+from ._request import Request, Stream
+
+# A node that is in contact with the majority sends a frame at least every 5 s.
+_SILENCE_MAX = 7.0
+
+
+@dataclass(frozen=True)
+class Change:
+    """A change of one key. `current` is the key after a put, and None after the other types."""
+
+    type: Literal["put", "delete", "expire"]
+    key: str
+    current: KeyValue | None
+
+
+@dataclass(frozen=True)
+class Changes:
+    """All changes that one revision made to the watched keys."""
+
+    revision: int
+    changes: tuple[Change, ...]
+
+
+@dataclass(frozen=True)
+class State:
+    """All watched keys at one revision. The changes after this revision follow."""
+
+    revision: int
+    items: tuple[KeyValue, ...]
+
+
+@dataclass(frozen=True)
+class Reset:
+    """The watch cannot continue where it was. Discard your copy: a State follows.
+
+    The reason is "compacted", "cluster-mismatch" (restored or recreated) or "diverged".
+    """
+
+    reason: str
+
+
+class Watch:
+    """An iterator of every change, once and in order. One thread iterates; any may close it.
+
+    The iteration waits during an outage, and ends when the watch or its client is closed.
+    """
+
+    def __init__(
+        self, api: Api, key: Data, prefix: bool, initial: bool, from_revision: int | None
+    ) -> None:
+        if from_revision is not None and (initial or from_revision < 1):
+            raise ValueError("Give a from_revision of at least 1, or initial=True, but not both.")
+        self._api = api
+        self._path, self._query = key_target("/v1/watch/", key)
+        self._query["prefix"] = prefix
+        self._needs_state = initial
+        self._from = from_revision
+        self._cluster: Json = {}
+        self._items: list[KeyValue] = []
+        self._stream: Stream | None = None
+        self._closed = False
+        self._reading = threading.Lock()
+        self._reset = self._connect()
+
+    def __iter__(self) -> "Watch":
+        return self
+
+    def __next__(self) -> Changes | State | Reset:
+        try:
+            with self._reading:
+                while not self._is_closed():
+                    if event := self._advance():
+                        return event
+        except BaseException as error:
+            # An exception such as KeyboardInterrupt can leave the stream inside a frame.
+            self._disconnect()
+            if not (isinstance(error, LockstepError) and self._is_closed()):
+                raise
+        finally:
+            if self._is_closed():
+                self.close()
+        raise StopIteration
+
+    def close(self) -> None:
+        self._closed = True
+        # A thread that is reading notices the flag, and closes the connection itself.
+        if self._reading.acquire(blocking=False):
+            self._disconnect()
+            self._reading.release()
+
+    def __enter__(self) -> "Watch":
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
+
+    def _is_closed(self) -> bool:
+        return self._closed or self._api.closed
+
+    def _advance(self) -> Changes | State | Reset | None:
+        if self._reset:
+            reset, self._reset = self._reset, None
+            return reset
+        if self._stream is None:
+            return self._reconnect()
+        try:
+            line = self._stream.response.readline()
+        except NETWORK_ERRORS:
+            line = b""
+        if not line.endswith(b"\n"):
+            self._leave_node()
+            _pause()
+            return None
+        return self._handle(parse_json(line))
+
+    def _reconnect(self) -> Reset | None:
+        try:
+            return self._connect()
+        except UnavailableError:
+            pass
+        except LockstepError as error:
+            if error.status < 500 and error.status != 429:
+                raise
+        _pause()
+        return None
+
+    def _connect(self, demand_cluster: bool = True) -> Reset | None:
+        query = {**self._query, "initial": self._needs_state or None, "from": self._from}
+        if self._from is not None and demand_cluster:
+            query.update(self._cluster)
+        headers = {"Accept": "application/x-ndjson"}
+        request = Request("GET", self._path, query, headers=headers, cancelled=self._is_closed)
+        try:
+            self._stream = self._api.open(request)
+        except LockstepError as error:
+            if error.status == 410 and self._from is not None:
+                return self._start_again(error.code)
+            if error.code == "unknown-parameter" and demand_cluster:
+                # During an upgrade, an older member does not know cluster and epoch.
+                return self._connect(demand_cluster=False)
+            raise
+        self._stream.connection.stream(_SILENCE_MAX)
+        self._items = []
+        header = self._stream.response.getheader
+        if self._from is None or not self._cluster.get("cluster"):
+            self._cluster = {
+                "cluster": header("Lockstep-Cluster"),
+                "epoch": header("Lockstep-Epoch"),
+            }
+        if self._from is None and not self._needs_state:
+            revision = header("Lockstep-Revision", "")
+            if not revision.isdecimal():
+                self._disconnect()
+                raise bad_response("The response is not a watch")
+            self._from = int(revision) + 1
+        return None
+
+    def _handle(self, frame: Json) -> Changes | State | Reset | None:
+        """Ignores the frames that it does not know, which a newer node may send."""
+        match frame["event"]:
+            case "change":
+                changes = Changes(frame["revision"], tuple(map(_change, frame["events"])))
+                self._from = changes.revision + 1
+                return changes
+            case "progress" if self._from is not None:
+                self._from = max(self._from, frame["revision"] + 1)
+            case "state":
+                self._items.extend(map(read_key_value, frame["items"]))
+            case "synced":
+                state = State(frame["revision"], tuple(self._items))
+                self._from, self._needs_state, self._items = state.revision + 1, False, []
+                return state
+            case "gap":
+                self._disconnect()
+                return self._start_again("compacted")
+            case "diverged":
+                self._leave_node()
+                return self._start_again("diverged")
+            case "goodbye":
+                self._leave_node()
+                time.sleep(frame.get("retry_ms", 0) / 1000)
+            case "denied":
+                message = f"The watch has ended: {frame.get('detail', 'access is denied')}."
+                status = 403 if frame["code"] == "forbidden" else 401
+                raise LockstepError(frame["code"], message, status=status)
+        return None
+
+    def _start_again(self, reason: str) -> Reset | None:
+        """A reader that already waits for the whole state needs no notice."""
+        reset = None if self._needs_state else Reset(reason)
+        self._from, self._needs_state = None, True
+        return reset
+
+    def _leave_node(self) -> None:
+        if self._stream:
+            self._api.fail_over(self._stream.connection.endpoint)
+        self._disconnect()
+
+    def _disconnect(self) -> None:
+        stream, self._stream = self._stream, None
+        if stream:
+            stream.connection.close()
+
+
+def _change(event: Json) -> Change:
+    current = read_key_value(event) if event["type"] == "put" else None
+    return Change(event["type"], read_key(event, "key"), current)
+
+
+def _pause() -> None:
+    """Keeps a watch from spinning, and spreads the clients of a failed node over time."""
+    time.sleep(random.uniform(0.05, 0.25))

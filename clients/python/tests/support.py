@@ -1,0 +1,89 @@
+"""Fixtures. The tests need the URL of a node of their own in LOCKSTEP_TEST_ENDPOINT."""
+
+import contextlib
+import http.server
+import json
+import os
+import threading
+import time
+import unittest
+import uuid
+
+import lockstep
+
+BOUND = 60
+
+
+def node_url():
+    return os.environ["LOCKSTEP_TEST_ENDPOINT"]
+
+
+def wait_until(condition):
+    end = time.monotonic() + BOUND
+    while not condition():
+        if time.monotonic() > end:
+            raise AssertionError(f"waited {BOUND} s in vain")
+        time.sleep(0.02)
+
+
+class TestCase(unittest.TestCase):
+    """Has a name that no other test uses."""
+
+    def setUp(self):
+        self.name = f"test-{uuid.uuid4().hex}"
+
+    def connect(self, endpoints, timeout=3 * BOUND):
+        client = lockstep.connect(endpoints, timeout=timeout)
+        self.addCleanup(client.close)
+        return client
+
+    @contextlib.contextmanager
+    def assert_code(self, code, kind=lockstep.LockstepError):
+        with self.assertRaises(kind) as raised:
+            yield raised
+        self.assertEqual(code, raised.exception.code, raised.exception)
+
+
+class NodeTestCase(TestCase):
+    def setUp(self):
+        super().setUp()
+        self.ls = self.connect(node_url())
+
+
+class ScriptedNode(http.server.ThreadingHTTPServer):
+    """Sends the given pairs of status and body, and repeats the last. It closes each connection."""
+
+    def __init__(self, test, *responses):
+        super().__init__(("127.0.0.1", 0), _Handler)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        self.responses = list(responses)
+        self.requests = []
+        self.disconnected = threading.Event()
+        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+        test.addCleanup(self.server_close)
+        test.addCleanup(self.shutdown)
+
+    def shutdown_request(self, request):
+        super().shutdown_request(request)
+        self.disconnected.set()
+
+
+class _Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+
+    def respond(self):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.server.requests.append(self)
+        responses = self.server.responses
+        status, body = responses.pop(0) if len(responses) > 1 else responses[0]
+        content = (body if isinstance(body, str) else json.dumps(body) + "\n").encode()
+        self.send_response_only(status)
+        self.send_header("Content-Length", str(len(content)))
+        self.end_headers()
+        self.wfile.write(content)
+        self.close_connection = True
+
+    def __getattr__(self, name):
+        if name.startswith("do_"):
+            return self.respond
+        raise AttributeError(name)

@@ -1,0 +1,75 @@
+"""Responses that a healthy node does not send."""
+
+import socket
+
+import lockstep
+from support import BOUND, ScriptedNode, TestCase
+
+BUSY = (423, {"code": "lock-held", "outcome": "not_applied"})
+NO_LEADER = (503, {"code": "no-leader", "outcome": "not_applied"})
+WRITTEN = (200, {"revision": 7})
+
+
+class FailuresTest(TestCase):
+    def port_without_listener(self):
+        unused = socket.socket()
+        self.addCleanup(unused.close)
+        unused.bind(("127.0.0.1", 0))
+        return f"http://127.0.0.1:{unused.getsockname()[1]}"
+
+    def test_unreachable_cluster_names_the_endpoints(self):
+        url = self.port_without_listener()
+        with self.assert_code("unreachable", lockstep.UnavailableError) as raised:
+            self.connect(url, timeout=0.1).lock("a", wait=BOUND)
+        self.assertIn(url, str(raised.exception))
+        self.assertEqual("not_applied", raised.exception.outcome)
+
+    def test_outage_during_a_wait_is_not_reported_as_busy(self):
+        node = ScriptedNode(self, BUSY, NO_LEADER)
+        with self.assertRaisesRegex(lockstep.UnavailableError, node.url):
+            self.connect(node.url, timeout=0.5).lock("a", wait=0.6)
+
+    def test_silent_node_leaves_the_outcome_of_a_write_unknown(self):
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            ls = self.connect(f"127.0.0.1:{silent.getsockname()[1]}", timeout=0.1)
+            with self.assert_code("unreachable") as raised:
+                ls.kv.put("a", "1")
+        self.assertEqual("unknown", raised.exception.outcome)
+
+    def test_other_server_is_a_bad_response(self):
+        for response in [(200, "<html>"), (200, {}), (404, "not found"), (302, "")]:
+            with self.subTest(response), self.assert_code("bad-response"):
+                self.connect(ScriptedNode(self, response).url).kv.get("a")
+
+    def test_closed_idle_connection_causes_no_failover(self):
+        first, second = ScriptedNode(self, WRITTEN), ScriptedNode(self, WRITTEN)
+        ls = self.connect([first.url, second.url])
+        ls.kv.put("a", "1")
+        self.assertTrue(first.disconnected.wait(BOUND))
+        ls.kv.put("a", "2")
+        self.assertEqual((2, 0), (len(first.requests), len(second.requests)))
+
+    def test_refusal_with_429_is_not_retried(self):
+        node = ScriptedNode(self, (429, {"code": "pool-exhausted"}), WRITTEN)
+        with self.assert_code("pool-exhausted"):
+            self.connect(node.url).ids.worker_id("a", bits=1)
+
+    def test_token_is_sent_as_bearer(self):
+        node = ScriptedNode(self, WRITTEN)
+        with lockstep.connect(node.url, token="secret", timeout=BOUND) as ls:
+            ls.kv.put("a", "1")
+        self.assertEqual("Bearer secret", node.requests[0].headers["Authorization"])
+
+    def test_result_that_the_cluster_did_not_store_is_not_guessed(self):
+        ls = self.connect(ScriptedNode(self, WRITTEN).url)
+        steps = [lockstep.Step.get("a")]
+        result = ls.kv.txn(when=[lockstep.Compare.exists("a")], then=steps, otherwise=steps)
+        with self.assert_code("result-not-stored"):
+            bool(result)
+
+    def test_watch_ends_when_access_is_denied(self):
+        node = ScriptedNode(self, (200, {"event": "denied", "code": "forbidden"}))
+        with self.connect(node.url).watch("a", initial=True) as watch:
+            with self.assert_code("forbidden"):
+                next(watch)
+            self.assertEqual(1, len(node.requests))

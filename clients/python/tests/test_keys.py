@@ -1,0 +1,108 @@
+"""Keys, transactions, leases, ids and watches on a real node."""
+
+from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
+
+import lockstep
+from lockstep import Compare, Step
+from support import BOUND, NodeTestCase, wait_until
+
+
+class KeysTest(NodeTestCase):
+    def test_conditional_write_needs_the_revision(self):
+        kv = self.ls.kv
+        revision = kv.put(self.name, "{}", if_revision=0, content_type="application/json")
+        with self.assertRaises(lockstep.ConditionError):
+            kv.put(self.name, "second", if_revision=0)
+        with self.assertRaises(lockstep.ConditionError):
+            kv.delete(self.name, if_revision=revision + 1)
+        expected = (self.name, b"{}", "application/json", revision, revision, 1, None)
+        self.assertEqual(lockstep.KeyValue(*expected), kv.get(self.name, stale=True))
+        self.assertTrue(kv.delete(self.name, if_revision=revision))
+        self.assertFalse(kv.delete(self.name))
+        self.assertIsNone(kv.get(self.name))
+
+    @mock.patch("lockstep._keys._PAGE_KEYS", 1)
+    def test_pages_show_one_revision_and_binary_keys_can_be_used_again(self):
+        keys = [self.name.encode() + end for end in (b"a", b"\xfe", b"\xff")]
+        self.ls.kv.txn(then=[Step.put(key, key) for key in keys])
+        items = self.ls.kv.items(self.name)
+        first = next(items)
+        self.assertEqual(3, self.ls.kv.delete_prefix(self.name))
+        items = [first, *items]
+        self.assertEqual(keys, [item.value for item in items])
+        self.ls.kv.put(items[2].key, "")
+        self.assertEqual(b"", self.ls.kv.get(keys[2]).value)
+
+    def test_wrong_input_is_refused(self):
+        with self.assertRaisesRegex(TypeError, "int"):
+            self.ls.kv.put(self.name, 5)
+        with self.assertRaisesRegex(ValueError, "content_type"):
+            self.ls.kv.put(self.name, "", content_type="a\r\nb: c")
+        with self.assert_code("ttl-out-of-range"):
+            self.ls.kv.put(self.name, "", ttl=86_401)
+        with self.assertRaises(lockstep.LockstepError) as raised:
+            self.ls.kv.put(self.name, bytes(20 << 20))
+        self.assertEqual((413, "not_applied"), (raised.exception.status, raised.exception.outcome))
+
+    def test_transaction_runs_one_branch(self):
+        a, b, count = (f"{self.name}/{end}" for end in "abc")
+        create = {
+            "when": [Compare.absent(a), Compare.empty(self.name)],
+            "then": [Step.put(a, "1"), Step.add(count, 5), Step.get(b), Step.items(self.name, 1)],
+        }
+        first = self.ls.kv.txn(**create)
+        self.assertTrue(first)
+        self.assertEqual((5, None, True), (first.counter(1), first.get(2), first.has_more(3)))
+        self.assertEqual([a], [item.key for item in first.items(3)])
+        self.assertFalse(self.ls.kv.txn(**create))
+        self.assertEqual("1", self.ls.kv.txn(**create, otherwise=[Step.get(a)]).get(0).text)
+        with self.assertRaisesRegex(ValueError, "succeeded"):
+            first.counter(0)
+        unchanged = [
+            Compare.exists(a),
+            Compare.value(a, "<", "2"),
+            Compare.version(a, "=", 1),
+            Compare.mod_revision(a, "=", first.revision),
+            Compare.create_revision(a, ">", 0),
+        ]
+        last = self.ls.kv.txn(when=unchanged, then=[Step.delete(a), Step.delete_prefix(count)])
+        self.assertEqual((1, 1), (last.deleted(0), last.deleted(1)))
+
+    def test_key_ends_with_its_lease(self):
+        with self.ls.lease(600, labels={"a": "b"}) as lease:
+            self.ls.kv.put(self.name, "", lease=lease)
+            self.assertEqual(lease.id, self.ls.kv.get(self.name).lease_id)
+        self.assertFalse(self.ls.kv.touch(self.name))
+        self.ls.kv.put(self.name, "", ttl=600)
+        self.assertTrue(self.ls.kv.touch(self.name))
+
+    def test_ids_are_unique(self):
+        block = self.ls.ids.reserve(self.name, 10)
+        self.assertEqual(10, len(block))
+        self.assertGreater(self.ls.ids.next(self.name), block[-1])
+        with (
+            self.ls.ids.worker_id(self.name, bits=1, ttl=600) as first,
+            self.ls.ids.worker_id(self.name, bits=1, ttl=600) as second,
+        ):
+            self.assertEqual((0, 1), (first.number, second.number))
+
+
+class WatchTest(NodeTestCase):
+    def test_watch_starts_now_or_at_a_revision(self):
+        first = self.ls.kv.put(self.name, "1")
+        with self.ls.watch(self.name) as watch:
+            self.ls.kv.delete(self.name)
+            self.assertEqual((lockstep.Change("delete", self.name, None),), next(watch).changes)
+        with self.ls.watch(self.name, from_revision=first) as watch:
+            self.assertEqual("1", next(watch).changes[0].current.text)
+        self.assertEqual([], list(watch))
+
+    def test_close_on_another_thread_ends_the_iteration(self):
+        for closes_client in (False, True):
+            watch = self.ls.watch(self.name)
+            with ThreadPoolExecutor(1) as thread:
+                events = thread.submit(list, watch)
+                wait_until(watch._reading.locked)
+                (self.ls if closes_client else watch).close()
+                self.assertEqual([], events.result(BOUND))

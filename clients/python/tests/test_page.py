@@ -1,0 +1,29 @@
+"""Runs the examples of the reference page."""
+
+import os
+import re
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+from support import BOUND, node_url
+
+PAGE = Path(__file__).parents[3] / "docs/reference/python-client.md"
+
+
+class PageTest(unittest.TestCase):
+    def test_examples_print_what_the_page_says(self):
+        first, *others = re.findall("```python\n(.*?)```", PAGE.read_text(), re.DOTALL)
+        program = "\n".join([first, "ls = lockstep.connect(timeout=60)", *others])
+        run = subprocess.run(
+            [sys.executable, "-c", program],
+            env={**os.environ, "LOCKSTEP_ENDPOINTS": node_url()},
+            capture_output=True,
+            text=True,
+            timeout=3 * BOUND,
+        )
+        self.assertEqual((0, ""), (run.returncode, run.stderr))
+        expected = re.findall("#=> (.*)", program)
+        self.assertTrue(expected)
+        self.assertEqual(expected, [line for line in run.stdout.splitlines() if line in expected])
