@@ -19,6 +19,7 @@ import io.lockstep.http.etcd.EtcdService;
 import io.lockstep.http.etcd.LargeResponseLimit;
 import io.lockstep.http.etcd.gateway.EtcdResource;
 import io.lockstep.http.etcd.grpc.GrpcResource;
+import io.lockstep.http.keys.ChangesResource;
 import io.lockstep.http.keys.CountersResource;
 import io.lockstep.http.keys.KvResource;
 import io.lockstep.http.keys.RevertResource;
@@ -283,15 +284,24 @@ public final class HttpService {
     return router.exact(EtcdResource.VERSION, etcd).exact(EtcdResource.HEALTH, etcd);
   }
 
-  private Router newApiRouter(Mutations mutations, Reads reads, WatchHub hub) {
+  private Router newKeyRouter(Mutations mutations, Reads reads, WatchHub hub) {
     KvResource kv = new KvResource(coordinator, mutations, reads, hub);
+    return new Router()
+        .prefix(KvResource.PREFIX, kv)
+        .exact("/v1/kv", kv)
+        .prefix(TouchResource.PREFIX, new TouchResource(mutations))
+        .exact("/v1/touch", new TouchResource(mutations))
+        .prefix(ChangesResource.PREFIX, new ChangesResource(reads))
+        .exact(ChangesResource.PATH, new ChangesResource(reads));
+  }
+
+  private Router newApiRouter(Mutations mutations, Reads reads, WatchHub hub) {
     WatchResource watch = new WatchResource(coordinator, directory, reads, hub);
     HealthResource health = new HealthResource(coordinator);
     UpgradeResource upgrade = new UpgradeResource(coordinator, mutations, reads);
     GrantSigner grants = new GrantSigner(coordinator, directory, keys);
     AccessChanges access = new AccessChanges(coordinator, mutations);
-    return new Router()
-        .prefix(KvResource.PREFIX, kv)
+    return newKeyRouter(mutations, reads, hub)
         .prefix(LeasesResource.PATH, new LeasesResource(coordinator, mutations, reads))
         .prefix(
             LocksResource.LOCKS,
@@ -313,9 +323,6 @@ public final class HttpService {
         .prefix(OnceResource.PREFIX, new OnceResource(coordinator, mutations, reads))
         .prefix(WorkerIdsResource.PREFIX, new WorkerIdsResource(coordinator, mutations))
         .prefix(FencesResource.PREFIX, new FencesResource(mutations, reads))
-        .prefix(TouchResource.PREFIX, new TouchResource(mutations))
-        .exact("/v1/touch", new TouchResource(mutations))
-        .exact("/v1/kv", kv)
         .exact(MultiWatchResource.PATH, new MultiWatchResource(coordinator, reads, hub, watch))
         .prefix(RequestsResource.PREFIX, new RequestsResource(reads))
         .exact(

@@ -47,6 +47,7 @@ final class StateScript {
     requests();
     signatures();
     watches();
+    changes();
     operations();
     limits();
     compactedRevisions();
@@ -429,6 +430,15 @@ final class StateScript {
     request(200, "GET", "/v1/requests/noted", "");
     request(404, "GET", "/v1/requests/never", "");
     request(504, "GET", "/v1/requests/never?min_revision=99999", "", SHORT_TIMEOUT);
+  }
+
+  private void changes() throws IOException {
+    for (String target : new String[] {"/v1/changes/app/config?", "/v1/changes?key_b64=YQ&"}) {
+      request(200, "GET", target + "prefix&limit=1&consistency=stale", "");
+      request(504, "GET", target + "min_revision=99999", "", SHORT_TIMEOUT);
+    }
+    request(422, "GET", "/v1/changes/" + "k".repeat(1025), "");
+    request(422, "GET", "/v1/changes", "");
   }
 
   private void watches() throws IOException {

@@ -49,6 +49,7 @@ class WatchTest {
   @Test
   void changesSinceARevisionAreSentAsEvents() throws Exception {
     long first = put("app/a", "1");
+    String time = LONE.http().get("/v1/kv/app/a").json().get("time").asText();
     put("other", "x");
     long second = put("app/b", "2");
     LONE.http().delete("/v1/kv/app/a");
@@ -66,10 +67,11 @@ class WatchTest {
           """
           id: %d
           event: change
-          data: {"revision":%d,"events":[{"type":"put","key":"app/a","value":"1",\
+          data: {"revision":%d,"time":"%s","author":"anonymous",\
+          "events":[{"type":"put","key":"app/a","value":"1",\
           "create_revision":%d,"mod_revision":%d,"version":1}]}\
           """
-              .formatted(first, first, first, first),
+              .formatted(first, first, time, first, first),
           event);
       assertTrue(stream.next().startsWith("id: " + second + "\nevent: change\ndata: {"));
       assertTrue(stream.next().contains("{\"type\":\"delete\",\"key\":\"app/a\"}"));
@@ -83,8 +85,11 @@ class WatchTest {
     assertEquals("application/json", shown.get("content_type").asText());
     long revision = shown.get("mod_revision").asLong();
     try (Stream stream = watch("/v1/watch/c?from=" + revision, LINES)) {
-      ObjectNode event = (ObjectNode) nextChange(stream).get("events").get(0);
+      JsonNode change = nextChange(stream);
+      ObjectNode event = (ObjectNode) change.get("events").get(0);
       assertEquals("put", event.remove("type").asText());
+      event.set("time", change.get("time"));
+      event.set("author", change.get("author"));
       assertEquals(shown, event);
     }
   }

@@ -45,6 +45,11 @@ public final class Listings {
     return state.locks().cursor(from);
   }
 
+  /** The first {@code max} grants of a lock that exists, in the order of their tickets. */
+  public List<Grant> grants(LockName name, int max) {
+    return state.locks().require(name).grants().first(max);
+  }
+
   public MapCursor<Bytes, Latch> latches(Bytes from) {
     return state.latchesAndPeriods().latches(from);
   }

@@ -308,7 +308,7 @@ final class RandomRun {
         List<Event> events =
             model.history.at(revision).events().stream().filter(selection::selects).toList();
         if (!events.isEmpty()) {
-          frames.add(new WatchStep.Frame(revision, events));
+          frames.add(new WatchStep.Frame(revision, model.history.at(revision).stamp(), events));
         }
       }
       return frames;

@@ -45,13 +45,7 @@ final class KvGet {
       range.serve(exchange, key);
       return;
     }
-    if (key.isEmpty()) {
-      throw new ProblemException(
-          Problem.of(ProblemCode.KEY_LENGTH, "the key is missing: " + LIST_HINT)
-              .with("field", "key")
-              .with("limit", Limits.KEY_BYTES_MAX));
-    }
-    Keys.require(key);
+    requireKey(key, LIST_HINT);
     boolean raw = query.flag("raw");
     if (!raw) {
       AcceptHeader.json(exchange);
@@ -61,28 +55,31 @@ final class KvGet {
       return;
     }
     exchange.route("GET /v1/kv");
-    long atRevision = query.revision("at_revision");
+    PastRevision past = PastRevision.of(exchange);
     Consistency consistency = Consistency.of(query);
     query.finish();
-    consistency.requireReaches(atRevision);
+    consistency.requireReaches(past.revision());
     reads.read(
         exchange,
         consistency,
-        atRevision,
+        past.revision(),
         Need.onKey(Verb.READ, key),
-        (x, view) -> read(x, view, key, raw, atRevision));
+        (x, view) -> read(x, view, key, raw, past.in(view)));
   }
 
-  private static void read(
-      Exchange exchange, KvView view, Bytes key, boolean raw, long atRevision) {
-    KeyRecord record;
-    if (atRevision == 0) {
-      record = view.get(key);
-    } else {
-      requireReadable(view, atRevision);
-      record = view.get(key, atRevision);
+  /** Throws if a key is too short or too long. {@code hint} is for an empty key. */
+  static void requireKey(Bytes key, String hint) {
+    if (key.isEmpty()) {
+      throw new ProblemException(
+          Problem.of(ProblemCode.KEY_LENGTH, "the key is missing: " + hint)
+              .with("field", "key")
+              .with("limit", Limits.KEY_BYTES_MAX));
     }
-    long revision = atRevision == 0 ? view.revision() : atRevision;
+    Keys.require(key);
+  }
+
+  private static void read(Exchange exchange, KvView view, Bytes key, boolean raw, long revision) {
+    KeyRecord record = revision == view.revision() ? view.get(key) : view.get(key, revision);
     String ifMatch = exchange.list(HttpHeaders.IF_MATCH);
     if (ifMatch != null) {
       requireMatch(ifMatch, record);

@@ -19,6 +19,7 @@ import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.raft.bytes.Bytes;
 import io.vertx.core.http.HttpHeaders;
+import java.util.List;
 
 /**
  * {@code GET /v1/kv/{key}?since=44&wait=30s}: responds with the key as soon as it has changed after
@@ -46,8 +47,10 @@ final class KvPoll {
           "wait",
           "needs since=R, the last revision that you have seen, so that you miss no change");
     }
-    if (query.has("at_revision")) {
-      throw Query.bad("at_revision", "cannot be combined with since");
+    for (String past : List.of("at_revision", "at_time")) {
+      if (query.has(past)) {
+        throw Query.bad(past, "cannot be combined with since");
+      }
     }
     Consistency consistency = Consistency.of(query);
     ClusterCheck.require(exchange);

@@ -39,10 +39,9 @@ final class KvRange {
    * @param delimiter groups the keys that are equal up to this delimiter, as directories group
    *     files; null for no grouping
    * @param after the last key of the previous page; null for the first page
-   * @param atRevision the revision to read; 0 for the current one
    */
   record Page(
-      Bytes prefix, @Nullable Bytes delimiter, @Nullable Bytes after, int limit, long atRevision) {}
+      Bytes prefix, @Nullable Bytes delimiter, @Nullable Bytes after, int limit, PastRevision at) {}
 
   /** Whether a request reads a range, not one key. */
   static boolean isRequested(Query query) {
@@ -59,17 +58,18 @@ final class KvRange {
             keysOnly ? query.bytes("delimiter") : null,
             after(query, prefix),
             (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT),
-            query.revision("at_revision"));
+            PastRevision.of(exchange));
     Consistency consistency = Consistency.of(query);
     query.finish();
     Keys.requirePrefix(prefix);
-    consistency.requireReaches(page.atRevision());
+    consistency.requireReaches(page.at().revision());
     exchange.varies(HeaderNames.ACCEPT);
     Need need = new Need.OnRange(ObjectKind.KEY, Verb.READ, KeyRange.prefix(prefix));
     if (keysOnly) {
       exchange.route("GET /v1/kv?keys");
       AcceptHeader.json(exchange);
-      reads.read(exchange, consistency, page.atRevision(), need, (x, view) -> list(x, view, page));
+      reads.read(
+          exchange, consistency, page.at().revision(), need, (x, view) -> list(x, view, page));
       return;
     }
     exchange.route("GET /v1/kv?prefix");
@@ -81,10 +81,9 @@ final class KvRange {
     reads.read(
         exchange,
         consistency,
-        page.atRevision(),
+        page.at().revision(),
         need,
         (x, view) -> {
-          requireReadable(view, page);
           if (asLines) {
             new RangeLines(x, view, page, limited).start();
           } else {
@@ -115,19 +114,8 @@ final class KvRange {
     return key.startsWith(prefix) ? key : given;
   }
 
-  private static void requireReadable(KvView view, Page page) {
-    if (page.atRevision() != 0) {
-      KvGet.requireReadable(view, page.atRevision());
-    }
-  }
-
-  /** The revision at which a page is read. */
-  static long revisionOf(KvView view, Page page) {
-    return page.atRevision() == 0 ? view.revision() : page.atRevision();
-  }
-
   private static void range(Exchange exchange, KvView view, Page page) {
-    long revision = revisionOf(view, page);
+    long revision = page.at().in(view);
     int bytesMax = exchange.loop().options().sizes().pageBytesMax();
     RangePage found = view.range(page.prefix(), page.after(), page.limit(), bytesMax, revision);
     JsonWriter json = exchange.json().begin().name("items").beginArray();
@@ -147,8 +135,7 @@ final class KvRange {
   }
 
   private static void list(Exchange exchange, KvView view, Page page) {
-    requireReadable(view, page);
-    long revision = revisionOf(view, page);
+    long revision = page.at().in(view);
     Bytes delimiter = page.delimiter() == null ? Bytes.EMPTY : page.delimiter();
     int bytesMax = exchange.loop().options().sizes().pageBytesMax();
     KeyListing listing =

@@ -34,7 +34,7 @@ final class RangeLines {
     this.exchange = exchange;
     this.view = view;
     this.page = page;
-    this.revision = KvRange.revisionOf(view, page);
+    this.revision = page.at().in(view);
     this.after = page.after();
     this.remaining = limited ? page.limit() : Long.MAX_VALUE;
     this.out = new ResponseStream(exchange, this::sendChunk);

@@ -72,7 +72,8 @@ final class TxnResults {
       if (get.keysOnly()) {
         Keys.writeElement(json, record.key());
       } else {
-        Keys.write(json, record);
+        // Forwarded and stored results have no times and authors, so no result shows them.
+        Keys.writeContent(json.begin().key("key", record.key()), record).end();
       }
     }
     json.endArray().field("count", found.count()).field("more", found.more());

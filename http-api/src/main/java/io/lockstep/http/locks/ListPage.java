@@ -109,9 +109,6 @@ final class ListPage {
 
   /** Writes the field {@code user}, if the lease has an owner. */
   void writeUser(LeaseId lease) {
-    String user = listings.user(lease);
-    if (user != null) {
-      json.field("user", user);
-    }
+    LockFields.writeUser(json, listings, lease);
   }
 }

@@ -1,14 +1,18 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.kv.Listings;
 import io.lockstep.kv.command.HolderInfo;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockMode;
+import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.GrantEnd;
 import io.lockstep.kv.lock.LockView;
 import io.lockstep.kv.lock.PastGrant;
 import io.lockstep.kv.lock.SemaphoreView;
+import java.util.List;
 
 /** Writes the fields of holders and waiters into responses. */
 final class LockFields {
@@ -40,11 +44,27 @@ final class LockFields {
     return stale ? json.field("safe_for_ms", holder.expiresInMillis()) : json;
   }
 
-  /** Writes the holders as an array. */
-  static void writeHolders(JsonWriter json, LockView lock, boolean stale) {
+  /** Writes a holder into an open object, with its user and the time since its grant. */
+  static JsonWriter write(
+      JsonWriter json, Listings listings, HolderInfo holder, long heldMillis, boolean stale) {
+    writeUser(write(json, holder, stale), listings, holder.lease());
+    return json.field("held_for_ms", heldMillis);
+  }
+
+  /** Writes the field {@code user}, if the lease has an owner. */
+  static void writeUser(JsonWriter json, Listings listings, LeaseId lease) {
+    String user = listings.user(lease);
+    if (user != null) {
+      json.field("user", user);
+    }
+  }
+
+  /** Writes the holders of {@code grants} as an array. */
+  static void writeHolders(JsonWriter json, Listings listings, List<Grant> grants, boolean stale) {
     json.name("holders").beginArray();
-    for (HolderInfo holder : lock.holders()) {
-      write(json.begin(), holder, stale).end();
+    for (Grant grant : grants) {
+      write(json.begin(), listings, listings.holder(grant), listings.heldMillis(grant), stale)
+          .end();
     }
     json.endArray();
   }
@@ -67,27 +87,31 @@ final class LockFields {
     if (past.end() == GrantEnd.FORCED) {
       json.field("reason", past.reason());
     }
+    if (!past.user().isEmpty()) {
+      json.field("user", past.user());
+    }
     json.field("held_for_ms", past.endedMillis() - past.sinceMillis())
         .field("ended_ms_ago", clusterTimeMillis - past.endedMillis())
         .end();
   }
 
   /** Writes a waiter for a lock. */
-  static void write(JsonWriter json, LockView.WaiterView waiter) {
-    writeWaiter(json.begin().field("mode", text(waiter.mode())), waiter);
+  static void write(JsonWriter json, Listings listings, LockView.WaiterView waiter) {
+    writeWaiter(json.begin().field("mode", text(waiter.mode())), listings, waiter);
   }
 
   /** Writes a candidate of an election. */
-  static void writeCandidate(JsonWriter json, LockView.WaiterView waiter) {
-    writeWaiter(json.begin().field("priority", waiter.priority()), waiter);
+  static void writeCandidate(JsonWriter json, Listings listings, LockView.WaiterView waiter) {
+    writeWaiter(json.begin().field("priority", waiter.priority()), listings, waiter);
   }
 
   /** Writes a waiter for permits. */
-  static void writePermitsWaiter(JsonWriter json, SemaphoreView.PermitWaiter waiter) {
-    writeWaiter(json.begin().field("permits", waiter.permits()), waiter.details());
+  static void writePermitsWaiter(
+      JsonWriter json, Listings listings, SemaphoreView.PermitWaiter waiter) {
+    writeWaiter(json.begin().field("permits", waiter.permits()), listings, waiter.details());
   }
 
-  private static void writeWaiter(JsonWriter json, LockView.WaiterView waiter) {
+  private static void writeWaiter(JsonWriter json, Listings listings, LockView.WaiterView waiter) {
     json.field("owner", waiter.owner())
         .field("ticket", waiter.ticket().toString())
         .field("age_ms", waiter.ageMillis())
@@ -96,6 +120,9 @@ final class LockFields {
     if (lease != null) {
       json.field("lease", lease.toString());
     }
+    // A lease that is created with the grant will have the id of the ticket, and has an owner now.
+    TicketId ticket = waiter.ticket();
+    writeUser(json, listings, lease == null ? new LeaseId(ticket.index(), ticket.nonce()) : lease);
     if (waiter.disconnected()) {
       json.field("away", true);
     }

@@ -5,6 +5,7 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.Listings;
 import io.lockstep.kv.command.HolderInfo;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
@@ -48,16 +49,17 @@ final class LockStatus {
 
   private static void showLock(Exchange exchange, KvView view, boolean stale, LockName name) {
     LockView lock = view.lock(name, SHOWN_MAX);
+    Listings listings = view.listings();
     HolderInfo holder = lock == null ? null : lock.holder();
     JsonWriter json = exchange.json().begin().key("name", name.text()).field("state", state(lock));
     if (lock != null && holder != null) {
       json.field("mode", LockFields.text(lock.mode()));
       if (lock.mode() == LockMode.EXCLUSIVE) {
-        LockFields.write(json, holder, stale).field("held_for_ms", lock.heldForMillis());
+        LockFields.write(json, listings, holder, lock.heldForMillis(), stale);
       } else {
         json.field("expires_in_ms", holder.expiresInMillis())
             .field("holder_count", lock.holderCount());
-        LockFields.writeHolders(json, lock, stale);
+        LockFields.writeHolders(json, listings, listings.grants(name, SHOWN_MAX), stale);
       }
     }
     if (lock != null && lock.opensInMillis() > 0) {
@@ -66,7 +68,7 @@ final class LockStatus {
     json.field("queue_length", lock == null ? 0 : lock.queueLength()).name("queue").beginArray();
     if (lock != null) {
       for (LockView.WaiterView waiter : lock.queue()) {
-        LockFields.write(json, waiter);
+        LockFields.write(json, listings, waiter);
       }
     }
     json.endArray().field("revision", view.revision()).end();
@@ -89,6 +91,7 @@ final class LockStatus {
 
   private static void showElection(Exchange exchange, KvView view, boolean stale, LockName name) {
     LockView election = view.lock(name, SHOWN_MAX);
+    Listings listings = view.listings();
     HolderInfo winner = election == null ? null : election.holder();
     if (election == null || winner == null) {
       exchange.problem(
@@ -99,13 +102,12 @@ final class LockStatus {
     }
     JsonWriter json = exchange.json().begin().key("name", name.text()).field("state", "elected");
     json.content(election.value());
-    LockFields.write(json, winner, stale)
-        .field("held_for_ms", election.heldForMillis())
+    LockFields.write(json, listings, winner, election.heldForMillis(), stale)
         .field("queue_length", election.queueLength())
         .name("candidates")
         .beginArray();
     for (LockView.WaiterView candidate : election.queue()) {
-      LockFields.writeCandidate(json, candidate);
+      LockFields.writeCandidate(json, listings, candidate);
     }
     json.endArray().field("revision", view.revision()).end();
     exchange.answer(200, view.revision(), json);
@@ -113,6 +115,7 @@ final class LockStatus {
 
   private static void showSemaphore(Exchange exchange, KvView view, boolean stale, LockName name) {
     SemaphoreView semaphore = view.semaphore(name.text(), SHOWN_MAX);
+    Listings listings = view.listings();
     JsonWriter json = exchange.json().begin().key("name", name.text());
     if (semaphore == null || semaphore.limit() == 0) {
       json.field("state", "free").field("permits_held", 0);
@@ -126,9 +129,8 @@ final class LockStatus {
     json.name("holders").beginArray();
     if (semaphore != null) {
       for (SemaphoreView.PermitHolder holding : semaphore.holders()) {
-        LockFields.write(json.begin().field("permits", holding.permits()), holding.holder(), stale)
-            .field("held_for_ms", holding.heldForMillis())
-            .end();
+        json.begin().field("permits", holding.permits());
+        LockFields.write(json, listings, holding.holder(), holding.heldForMillis(), stale).end();
       }
     }
     json.endArray()
@@ -137,7 +139,7 @@ final class LockStatus {
         .beginArray();
     if (semaphore != null) {
       for (SemaphoreView.PermitWaiter waiter : semaphore.queue()) {
-        LockFields.writePermitsWaiter(json, waiter);
+        LockFields.writePermitsWaiter(json, listings, waiter);
       }
     }
     json.endArray().field("revision", view.revision()).end();

@@ -3,6 +3,7 @@ package io.lockstep.http.request;
 import io.lockstep.kv.command.KeyMeta;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Stamp;
+import io.lockstep.kv.watch.Event;
 
 /**
  * Writes the fields of a key. Their format is the same in the responses to reads and in watches.
@@ -18,6 +19,31 @@ public final class KeyFields {
     write(json.content(record.value()), record.meta());
     if (!record.contentType().equals(TEXT)) {
       json.field("content_type", record.contentType());
+    }
+    return json;
+  }
+
+  /**
+   * Writes a change of a key into an open object.
+   *
+   * @param withPrevious whether to add the record that the change replaced
+   */
+  public static JsonWriter write(JsonWriter json, Event.OfKey change, boolean withPrevious) {
+    json.field(
+            "type",
+            switch (change.change()) {
+              case PUT -> "put";
+              case DELETE -> "delete";
+              case EXPIRE -> "expire";
+            })
+        .key("key", change.key());
+    KeyRecord current = change.current();
+    if (current != null) {
+      write(json, current);
+    }
+    KeyRecord previous = change.previous();
+    if (withPrevious && previous != null) {
+      write(write(json.name("previous").begin(), previous), previous.stamp()).end();
     }
     return json;
   }

@@ -16,7 +16,7 @@ public final class Query {
   private static final int PARAMETERS_MAX = 64;
 
   /** The greatest integer that every JSON parser reads exactly. */
-  static final long EXACT_MAX = (1L << 53) - 1;
+  public static final long EXACT_MAX = (1L << 53) - 1;
 
   /** One parameter. Its value is null if it has no equals sign. */
   private static final class Parameter {

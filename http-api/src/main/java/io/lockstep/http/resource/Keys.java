@@ -83,9 +83,10 @@ public final class Keys {
     return "\"" + modRevision + "\"";
   }
 
-  /** Writes a key with its name, value and metadata. */
+  /** Writes a key with its name, value, metadata, time and author. */
   public static void write(JsonWriter json, KeyRecord record) {
-    writeContent(json.begin().key("key", record.key()), record).end();
+    writeContent(json.begin().key("key", record.key()), record);
+    KeyFields.write(json, record.stamp()).end();
   }
 
   /** Writes the value and metadata of a key into an open object. */

@@ -29,10 +29,10 @@ final class ChunkedFrame {
   }
 
   /** Whether a frame must be sent in pieces. */
-  static boolean isLong(WatchStep.Frame frame) {
+  static boolean isLong(WatchStep.Frame frame, WatchFormat format) {
     long bytes = 0;
     for (Event event : frame.events()) {
-      bytes += event.weightBytes();
+      bytes += event.weightBytes(format.previous());
       if (bytes > PIECE_BYTES) {
         return true;
       }
@@ -86,17 +86,17 @@ final class ChunkedFrame {
   }
 
   private boolean isLarge(int event) {
-    return frame.events().get(event).weightBytes() > PIECE_BYTES;
+    return frame.events().get(event).weightBytes(format.previous()) > PIECE_BYTES;
   }
 
   /** Writes one event of a frame. The first one also begins the frame, and the last one ends it. */
   static void write(JsonWriter text, WatchFormat format, WatchStep.Frame frame, int event) {
     if (event == 0) {
-      WatchFrameWriter.beginChange(text, format, frame.revision());
+      WatchFrameWriter.beginChange(text, format, frame);
     } else {
       text.plain(",");
     }
-    WatchFrameWriter.write(text, frame.events().get(event));
+    WatchFrameWriter.write(text, format, frame.events().get(event));
     if (event == frame.events().size() - 1) {
       WatchFrameWriter.endItems(text, format);
     }

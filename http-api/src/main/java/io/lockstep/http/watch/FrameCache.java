@@ -55,7 +55,7 @@ final class FrameCache {
     byte[] cached = frames.get(key);
     if (cached == null) {
       JsonWriter text = out.json();
-      WatchFrameWriter.change(text, format, frame.revision(), frame.events());
+      WatchFrameWriter.change(text, format, frame);
       cached = text.toArray();
       if (format.watch() == null && bytes + cached.length <= BYTES_MAX) {
         frames.put(key, cached);

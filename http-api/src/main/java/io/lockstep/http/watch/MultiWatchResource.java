@@ -55,7 +55,8 @@ public final class MultiWatchResource implements Resource {
    *
    * @param from the first revision; 0 for changes from now on
    */
-  private record Requested(String id, Selection selection, long from, boolean initial) {}
+  private record Requested(
+      String id, Selection selection, long from, boolean initial, boolean previous) {}
 
   @Override
   public UnsupportedHeaders unsupportedHeaders() {
@@ -110,7 +111,8 @@ public final class MultiWatchResource implements Resource {
       WatchInitialState state =
           request.initial() ? singleWatch.stateOf(view, request.selection()) : null;
       long after = request.from() == 0 ? view.revision() : request.from() - 1;
-      watches.add(new WatchRequest(request.id(), request.selection(), after, state));
+      watches.add(
+          new WatchRequest(request.id(), request.selection(), after, state, request.previous()));
     }
     hub.open(exchange, format, view.revision(), watches);
   }
@@ -152,10 +154,14 @@ public final class MultiWatchResource implements Resource {
             : SelectionParser.of(kind, prefix, true, "kind");
     long from = item.number("from", 1, 0);
     boolean initial = item.bool("initial", false);
+    boolean previous = item.bool("previous", false);
     item.finish();
+    if (previous && !ofKeys) {
+      throw item.refuse("previous", "is only for watches of keys");
+    }
     if (initial && from != 0) {
       throw item.refuse("initial", "and field 'from' exclude each other");
     }
-    return new Requested(id, selection, from, initial);
+    return new Requested(id, selection, from, initial, previous);
   }
 }

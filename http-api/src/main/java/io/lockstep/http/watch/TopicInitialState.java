@@ -49,7 +49,7 @@ final class TopicInitialState implements WatchInitialState {
     }
     items++;
     switch (item) {
-      case InitialStateItem.AsEvent(var event) -> WatchFrameWriter.write(out, event);
+      case InitialStateItem.AsEvent(var event) -> WatchFrameWriter.write(out, format, event);
       case InitialStateItem.LiveLease(var lease) ->
           out.begin().field("type", "running").field("lease", lease.toString()).end();
     }

@@ -4,12 +4,11 @@ import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
 import io.lockstep.http.request.Problem;
-import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Event.LockChange;
-import java.util.List;
+import io.lockstep.kv.watch.WatchStep;
 import java.util.Locale;
 
 /** Writes the frames of watches, as server-sent events or as lines of JSON. */
@@ -18,18 +17,19 @@ final class WatchFrameWriter {
   private WatchFrameWriter() {}
 
   /** Writes all selected changes of one revision. */
-  static void change(JsonWriter out, WatchFormat format, long revision, List<Event> events) {
-    beginChange(out, format, revision);
-    for (Event event : events) {
-      write(out, event);
+  static void change(JsonWriter out, WatchFormat format, WatchStep.Frame frame) {
+    beginChange(out, format, frame);
+    for (Event event : frame.events()) {
+      write(out, format, event);
     }
     endItems(out, format);
   }
 
   /** Begins the changes of one revision. Events follow, then {@link #endItems}. */
-  static void beginChange(JsonWriter out, WatchFormat format, long revision) {
-    begin(out, format, "change", revision);
-    out.field("revision", revision).name("events").beginArray();
+  static void beginChange(JsonWriter out, WatchFormat format, WatchStep.Frame frame) {
+    begin(out, format, "change", frame.revision());
+    KeyFields.write(out.field("revision", frame.revision()), frame.stamp());
+    out.name("events").beginArray();
   }
 
   /** Begins a part of the initial state. Items follow, then {@link #endItems}. */
@@ -137,9 +137,9 @@ final class WatchFrameWriter {
   }
 
   /** Writes one event. */
-  static void write(JsonWriter out, Event event) {
+  static void write(JsonWriter out, WatchFormat format, Event event) {
     switch (event) {
-      case Event.OfKey key -> writeKey(out, key);
+      case Event.OfKey key -> KeyFields.write(out.begin(), key, format.previous()).end();
       case Event.OfLock lock -> writeLock(out, lock);
       case Event.OfElection election -> writeElection(out, election);
       case Event.OfSemaphore semaphore -> writeSemaphore(out, semaphore);
@@ -148,23 +148,6 @@ final class WatchFrameWriter {
       case Event.OfOnce once -> writeOnce(out, once);
       case Event.OfMember member -> writeMember(out, member);
     }
-  }
-
-  private static void writeKey(JsonWriter out, Event.OfKey event) {
-    out.begin()
-        .field(
-            "type",
-            switch (event.change()) {
-              case PUT -> "put";
-              case DELETE -> "delete";
-              case EXPIRE -> "expire";
-            })
-        .key("key", event.key());
-    KeyRecord current = event.current();
-    if (current != null) {
-      KeyFields.write(out, current);
-    }
-    out.end();
   }
 
   private static void writeNumber(JsonWriter out, Event.OfNumber event) {

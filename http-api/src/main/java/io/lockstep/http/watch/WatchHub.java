@@ -109,7 +109,7 @@ public final class WatchHub {
           new WatchStream(
               this,
               group.newPart(),
-              format.of(request.name()),
+              format.of(request.name()).withPrevious(request.previous()),
               request.selection(),
               request.after(),
               request.state(),

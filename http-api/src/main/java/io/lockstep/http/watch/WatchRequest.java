@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param name the id of the watch in its frames
  * @param after the watch begins after this revision
  * @param state the initial state to send first; null for none
+ * @param previous see {@link WatchFormat#previous}
  */
 public record WatchRequest(
-    String name, Selection selection, long after, @Nullable WatchInitialState state) {}
+    String name,
+    Selection selection,
+    long after,
+    @Nullable WatchInitialState state,
+    boolean previous) {}

@@ -64,13 +64,17 @@ public final class WatchResource implements Resource {
     Selection selection = SelectionParser.of(query.text("kind"), name, prefix, "kind");
     boolean initial = query.flag("initial");
     long from = query.revision("from");
+    boolean previous = query.flag("previous");
     ClusterCheck.require(exchange);
     query.finish();
+    if (previous && (selection instanceof Selection.One || selection instanceof Selection.Prefix)) {
+      throw Query.bad("previous", "is only for watches of keys");
+    }
     if (initial && from != 0) {
       throw Query.bad("initial", "and from exclude each other: send only one");
     }
     exchange.varies(HeaderNames.ACCEPT);
-    WatchFormat format = formatOf(exchange);
+    WatchFormat format = formatOf(exchange).withPrevious(previous);
     long after = after(exchange, from);
     if (after != NOW) {
       exchange

@@ -60,7 +60,7 @@ public final class WatchStream implements Watcher, ProgressStream {
       @Nullable WatchGroup group) {
     this.hub = hub;
     this.format = format;
-    this.cursor = new WatchCursor(selection, after);
+    this.cursor = new WatchCursor(selection, after, format.previous());
     this.out = out;
     this.group = group;
     this.state = state;
@@ -151,7 +151,7 @@ public final class WatchStream implements Watcher, ProgressStream {
   private int serveChanges(WatchStep.Changes changes) {
     List<WatchStep.Frame> frames = changes.frames();
     // The cursor stops after the frame that reaches STEP_BYTES, so a long frame is always last.
-    if (!frames.isEmpty() && ChunkedFrame.isLong(frames.getLast())) {
+    if (!frames.isEmpty() && ChunkedFrame.isLong(frames.getLast(), format)) {
       openFrame = ChunkedFrame.of(frames.getLast(), format);
       frames = frames.subList(0, frames.size() - 1);
     }

@@ -30,6 +30,12 @@ public sealed interface Event {
    */
   long weightBytes();
 
+  /** As {@link #weightBytes()}, for a reader that may also get the previous value of a key. */
+  default long weightBytes(boolean withPrevious) {
+    KeyRecord previous = withPrevious && this instanceof OfKey change ? change.previous() : null;
+    return weightBytes() + (previous == null ? 0 : 64L + previous.value().length());
+  }
+
   /** What happened to a key. */
   enum KeyChange {
     /** It has a new value. */

@@ -15,6 +15,7 @@ public final class WatchCursor {
   private static final int STEP_REVISIONS_MAX = 4096;
 
   private final Selection selection;
+  private final boolean withPrevious;
   private long position;
   private int examined;
 
@@ -23,6 +24,16 @@ public final class WatchCursor {
    * {@code from=R} begins after {@code R - 1}.
    */
   public WatchCursor(Selection selection, long after) {
+    this(selection, after, false);
+  }
+
+  /**
+   * As {@link #WatchCursor(Selection, long)}.
+   *
+   * @param withPrevious whether the previous values of keys count against the size of a step
+   */
+  public WatchCursor(Selection selection, long after, boolean withPrevious) {
+    this.withPrevious = withPrevious;
     this.selection = selection;
     this.position = after;
   }
@@ -80,7 +91,7 @@ public final class WatchCursor {
       examined += revision.events().size();
       List<Event> selected = selected(revision);
       if (!selected.isEmpty()) {
-        frames.add(new Frame(position, selected));
+        frames.add(new Frame(position, revision.stamp(), selected));
         bytes += weightOf(selected);
       }
     }
@@ -97,10 +108,10 @@ public final class WatchCursor {
     return selected;
   }
 
-  private static long weightOf(List<Event> events) {
+  private long weightOf(List<Event> events) {
     long sum = 0;
     for (Event event : events) {
-      sum += event.weightBytes();
+      sum += event.weightBytes(withPrevious);
     }
     return sum;
   }

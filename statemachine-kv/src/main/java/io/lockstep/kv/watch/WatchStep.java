@@ -1,11 +1,12 @@
 package io.lockstep.kv.watch;
 
+import io.lockstep.kv.command.Stamp;
 import java.util.List;
 
 /** The result of one {@link WatchCursor#next}. */
 public sealed interface WatchStep {
   /** All selected events of one revision. */
-  record Frame(long revision, List<Event> events) {
+  record Frame(long revision, Stamp stamp, List<Event> events) {
     public Frame {
       events = List.copyOf(events);
     }

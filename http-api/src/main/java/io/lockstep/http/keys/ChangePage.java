@@ -1,0 +1,126 @@
+package io.lockstep.http.keys;
+
+import io.lockstep.http.keys.ChangeQuery.Position;
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.KeyFields;
+import io.lockstep.http.request.Times;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.watch.Event;
+import io.lockstep.kv.watch.EventLog;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Finds one page of changes in the history, and sends it. The history has no index of keys, so the
+ * search reads every event, in steps on the event loop of the exchange.
+ */
+final class ChangePage {
+  private static final int STEP_EVENTS = 2_048;
+
+  private final Exchange exchange;
+  private final EventLog log;
+  private final ChangeQuery query;
+  private final Predicate<Bytes> keys;
+  private final long first;
+  private final long last;
+
+  /** 1 from the oldest change to the newest, or -1. */
+  private final int direction;
+
+  private final List<Event.OfKey> found = new ArrayList<>();
+  private long bytes;
+
+  /** The revision that the search is in. */
+  private long revision;
+
+  /** The events of {@link #revision} that the search has not read. */
+  private List<Event> unread = List.of();
+
+  ChangePage(Exchange exchange, KvView view, ChangeQuery query, Predicate<Bytes> keys) {
+    this.exchange = exchange;
+    this.log = view.events();
+    this.query = query;
+    this.keys = keys;
+    first = query.firstRevision(log);
+    last = view.revision();
+    direction = query.newestFirst() ? -1 : 1;
+    Position after = query.after();
+    if (after == null) {
+      revision = query.newestFirst() ? last + 1 : first - 1;
+    } else {
+      continueAfter(after);
+    }
+  }
+
+  private void continueAfter(Position after) {
+    revision = Math.min(Math.max(after.revision(), first - 1), last + 1);
+    if (revision >= first && revision <= last) {
+      List<Event> events = log.at(revision).events();
+      unread =
+          query.newestFirst()
+              ? events.subList(0, Math.min(after.ordinal(), events.size()))
+              : events.subList(Math.min(after.ordinal() + 1, events.size()), events.size());
+    }
+  }
+
+  /** Runs one step of the search. The last step sends the page. */
+  void search() {
+    int budget = STEP_EVENTS;
+    while (budget > 0) {
+      if (unread.isEmpty()) {
+        revision += direction;
+        if (revision < first || revision > last) {
+          send(false);
+          return;
+        }
+        unread = log.at(revision).events();
+      }
+      int size = unread.size();
+      int count = Math.min(budget, size);
+      for (int i = 0; i < count; i++) {
+        if (!take(unread.get(query.newestFirst() ? size - 1 - i : i))) {
+          send(true);
+          return;
+        }
+      }
+      unread = query.newestFirst() ? unread.subList(0, size - count) : unread.subList(count, size);
+      budget -= count;
+    }
+    exchange.later(this::search);
+  }
+
+  /** Adds the event to the page if it is selected. Returns false if the page has no room for it. */
+  private boolean take(Event event) {
+    if (event instanceof Event.OfKey change && keys.test(change.key())) {
+      bytes += change.weightBytes(true);
+      boolean tooLarge = bytes > exchange.loop().options().sizes().pageBytesMax();
+      if (found.size() == query.limit() || tooLarge && !found.isEmpty()) {
+        return false;
+      }
+      found.add(change);
+    }
+    return true;
+  }
+
+  private void send(boolean more) {
+    JsonWriter json = exchange.json().begin().name("changes").beginArray();
+    for (Event.OfKey change : found) {
+      KeyFields.write(
+          json.begin().field("revision", change.revision()), log.at(change.revision()).stamp());
+      KeyFields.write(json, change, true).end();
+    }
+    json.endArray().field("more", more);
+    if (more) {
+      json.field("next", Position.textOf(found.getLast()));
+    }
+    json.field("complete", query.isCoveredBy(log)).field("oldest_revision", log.compacted() + 1);
+    long oldestTime = log.oldestTimeMillis();
+    if (oldestTime != 0) {
+      json.field("oldest_time", Times.text(oldestTime));
+    }
+    exchange.answer(200, last, json.field("revision", last).end());
+  }
+}

@@ -1,0 +1,69 @@
+package io.lockstep.http.keys;
+
+import io.lockstep.http.request.Consistency;
+import io.lockstep.http.request.Query;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Keys;
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.access.Rights;
+import io.lockstep.kv.apply.Authorization;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.function.Predicate;
+
+/** {@code GET /v1/changes}: lists the past changes of a key, or of the keys with a prefix. */
+public final class ChangesResource implements Resource {
+  public static final String PATH = "/v1/changes";
+
+  /** The part of a path before the key. */
+  public static final String PREFIX = PATH + "/";
+
+  private final Reads reads;
+
+  public ChangesResource(Reads reads) {
+    this.reads = reads;
+  }
+
+  @Override
+  public void serve(Exchange exchange) {
+    AcceptHeader.json(exchange);
+    exchange.route("GET /v1/changes");
+    AllowedMethods.readOnly(exchange);
+    Bytes name = Keys.of(exchange, PREFIX);
+    Query query = exchange.query();
+    boolean prefix = query.flag("prefix");
+    ChangeQuery wanted = ChangeQuery.of(exchange);
+    Consistency consistency = Consistency.of(query);
+    query.finish();
+    if (prefix) {
+      Keys.requirePrefix(name);
+      reads.readOwn(
+          exchange,
+          consistency,
+          (x, view) -> new ChangePage(x, view, wanted, readable(x, view, name)).search());
+    } else {
+      KvGet.requireKey(name, "add ?prefix to list the changes of all keys");
+      reads.read(
+          exchange,
+          consistency,
+          Need.onKey(Verb.READ, name),
+          (x, view) -> new ChangePage(x, view, wanted, name::equals).search());
+    }
+  }
+
+  /** Selects the keys with {@code prefix} that the client may read. */
+  private static Predicate<Bytes> readable(Exchange exchange, KvView view, Bytes prefix) {
+    Authorization reader = exchange.access().reader(view);
+    if (reader == null) {
+      return key -> key.startsWith(prefix);
+    }
+    Rights rights = reader.rights();
+    return key -> key.startsWith(prefix) && rights.allows(ObjectKind.KEY, Verb.READ, key);
+  }
+}
