@@ -78,8 +78,14 @@ public interface Lockstep extends AutoCloseable {
   /** Returns the sequences and the pools of worker ids. */
   Ids ids();
 
-  /** Reads the state of the cluster from one node. */
+  /**
+   * Reads the state of the cluster from one node. If that node knows no leader, the next call goes
+   * to the next endpoint.
+   */
   ClusterStatus status();
+
+  /** Returns this client's counts of calls and grants, for metrics. It sends no request. */
+  ClientStatistics statistics();
 
   /**
    * Closes the connections and ends all waits. Close your grants and leases first: the client does

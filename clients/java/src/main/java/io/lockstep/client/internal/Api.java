@@ -21,6 +21,7 @@ public final class Api implements AutoCloseable {
 
   final Transport transport;
   final IdempotencyKeys keys = new IdempotencyKeys();
+  final Counters counters = new Counters();
   private final Settings settings;
   private final AtomicInteger current = new AtomicInteger();
   private final CountDownLatch closed = new CountDownLatch(1);

@@ -105,6 +105,18 @@ final class Call {
   }
 
   private <T> T run(Reader<T> reader) throws InterruptedException {
+    long start = System.nanoTime();
+    try {
+      return attemptUntilTimeout(reader);
+    } finally {
+      if (request.wait.isZero()) {
+        api.counters.calls.increment();
+        api.counters.callNanos.add(System.nanoTime() - start);
+      }
+    }
+  }
+
+  private <T> T attemptUntilTimeout(Reader<T> reader) throws InterruptedException {
     List<String> endpoints = api.settings().endpoints();
     long total = timeout + request.wait.toNanos();
     long end = clock.nanos() + (request.retry == Retry.KEYED ? Math.min(total, MINUTE) : total);
@@ -115,6 +127,7 @@ final class Call {
       if (result != null) {
         return result;
       }
+      api.counters.failedAttempts.increment();
       api.failOver(endpoint);
       if (request.retry == Retry.NEVER || (request.retry == Retry.AT_MOST_ONCE && maybeApplied)) {
         throw failure();
@@ -200,6 +213,7 @@ final class Call {
     if (api.isClosed()) {
       return Api.closedError(outcome());
     }
+    api.counters.failedCalls.increment();
     if (lastProblem != null) {
       return lastProblem.withOutcome(outcome());
     }

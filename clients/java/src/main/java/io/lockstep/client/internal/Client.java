@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Bytes;
+import io.lockstep.client.ClientStatistics;
 import io.lockstep.client.ClusterStatus;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.Election;
@@ -102,7 +103,17 @@ public final class Client implements Lockstep {
 
   @Override
   public ClusterStatus status() {
-    return new StatusResponse(api.call(Request.get("/v1/cluster")).json());
+    Response response = api.call(Request.get("/v1/cluster"));
+    ClusterStatus status = new StatusResponse(response.json());
+    if (status.leader().isEmpty()) {
+      api.failOver(response.endpoint());
+    }
+    return status;
+  }
+
+  @Override
+  public ClientStatistics statistics() {
+    return api.counters.read(leases.heldGrants());
   }
 
   @Override

@@ -85,6 +85,10 @@ public final class LeaseClient implements Leases {
     }
   }
 
+  long heldGrants() {
+    return renewer.heldGrants();
+  }
+
   /** Marks all leases and grants as lost, because nothing renews them any more. */
   void close() {
     renewer.loseAll();

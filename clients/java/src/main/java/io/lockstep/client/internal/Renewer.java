@@ -44,12 +44,20 @@ final class Renewer {
 
   /** Renews a lease, or the grant on it, until the timer is released or lost. */
   void add(LeaseTimer timer, String lease, @Nullable GrantId grant) {
+    if (grant != null) {
+      timer.onLost(api.counters.lostGrants::increment);
+    }
     entries.put(timer, new Entry(timer, lease, grant));
     if (api.isClosed()) {
       loseAll();
     } else if (started.compareAndSet(false, true)) {
       Threads.daemon("deadlines", this::run).start();
     }
+  }
+
+  long heldGrants() {
+    long now = clock.nanos();
+    return entries.values().stream().filter(e -> e.grant != null && e.timer.tick(now)).count();
   }
 
   void loseAll() {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
@@ -68,6 +69,17 @@ class RetriesTest {
     assertEquals(key, second.seen.getFirst().key());
     assertEquals("v", second.seen.getFirst().body());
     assertEquals(key.replaceFirst("1$", "2"), second.seen.getLast().key());
+  }
+
+  @Test
+  void statusWithoutALeaderMovesTheClientToTheNextNode() {
+    second.script = _ -> Reply.ok("{'leader':'n2'}");
+
+    try (Client client = new Client(api.settings())) {
+      assertEquals(Optional.empty(), client.status().leader());
+      assertEquals(Optional.of("n2"), client.status().leader());
+      assertEquals(Optional.of("n2"), client.status().leader());
+    }
   }
 
   @Test
