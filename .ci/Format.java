@@ -75,8 +75,9 @@ final class Format {
 
   private static Stream<Path> sources(Path root) throws IOException {
     try (Stream<Path> server = Files.list(root);
-        Stream<Path> clients = Files.list(root.resolve("clients"))) {
-      return Stream.concat(server, clients)
+        Stream<Path> clients = Files.list(root.resolve("clients"));
+        Stream<Path> examples = Files.list(root.resolve("examples"))) {
+      return Stream.concat(server, Stream.concat(clients, examples))
           .map(module -> module.resolve("src"))
           .filter(Files::isDirectory)
           .sorted()

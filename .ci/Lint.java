@@ -63,7 +63,9 @@ final class Lint {
     List<Callable<Boolean>> checks = new ArrayList<>();
     for (String directory : args) {
       Path module = Path.of(directory).normalize();
-      checks.add(() -> check(module, "src/main/java", MAIN_CHECKS));
+      if (Files.isDirectory(module.resolve("src/main/java"))) {
+        checks.add(() -> check(module, "src/main/java", MAIN_CHECKS));
+      }
       if (Files.isDirectory(module.resolve("src/test/java"))) {
         checks.add(() -> check(module, "src/test/java", TEST_CHECKS));
       }

@@ -62,6 +62,7 @@
       <directory>${project.basedir}/../examples</directory>
       <outputDirectory>examples</outputDirectory>
       <excludes>
+        <exclude>**/target/**</exclude>
         <exclude>**/*.sh</exclude>
       </excludes>
       <fileMode>0644</fileMode>

@@ -8,7 +8,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the style of all client modules, so that they need no test classes of the server. */
 class ClientsStyleTest {
   @ParameterizedTest
-  @ValueSource(strings = {"java", "cli", "junit", "conformance"})
+  @ValueSource(
+      strings = {
+        "java",
+        "cli",
+        "junit",
+        "conformance",
+        "shedlock",
+        "spring-integration",
+        "spring-boot",
+        "spring-tests",
+        "../examples/spring-boot"
+      })
   void sourcesKeepTheRules(String module) {
     SourceStyle.check(Path.of("..", module));
   }

@@ -1,0 +1,5 @@
+/** ShedLock's locks on Lockstep. */
+@NullMarked
+package io.lockstep.shedlock;
+
+import org.jspecify.annotations.NullMarked;

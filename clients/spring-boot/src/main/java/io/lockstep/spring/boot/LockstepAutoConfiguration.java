@@ -1,0 +1,74 @@
+package io.lockstep.spring.boot;
+
+import io.lockstep.client.Lockstep;
+import io.lockstep.shedlock.LockstepLockProvider;
+import io.lockstep.spring.integration.LockstepLockRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.integration.support.locks.DistributedLock;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/**
+ * Creates the client, and a bean for each of ShedLock, Spring Integration, Actuator and Micrometer
+ * that the application has. The application's own beans replace them.
+ */
+@AutoConfiguration
+@EnableConfigurationProperties(LockstepProperties.class)
+public final class LockstepAutoConfiguration {
+  @Bean
+  @ConditionalOnMissingBean
+  Lockstep lockstep(LockstepProperties properties) {
+    return ClientFactory.create(properties);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(LockProvider.class)
+  static class ShedLockConfiguration {
+    @Bean
+    @ConditionalOnMissingBean(LockProvider.class)
+    LockstepLockProvider lockstepLockProvider(Lockstep client, LockstepProperties properties) {
+      return new LockstepLockProvider(client, properties.lockPrefix());
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(DistributedLock.class)
+  static class IntegrationConfiguration {
+    @Bean
+    @ConditionalOnMissingBean(LockRegistry.class)
+    LockstepLockRegistry lockstepLockRegistry(Lockstep client, LockstepProperties properties) {
+      return InvalidPropertyException.naming(
+          "lockstep.lock-ttl",
+          () -> new LockstepLockRegistry(client, properties.lockPrefix(), properties.lockTtl()));
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(HealthIndicator.class)
+  static class HealthConfiguration {
+    @Bean
+    @ConditionalOnEnabledHealthIndicator("lockstep")
+    @ConditionalOnMissingBean(name = {"lockstepHealthIndicator", "lockstepHealthContributor"})
+    HealthIndicator lockstepHealthIndicator(Lockstep client) {
+      return new LockstepHealthIndicator(client);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterBinder.class)
+  static class MetricsConfiguration {
+    @Bean
+    @ConditionalOnMissingBean(value = LockstepMetrics.class, name = "lockstepMetrics")
+    LockstepMetrics lockstepMetrics(Lockstep client) {
+      return new LockstepMetrics(client);
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.lockstep.spring.boot;
+
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties that begin with {@code lockstep}. Their names match the environment variables of
+ * the other clients, such as {@code LOCKSTEP_AUTH_TOKEN}.
+ *
+ * @param endpoints URLs of the nodes, such as https://n1.example:8400.
+ * @param certs Folder that "lockstep certs user" wrote. With a token, ca.crt is enough.
+ * @param authToken Token that authenticates the application.
+ * @param timeout Time for one call with all its retries, from 100ms to 24h.
+ * @param owner Name that others see as the holder of a lock. By default PID@HOST.
+ * @param lockPrefix Beginning of the names of ShedLock's and Spring Integration's locks.
+ * @param lockTtl Time for which a lock of Spring Integration outlives a dead holder, from 1s to
+ *     24h.
+ */
+@ConfigurationProperties(prefix = "lockstep", ignoreUnknownFields = false)
+public record LockstepProperties(
+    @DefaultValue List<String> endpoints,
+    @Nullable String certs,
+    @Nullable String authToken,
+    @DefaultValue("10s") Duration timeout,
+    @Nullable String owner,
+    @DefaultValue("") String lockPrefix,
+    @DefaultValue("15s") Duration lockTtl) {
+
+  /** Omits the token. */
+  @Override
+  public String toString() {
+    return "LockstepProperties" + endpoints;
+  }
+}
