@@ -2,6 +2,7 @@ package io.lockstep.ops;
 
 import io.lockstep.ops.cli.BuildVersion;
 import io.lockstep.ops.cli.CertsCommand;
+import io.lockstep.ops.cli.ExtractCommand;
 import io.lockstep.ops.cli.LauncherCommand;
 import io.lockstep.ops.cli.NodeCommand;
 import io.lockstep.ops.cli.RecoverCommand;
@@ -35,6 +36,7 @@ public final class Main {
           NodeCommand.class,
           RestoreCommand.class,
           RecoverCommand.class,
+          ExtractCommand.class,
           CertsCommand.class,
           LauncherCommand.Prepare.class,
           RehearseCommand.class,

@@ -11,10 +11,12 @@ import io.lockstep.cli.admin.UserCommands;
 import io.lockstep.cli.check.CheckCommand;
 import io.lockstep.cli.common.BaseCommand;
 import io.lockstep.cli.common.Durations;
+import io.lockstep.cli.data.ChangesCommand;
 import io.lockstep.cli.data.DeleteCommand;
 import io.lockstep.cli.data.ElectionsCommand;
 import io.lockstep.cli.data.ExportCommand;
 import io.lockstep.cli.data.GetCommand;
+import io.lockstep.cli.data.HistoryCommand;
 import io.lockstep.cli.data.ImportCommand;
 import io.lockstep.cli.data.LeaseGrantCommand;
 import io.lockstep.cli.data.LeaseListCommand;
@@ -26,6 +28,7 @@ import io.lockstep.cli.data.LockReleaseCommand;
 import io.lockstep.cli.data.LocksCommand;
 import io.lockstep.cli.data.NextIdCommand;
 import io.lockstep.cli.data.PutCommand;
+import io.lockstep.cli.data.RevertCommand;
 import io.lockstep.cli.data.SemaphoresCommand;
 import io.lockstep.cli.data.TxnCommand;
 import io.lockstep.cli.data.WatchCommand;
@@ -60,10 +63,13 @@ final class Commands {
           command("kv put", PutCommand.class),
           command("kv delete", DeleteCommand.class),
           command("kv list", ListCommand.class),
+          command("kv history", HistoryCommand.class),
+          command("kv revert", RevertCommand.class),
           command("kv export", ExportCommand.class),
           command("kv import", ImportCommand.class),
           command("txn", TxnCommand.class),
           command("watch", WatchCommand.class),
+          command("changes", ChangesCommand.class),
           command("locks", LocksCommand.class),
           command("locks release", LockReleaseCommand.class),
           command("elections", ElectionsCommand.class),
@@ -86,9 +92,10 @@ final class Commands {
           command("member promote", MemberCommands.Promote.class),
           command("transfer", MemberCommands.Transfer.class),
           command("upgrade", MemberCommands.Upgrade.class),
-          group("backup", "Save and check backups."),
+          group("backup", "Save, check and read backups."),
           command("backup save", BackupCommands.Save.class),
           command("backup verify", BackupCommands.Verify.class),
+          command("backup extract", BackupCommands.Extract.class),
           command("import-etcd", ImportEtcdCommand.class),
           group("user", "Manage users."),
           command("user list", UserCommands.ListAll.class),

@@ -164,7 +164,10 @@ class KeyCommandsIT {
         10_001, run("kv", "list", "kc-many/", "--keys-only").ok().lines().distinct().count());
     CliRun cut = run("kv", "list", "kc-many/", "--limit", "2");
     assertLinesMatch(
-        List.of("KEY +REVISION +LEASE +VALUE", "kc-many/0 +\\d+ +- +v", "kc-many/1 .*"),
+        List.of(
+            "KEY +REVISION +TIME +AUTHOR +LEASE +VALUE",
+            "kc-many/0 +\\d+ +2\\S+ +anonymous +- +v",
+            "kc-many/1 .*"),
         cut.ok().lines().toList());
     assertTrue(cut.err().contains("listed 2 of 10001 keys"));
     assertTrue(run("kv", "list", "kc-many/", "--limit", "2", "-o", "json").json().flag("more"));
@@ -210,8 +213,10 @@ class KeyCommandsIT {
     String from = Long.toString(client.kv().put("kc-watch/a", "1"));
     client.kv().delete("kc-watch/a");
     assertLinesMatch(
-        List.of(from + " put kc-watch/a 1", "\\d+ delete kc-watch/a"),
-        run("watch", "kc-watch/", "--prefix", "--from", from, "--count", "2")
+        List.of(
+            from + " 2\\S+ anonymous put kc-watch/a 1",
+            "\\d+ 2\\S+ anonymous delete kc-watch/a \\(was 1\\)"),
+        run("watch", "kc-watch/", "--prefix", "--previous", "--from", from, "--count", "2")
             .ok()
             .lines()
             .toList());

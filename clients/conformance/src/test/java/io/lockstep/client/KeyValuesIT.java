@@ -37,10 +37,39 @@ class KeyValuesIT {
   }
 
   @Test
+  void historyHasStampsAndARevertRestoresAnEarlierState() {
+    long good = kv.put("kv/undo/a", "1");
+    KeyValue first = kv.get("kv/undo/a").orElseThrow();
+    Stamp stamp = first.stamp().orElseThrow();
+    assertEquals(Optional.of("anonymous"), stamp.author());
+    assertEquals(
+        List.of(first), kv.withConsistency(Consistency.atTime(stamp.time())).list("kv/undo/"));
+    assertEquals(List.of(), kv.previewRevert("kv/undo/", stamp.time()).differences());
+    kv.put("kv/undo/a", "2");
+    long last = kv.put("kv/undo/b", "2");
+
+    History history = kv.history("kv/undo/").prefix();
+    History.Result since = history.since(good).read(2);
+    assertFalse(since.more());
+    assertEquals(Optional.of(first), since.entries().getFirst().change().previous());
+    History.Result newest = history.since(stamp.time().minusMillis(1)).newestFirst().read(1);
+    assertTrue(newest.more());
+    assertEquals(last, newest.entries().getFirst().revision());
+
+    Revert revert = kv.previewRevert("kv/undo/", good);
+    assertEquals(1, revert.count(Revert.Action.DELETE));
+    assertEquals(Optional.of(first), revert.differences().getFirst().target());
+    assertEquals(revert.apply(), kv.get("kv/undo/a").orElseThrow().modRevision());
+    assertEquals(List.of("1"), kv.list("kv/undo/").stream().map(KeyValue::text).toList());
+    assertEquals("keys-changed", assertThrows(LockstepException.class, revert::apply).code());
+  }
+
+  @Test
   void keyIsWrittenReadAndDeleted() {
     long created = kv.put("kv/plain", "one");
     long modified = kv.put("kv/plain", "{}", PutOption.contentType("application/json"));
 
+    KeyValue found = kv.get("kv/plain").orElseThrow();
     assertEquals(
         new KeyValue(
             Bytes.of("kv/plain"),
@@ -49,8 +78,9 @@ class KeyValuesIT {
             created,
             modified,
             2,
-            Optional.empty()),
-        kv.get("kv/plain").orElseThrow());
+            Optional.empty(),
+            found.stamp()),
+        found);
     assertTrue(kv.delete("kv/plain"));
     assertFalse(kv.delete("kv/plain"));
     assertEquals(Optional.empty(), kv.get("kv/plain"));
@@ -200,7 +230,9 @@ class KeyValuesIT {
     TransactionResult first = kv.txn(create);
     assertTrue(first.succeeded());
     assertEquals(7, first.counter(1));
-    assertEquals(List.of(kv.get("kv/txn/a").orElseThrow()), first.list(2));
+    assertEquals(List.of(Bytes.of("kv/txn/a")), first.list(2).stream().map(KeyValue::key).toList());
+    assertEquals("x", first.list(2).getFirst().text());
+    assertEquals(kv.get("kv/txn/a").orElseThrow().lease(), first.list(2).getFirst().lease());
     assertEquals("text/csv", first.list(2).getFirst().contentType());
     assertEquals(first.revision(), first.list(2).getFirst().modRevision());
     assertTrue(first.hasMore(2));

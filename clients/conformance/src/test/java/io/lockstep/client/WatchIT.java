@@ -28,19 +28,21 @@ class WatchIT {
   @Test
   void watchReportsLaterChangesWithOneEventForEachRevision(Lockstep ls) throws Exception {
     ls.kv().put("watch/order/old", "0");
-    try (Watch watch = ls.watch("watch/order/").prefix().open()) {
+    Optional<KeyValue> old = ls.kv().get("watch/order/old");
+    try (Watch watch = ls.watch("watch/order/").previous().prefix().open()) {
       assertEquals(Optional.empty(), watch.poll(Duration.ZERO));
       ls.kv().put("watch/elsewhere", "x");
       Transaction both =
           Transaction.of(Step.put("watch/order/new", "1"), Step.delete("watch/order/old"));
       long revision = ls.kv().txn(both).revision();
 
+      Optional<KeyValue> added = ls.kv().get("watch/order/new");
       List<Change> changes =
           List.of(
-              new Change(
-                  Change.Type.PUT, Bytes.of("watch/order/new"), ls.kv().get("watch/order/new")),
-              new Change(Change.Type.DELETE, Bytes.of("watch/order/old"), Optional.empty()));
-      assertEquals(new WatchEvent.Changes(revision, changes), watch.take());
+              new Change(Change.Type.PUT, Bytes.of("watch/order/new"), added, Optional.empty()),
+              new Change(Change.Type.DELETE, Bytes.of("watch/order/old"), Optional.empty(), old));
+      assertEquals(
+          new WatchEvent.Changes(revision, added.orElseThrow().stamp(), changes), watch.take());
     }
   }
 

@@ -2,6 +2,8 @@ package io.lockstep.client;
 
 import io.lockstep.client.internal.RequestOption;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
 /** The state that a read may see. Do not implement this interface. */
 public interface Consistency {
@@ -28,5 +30,10 @@ public interface Consistency {
   /** The read sees a past state. If the history no longer has it, the code is {@code compacted}. */
   static Consistency atRevision(long revision) {
     return RequestOption.parameter("at_revision", revision);
+  }
+
+  /** As {@link #atRevision}, for the last revision at or before this time. */
+  static Consistency atTime(Instant time) {
+    return RequestOption.parameter("at_time", time.truncatedTo(ChronoUnit.MILLIS));
   }
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param modRevision the revision of the last write, for {@link Condition#ifRevision}
  * @param version the number of writes since the key was created
  * @param lease the id of the lease with which the key ends, if it has one
+ * @param stamp the time and author of the last write; empty in the result of a transaction
  */
 public record KeyValue(
     Bytes key,
@@ -20,7 +21,8 @@ public record KeyValue(
     long createRevision,
     long modRevision,
     long version,
-    Optional<String> lease) {
+    Optional<String> lease,
+    Optional<Stamp> stamp) {
 
   /** Returns the value, decoded as UTF-8. */
   public String text() {

@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -56,6 +57,35 @@ public interface KeyValues {
   /** Calls {@link #page(Bytes, int)} with text. */
   default Page page(String prefix, int limit) {
     return page(Bytes.of(prefix), limit);
+  }
+
+  /** Describes a read of the past changes of a key, or of a {@linkplain History#prefix prefix}. */
+  History history(Bytes key);
+
+  /** Calls {@link #history(Bytes)} with text. */
+  default History history(String key) {
+    return history(Bytes.of(key));
+  }
+
+  /**
+   * Compares the keys with a prefix with an earlier revision. The empty prefix covers every key.
+   * Nothing changes until {@link Revert#apply}.
+   *
+   * @throws LockstepException with the code {@code compacted} or {@code revert-too-large}
+   */
+  Revert previewRevert(Bytes prefix, long toRevision);
+
+  /** Calls {@link #previewRevert(Bytes, long)} with text. */
+  default Revert previewRevert(String prefix, long toRevision) {
+    return previewRevert(Bytes.of(prefix), toRevision);
+  }
+
+  /** As {@link #previewRevert(Bytes, long)}, for the last revision at or before a time. */
+  Revert previewRevert(Bytes prefix, Instant toTime);
+
+  /** Calls {@link #previewRevert(Bytes, Instant)} with text. */
+  default Revert previewRevert(String prefix, Instant toTime) {
+    return previewRevert(Bytes.of(prefix), toTime);
   }
 
   /** Writes a key, and returns the revision of the write. */

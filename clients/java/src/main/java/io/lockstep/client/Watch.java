@@ -31,6 +31,9 @@ public interface Watch extends AutoCloseable {
     /** Watches all keys that start with the key. */
     Builder prefix();
 
+    /** Adds {@link Change#previous} to each change. */
+    Builder previous();
+
     /** Starts with a {@link WatchEvent.State}. This replaces {@link #from}. */
     Builder initial();
 

@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import java.util.List;
+import java.util.Optional;
 
 /** One result of a {@link Watch}. */
 public sealed interface WatchEvent {
@@ -9,9 +10,10 @@ public sealed interface WatchEvent {
    * All changes that one revision made to the watched keys.
    *
    * @param revision the revision; to continue in another process, watch from the next one
+   * @param stamp the time and author of the revision
    * @param changes at least one change
    */
-  record Changes(long revision, List<Change> changes) implements WatchEvent {
+  record Changes(long revision, Optional<Stamp> stamp, List<Change> changes) implements WatchEvent {
     /** Copies the list. */
     public Changes {
       changes = List.copyOf(changes);

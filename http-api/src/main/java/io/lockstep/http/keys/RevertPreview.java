@@ -95,7 +95,8 @@ final class RevertPreview {
 
   private static void write(JsonWriter json, String name, @Nullable KeyRecord record) {
     if (record != null) {
-      KeyFields.write(json.name(name).begin(), record).end();
+      KeyFields.write(json.name(name).begin(), record);
+      KeyFields.write(json, record.stamp()).end();
     }
   }
 }

@@ -59,9 +59,10 @@ public final class RevertResource implements Resource {
     Bytes prefix = Keys.of(exchange, PREFIX);
     Query query = exchange.query();
     long toRevision = query.revision("to_revision");
+    long toMillis = PastRevision.time(exchange, "to_time");
     int limit = (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT);
     query.finish();
-    if (toRevision == 0) {
+    if ((toRevision == 0) == (toMillis == 0)) {
       throw Query.bad("to_revision", "or to_time must name the earlier state: send one of them");
     }
     Keys.requirePrefix(prefix);
@@ -69,7 +70,7 @@ public final class RevertResource implements Resource {
         exchange,
         new Need.OnRange(ObjectKind.KEY, Verb.READ, KeyRange.prefix(prefix)),
         (x, view) -> {
-          long target = toRevision;
+          long target = toRevision == 0 ? PastRevision.at(view, toMillis) : toRevision;
           new RevertPreview(x, view, prefix, target, limit).advance();
         });
   }

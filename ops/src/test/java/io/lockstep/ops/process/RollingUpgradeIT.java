@@ -7,8 +7,10 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.ops.upgrade.Credentials;
 import io.lockstep.ops.upgrade.Release;
 import io.lockstep.ops.upgrade.Team;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RollingUpgradeIT {
   private static final boolean RELEASE = true;
   private static final boolean THIS_VERSION = false;
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private static final List<List<Integer>> ORDERS =
       List.of(
@@ -68,19 +71,33 @@ class RollingUpgradeIT {
       cluster.use(n2, n1);
       old.assertWorks(n2.clientPort);
       Team mixed = Team.create(n1.clientPort, administrator, "mixed-");
-      Http.Answer early =
-          Http.send("POST", n1.uri("/v1/cluster:upgrade"), "", Duration.ofMinutes(1));
+      Http.Answer early = Http.send("POST", n1.uri("/v1/cluster:upgrade"), "", PATIENCE);
       assertEquals("member-too-old", early.text("code"), early::toString);
       cluster.replace(n2, THIS_VERSION);
       cluster.replaceWithSnapshot(n2, RELEASE);
       mixed.assertWorks(n2.clientPort);
       cluster.replace(n2, THIS_VERSION);
       cluster.replace(n3, THIS_VERSION);
+      long before = Http.send("PUT", n1.uri("/v1/kv/stamped"), "old", PATIENCE).number("revision");
       cluster.raiseLevel();
+      assertOnlyNewRevisionsHaveTimes(n3, before);
       old.assertWorks(n3.clientPort);
       mixed.assertWorks(n3.clientPort);
       cluster.check();
     }
+  }
+
+  /** The key {@code stamped} was written at the revision {@code before}, below level 3. */
+  private static void assertOnlyNewRevisionsHaveTimes(TestNodeProcess node, long before) {
+    URI key = node.uri("/v1/kv/stamped");
+    Http.Answer old = Http.get(key, PATIENCE);
+    assertEquals(before, old.number("mod_revision"), old::toString);
+    assertEquals("", old.text("time") + old.text("author"), old::toString);
+    assertEquals(200, Http.send("PUT", key, "new", PATIENCE).status());
+    Http.Answer change = Http.get(node.uri("/v1/changes/stamped?since=" + before), PATIENCE);
+    assertEquals("anonymous", change.text("author"), change::toString);
+    assertEquals(
+        Instant.parse(change.text("time")), Instant.parse(Http.get(key, PATIENCE).text("time")));
   }
 
   /**

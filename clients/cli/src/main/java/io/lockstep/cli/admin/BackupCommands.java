@@ -128,6 +128,31 @@ public final class BackupCommands {
     }
   }
 
+  /** {@code backup extract}. The script bin/lockstep passes it to the server's program. */
+  @Command(
+      description = {
+        "Print the keys of a backup as JSON for 'kv import'.",
+        "The command needs no cluster. It needs the server's package, and memory for the whole"
+            + " state. The file may be compressed with gzip."
+      },
+      footer = "Example: lockstep backup extract nightly.backup --prefix app/ > app.json")
+  public static final class Extract extends BaseCommand {
+    @Parameters(paramLabel = "FILE", description = "The backup.")
+    String file = "";
+
+    @Option(
+        names = "--prefix",
+        paramLabel = "PREFIX",
+        description = "Print only the keys that start with this text.")
+    String prefix = "";
+
+    @Override
+    protected int run() {
+      throw CommandException.refused(
+          "the client's archive cannot read a backup: run this command with the server's package");
+    }
+  }
+
   /** {@code backup verify}. */
   @Command(
       description = {

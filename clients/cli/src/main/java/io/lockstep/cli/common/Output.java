@@ -94,6 +94,12 @@ public final class Output {
     toError("lockstep: " + Text.printable(message) + "\n");
   }
 
+  /** Writes the pending output, and then a question to the standard error. */
+  public void prompt(String question) {
+    flush();
+    toError(Text.printable(question));
+  }
+
   public void warn(String message) {
     String label = paint(Color.YELLOW, "warning:", invocation.errIsTerminal());
     toError("lockstep: " + label + " " + Text.printable(message) + "\n");

@@ -71,7 +71,8 @@ public final class ExportCommand extends ClusterCommand {
 
   @SuppressWarnings("try") // The progress report only needs to be closed.
   private KeyScan export(Output target) {
-    KeyScan scan = new KeyScan(state.keys(lockstep()), prefix, Long.MAX_VALUE);
+    KeyScan scan =
+        new KeyScan(state.keys(lockstep(), invocation(), output()), prefix, Long.MAX_VALUE);
     // On a terminal the keys show the progress, and a report would overwrite them.
     try (Progress progress = target.isTerminal() ? null : output().progress(scan::progress)) {
       KeyOutput.writeAll(scan, KeyOutput::json, target::line);

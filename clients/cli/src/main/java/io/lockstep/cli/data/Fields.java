@@ -2,9 +2,11 @@ package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.Text;
+import io.lockstep.cli.common.Times;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.internal.Json;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 
 /** Converts fields of the API's JSON to text for people. */
@@ -16,6 +18,18 @@ final class Fields {
   /** A field in milliseconds as a duration, or the empty text if the field is absent. */
   static String duration(Json object, String field) {
     return object.has(field) ? Durations.format(Duration.ofMillis(object.number(field))) : "";
+  }
+
+  /** A field with a time, or the empty text if the field is absent. */
+  static String time(Json object, String field, Times times) {
+    return object.has(field) ? times.format(Instant.parse(object.text(field))) : "";
+  }
+
+  /** Describes the fields {@code oldest_revision} and {@code oldest_time}. */
+  static String historyStart(Json object, Times times) {
+    return "the history begins at revision "
+        + object.number("oldest_revision")
+        + (object.has("oldest_time") ? " (" + time(object, "oldest_time", times) + ")" : "");
   }
 
   /** A field of any type, or the empty text if the field is absent. */
@@ -48,7 +62,11 @@ final class Fields {
 
   /** The start of a value, short enough for a cell of a table. */
   static String preview(Bytes value) {
-    String text = value.toString();
+    return cut(value.toString(), value);
+  }
+
+  /** The start of {@code text}, which is a part of {@code value}. */
+  static String cut(String text, Bytes value) {
     if (text.codePointCount(0, text.length()) <= PREVIEW_LENGTH) {
       return text;
     }

@@ -2,6 +2,7 @@ package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Times;
 import io.lockstep.client.KeyValue;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -11,8 +12,8 @@ import picocli.CommandLine.Mixin;
     description = {
       "Print the value of a key.",
       "A file or pipe gets the exact bytes, without a line break after them. A terminal gets"
-          + " control characters as escapes, and a value that is not UTF-8 in hexadecimal. With"
-          + " -o json the result also has the revisions and the lease."
+          + " control characters as escapes, and a value that is not UTF-8 in hexadecimal, and then"
+          + " the time and author. With -o json the result also has the revisions and the lease."
     })
 public final class GetCommand extends ClusterCommand {
   @Mixin final KeyArgument key = new KeyArgument();
@@ -20,13 +21,16 @@ public final class GetCommand extends ClusterCommand {
 
   @Override
   protected int run() {
-    KeyValue found = state.keys(lockstep()).get(key.single()).orElseThrow(key::notFound);
+    KeyValue found =
+        state.keys(lockstep(), invocation(), output()).get(key.single()).orElseThrow(key::notFound);
     if (output().isJson()) {
       output().json(KeyOutput.json(found));
     } else if (output().isTerminal()) {
       for (String line : found.value().toString().replaceFirst("\n\\z", "").split("\n", -1)) {
         output().line(line);
       }
+      output().flush();
+      output().note("written at " + KeyOutput.lastPut(found, Times.of(invocation())));
     } else {
       output().bytes(found.value().toArray());
     }

@@ -1,14 +1,21 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.Times;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.KeyValue;
+import io.lockstep.client.Stamp;
 import io.lockstep.client.internal.Json;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Writes keys in the JSON of the HTTP API. */
 final class KeyOutput {
   private static final String TEXT = "text/plain; charset=utf-8";
+  private static final DateTimeFormatter UTC_MILLIS =
+      new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
   private KeyOutput() {}
 
@@ -24,7 +31,17 @@ final class KeyOutput {
         .put("create_revision", item.createRevision())
         .put("mod_revision", item.modRevision())
         .put("version", item.version())
-        .put("lease", item.lease().orElse(null));
+        .put("lease", item.lease().orElse(null))
+        .put("time", item.stamp().map(stamp -> UTC_MILLIS.format(stamp.time())).orElse(null))
+        .put("author", item.stamp().flatMap(Stamp::author).orElse(null));
+  }
+
+  /** The revision, time and author of a key, for people. */
+  static String lastPut(KeyValue item, Times times) {
+    return "revision "
+        + item.modRevision()
+        + item.stamp().map(stamp -> ", " + times.format(stamp.time())).orElse("")
+        + item.stamp().flatMap(Stamp::author).map(author -> ", by " + author).orElse("");
   }
 
   static Json put(Json object, Bytes bytes, String asText, String asBase64) {

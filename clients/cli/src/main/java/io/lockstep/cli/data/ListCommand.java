@@ -5,8 +5,10 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Table;
+import io.lockstep.cli.common.Times;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.KeyValue;
+import io.lockstep.client.Stamp;
 import io.lockstep.client.internal.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,7 +39,7 @@ public final class ListCommand extends ClusterCommand {
     if (limit < 1) {
       throw CommandException.usage("--limit is " + limit + ": give at least 1");
     }
-    KeyScan scan = new KeyScan(state.keys(lockstep()), prefix, limit);
+    KeyScan scan = new KeyScan(state.keys(lockstep(), invocation(), output()), prefix, limit);
     if (output().isJson()) {
       KeyOutput.writeAll(scan, this::json, output()::line);
       return ExitStatus.OK;
@@ -69,13 +71,16 @@ public final class ListCommand extends ClusterCommand {
 
   @SuppressWarnings("try") // The progress report only needs to be closed.
   private Table table(KeyScan scan) {
-    Table table = new Table("KEY", "REVISION", "LEASE", "VALUE");
+    Times times = Times.of(invocation());
+    Table table = new Table("KEY", "REVISION", "TIME", "AUTHOR", "LEASE", "VALUE");
     try (Progress progress = output().progress(scan::progress)) {
       scan.forEachRemaining(
           item ->
               table.row(
                   item.key(),
                   item.modRevision(),
+                  item.stamp().map(stamp -> times.format(stamp.time())).orElse(null),
+                  item.stamp().flatMap(Stamp::author).orElse(null),
                   item.lease().orElse(null),
                   Fields.preview(item.value())));
     }

@@ -1,6 +1,9 @@
 package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.Invocation;
+import io.lockstep.cli.common.Output;
+import io.lockstep.cli.common.Times;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.KeyValues;
 import io.lockstep.client.Lockstep;
@@ -18,7 +21,21 @@ final class ReadOptions {
       description = "Read the state at this revision.")
   @Nullable Long revision;
 
-  KeyValues keys(Lockstep lockstep) {
+  @Option(
+      names = "--at",
+      paramLabel = "WHEN",
+      description = "Read the state at " + PastPoint.FORMS + ".")
+  @Nullable String at;
+
+  KeyValues keys(Lockstep lockstep, Invocation invocation, Output output) {
+    if (at != null) {
+      if (revision != null || consistency.stale) {
+        throw CommandException.usage("--at excludes --revision and --stale: give one of them");
+      }
+      PastPoint point = PastPoint.parse("--at", at, Times.of(invocation));
+      output.note("reading the state of " + point.text());
+      return lockstep.kv().withConsistency(point.parameter("at_revision", "at_time"));
+    }
     if (revision != null && consistency.stale) {
       throw CommandException.usage("--revision and --stale exclude each other: give one of them");
     }

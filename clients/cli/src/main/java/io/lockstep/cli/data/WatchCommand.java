@@ -4,6 +4,7 @@ import io.lockstep.cli.common.CallerLocale;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Times;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.internal.ResumingWatch;
 import java.io.IOException;
@@ -20,10 +21,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     description = {
       "Print each change of a key or another object, or run a command for it.",
-      "A line has the revision, the event, the name and the value. With -o json each line is one"
-          + " event with its exact value. If a node fails, the watch continues on another one. If"
-          + " the cluster no longer has the next changes, the event 'reset' comes, and then the"
-          + " whole state."
+      "A line has the revision, the time, the author, the event, the name and the value. With"
+          + " -o json each line is one event with its exact value. If a node fails, the watch"
+          + " continues on another one. If the cluster no longer has the next changes, the event"
+          + " 'reset' comes, and then the whole state."
     },
     footer = "Example: lockstep watch app/config --initial --exec 'cat > app.conf && ./reload'")
 public final class WatchCommand extends ClusterCommand {
@@ -61,6 +62,9 @@ public final class WatchCommand extends ClusterCommand {
       description = "Begin with the changes of this revision.")
   @Nullable Long from;
 
+  @Option(names = "--previous", description = "Also print the previous value of a key.")
+  boolean previous;
+
   @Option(names = "--count", paramLabel = "COUNT", description = "Exit after this many events.")
   long count = Long.MAX_VALUE;
 
@@ -80,11 +84,12 @@ public final class WatchCommand extends ClusterCommand {
   protected int run() throws IOException, InterruptedException {
     String kindName = kind.name().toLowerCase(Locale.ROOT);
     try (ResumingWatch watch = ResumingWatch.open(api(), target(kindName))) {
+      Times times = Times.of(invocation());
       long left = count;
       while (left > 0) {
         List<WatchedEvent> events = WatchedEvent.ofFrame(watch.next(), kindName);
         for (int i = 0; i < events.size() && left > 0; i++, left--) {
-          handle(events.get(i));
+          handle(events.get(i), times);
         }
         output().flush();
       }
@@ -104,14 +109,14 @@ public final class WatchCommand extends ClusterCommand {
       throw CommandException.usage("the name is empty: add --prefix to watch all names");
     }
     return new ResumingWatch.Target(
-        kindName, Bytes.of(name), prefix, initial, from == null ? 0 : from);
+        kindName, Bytes.of(name), prefix, initial, from == null ? 0 : from, previous);
   }
 
-  private void handle(WatchedEvent event) throws IOException, InterruptedException {
+  private void handle(WatchedEvent event, Times times) throws IOException, InterruptedException {
     if (command != null) {
       execute(command, event);
     } else {
-      output().line(output().isJson() ? event.json().toString() : event.line());
+      output().line(output().isJson() ? event.json().toString() : event.line(times));
     }
   }
 

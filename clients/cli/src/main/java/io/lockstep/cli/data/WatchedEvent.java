@@ -2,6 +2,7 @@ package io.lockstep.cli.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lockstep.cli.common.Times;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.internal.Json;
 import java.util.ArrayList;
@@ -13,8 +14,8 @@ import java.util.Set;
 /**
  * One event of a watch.
  *
- * @param json the event of the HTTP API, with its {@code revision}, and with {@code initial} if it
- *     is a part of the whole state. A reset has only {@code type} and {@code reason}
+ * @param json the event of the HTTP API, with its revision, time and author, and with {@code
+ *     initial} if it is a part of the whole state. A reset has only {@code type} and {@code reason}
  * @param kind the kind of the watched objects, which is also the field that has their name
  */
 record WatchedEvent(Json json, String kind) {
@@ -30,6 +31,9 @@ record WatchedEvent(Json json, String kind) {
     List<WatchedEvent> events = new ArrayList<>();
     for (Json item : frame.list(initial ? "items" : "events")) {
       Json json = Json.object().put("revision", frame.number("revision")).put("type", "put");
+      for (String name : List.of("time", "author")) {
+        json.put(name, frame.has(name) ? frame.get(name) : null);
+      }
       json.fields().putAll(item.fields());
       events.add(new WatchedEvent(json.put("initial", initial ? true : null), kind));
     }
@@ -37,20 +41,26 @@ record WatchedEvent(Json json, String kind) {
   }
 
   /** The event for people. */
-  String line() {
+  String line(Times times) {
     if (isReset()) {
       return "reset (" + json.text("reason") + "): the whole state follows";
     }
-    StringBuilder line = new StringBuilder(json.number("revision") + " " + json.text("type"));
+    StringBuilder line = new StringBuilder().append(json.number("revision"));
+    line.append(' ').append(json.has("time") ? Fields.time(json, "time", times) : "-");
+    line.append(' ').append(json.text("author", "-")).append(' ').append(json.text("type"));
     line.append(' ').append(Fields.bytes(json, kind));
     if (!kind.equals("key")) {
-      Set<String> shown = Set.of("revision", "type", "initial", kind, kind + "_b64");
+      Set<String> shown =
+          Set.of("revision", "time", "author", "type", "initial", kind, kind + "_b64");
       json.fields()
           .forEach(
               (name, value) ->
                   line.append(shown.contains(name) ? "" : " " + name + "=" + value.asText()));
     } else if (json.text("type").equals("put")) {
       line.append(' ').append(Fields.bytes(json, "value"));
+    }
+    if (json.has("previous")) {
+      line.append(" (was ").append(Fields.bytes(json.get("previous"), "value")).append(')');
     }
     return line.toString();
   }

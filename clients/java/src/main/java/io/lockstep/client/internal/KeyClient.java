@@ -3,12 +3,16 @@ package io.lockstep.client.internal;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Condition;
 import io.lockstep.client.Consistency;
+import io.lockstep.client.History;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.KeyValues;
 import io.lockstep.client.Page;
 import io.lockstep.client.PutOption;
+import io.lockstep.client.Revert;
 import io.lockstep.client.Transaction;
 import io.lockstep.client.TransactionResult;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +23,7 @@ final class KeyClient implements KeyValues {
   private static final String KEYS = "/v1/kv/";
   private static final String NOT_FOUND = "key-not-found";
   private static final int PAGE_KEYS_MAX = 10_000;
+  private static final int PREVIEWED_KEYS_MAX = 1_000;
 
   private final Api api;
   private final RequestOption consistency;
@@ -52,6 +57,23 @@ final class KeyClient implements KeyValues {
   @Override
   public Page page(Bytes prefix, int limit) {
     return new KeyPage.Range(api, prefix, limit).first(consistency).call(api);
+  }
+
+  @Override
+  public History history(Bytes key) {
+    return new HistoryRequest(api, consistency, key);
+  }
+
+  @Override
+  public Revert previewRevert(Bytes prefix, long toRevision) {
+    RequestOption to = RequestOption.parameter("to_revision", toRevision);
+    return new RevertPreview(api, prefix, to, PREVIEWED_KEYS_MAX);
+  }
+
+  @Override
+  public Revert previewRevert(Bytes prefix, Instant toTime) {
+    RequestOption to = RequestOption.parameter("to_time", toTime.truncatedTo(ChronoUnit.MILLIS));
+    return new RevertPreview(api, prefix, to, PREVIEWED_KEYS_MAX);
   }
 
   @Override

@@ -1,9 +1,13 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Bytes;
+import io.lockstep.client.Change;
 import io.lockstep.client.KeyValue;
+import io.lockstep.client.Stamp;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -31,6 +35,10 @@ public final class KeyJson {
   }
 
   static KeyValue keyValue(Bytes key, Json json) {
+    return keyValue(key, json, stamp(json));
+  }
+
+  private static KeyValue keyValue(Bytes key, Json json, Optional<Stamp> stamp) {
     return new KeyValue(
         key,
         json.has("value")
@@ -40,7 +48,36 @@ public final class KeyJson {
         json.number("create_revision"),
         json.number("mod_revision"),
         json.number("version"),
-        json.has("lease") ? Optional.of(json.text("lease")) : Optional.empty());
+        json.has("lease") ? Optional.of(json.text("lease")) : Optional.empty(),
+        stamp);
+  }
+
+  /** Reads a field with the value and metadata of {@code key}. */
+  static Optional<KeyValue> nested(Bytes key, Json json, String field) {
+    return json.has(field) ? Optional.of(keyValue(key, json.get(field))) : Optional.empty();
+  }
+
+  /** Reads the fields {@code time} and {@code author}. */
+  static Optional<Stamp> stamp(Json json) {
+    if (!json.has("time")) {
+      return Optional.empty();
+    }
+    Optional<String> author =
+        json.has("author") ? Optional.of(json.text("author")) : Optional.empty();
+    return Optional.of(new Stamp(Instant.parse(json.text("time")), author));
+  }
+
+  /** Reads the event of a key. Its time and author are in {@code revision}. */
+  static Change change(Json event, Json revision) {
+    Change.Type type = Change.Type.valueOf(event.text("type").toUpperCase(Locale.ROOT));
+    Bytes key = name(event, "key");
+    return new Change(
+        type,
+        key,
+        type == Change.Type.PUT
+            ? Optional.of(keyValue(key, event, stamp(revision)))
+            : Optional.empty(),
+        nested(key, event, "previous"));
   }
 
   /** Reads the field {@code items}. */

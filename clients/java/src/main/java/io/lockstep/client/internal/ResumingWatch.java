@@ -33,8 +33,10 @@ public final class ResumingWatch implements AutoCloseable {
    *
    * @param kind {@code key}, {@code lock} or another kind of the HTTP API
    * @param from the first revision; 0 for the next one. {@code initial} has priority
+   * @param previous whether the events of keys have the previous value
    */
-  public record Target(String kind, Bytes name, boolean prefix, boolean initial, long from) {}
+  public record Target(
+      String kind, Bytes name, boolean prefix, boolean initial, long from, boolean previous) {}
 
   private final Api api;
   private final Target target;
@@ -147,7 +149,8 @@ public final class ResumingWatch implements AutoCloseable {
         KeyJson.request(Request::get, "/v1/watch/", target.name())
             .header("Accept", "application/x-ndjson")
             .query("kind", target.kind())
-            .query("prefix", target.prefix());
+            .query("prefix", target.prefix())
+            .query("previous", target.previous() ? true : null);
     if (position == INITIAL) {
       request.query("initial", true);
     } else if (position != NOW) {

@@ -19,11 +19,11 @@ final class WatchClient implements AutoCloseable {
   }
 
   Watch.Builder watch(Bytes key) {
-    return new Builder(this, new Target("key", key, false, false, 0));
+    return new Builder(this, new Target("key", key, false, false, 0, false));
   }
 
   PrefixCache cache(Bytes prefix) throws InterruptedException {
-    ResumingWatch frames = ResumingWatch.open(api, new Target("key", prefix, true, true, 0));
+    ResumingWatch frames = ResumingWatch.open(api, new Target("key", prefix, true, true, 0, false));
     WatchedPrefix cache = new WatchedPrefix(frames, running, api.settings().clock());
     cache.load(api.settings().timeout());
     return cache;
@@ -51,6 +51,19 @@ final class WatchClient implements AutoCloseable {
     }
 
     @Override
+    public Watch.Builder previous() {
+      return new Builder(
+          client,
+          new Target(
+              target.kind(),
+              target.name(),
+              target.prefix(),
+              target.initial(),
+              target.from(),
+              true));
+    }
+
+    @Override
     public Watch.Builder initial() {
       return with(target.prefix(), true, 0);
     }
@@ -69,7 +82,9 @@ final class WatchClient implements AutoCloseable {
     }
 
     private Builder with(boolean prefix, boolean initial, long from) {
-      return new Builder(client, new Target(target.kind(), target.name(), prefix, initial, from));
+      return new Builder(
+          client,
+          new Target(target.kind(), target.name(), prefix, initial, from, target.previous()));
     }
   }
 }

@@ -1,11 +1,8 @@
 package io.lockstep.client.internal;
 
-import io.lockstep.client.Change;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.WatchEvent;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 
 /** Reads a watch of keys on a thread of its own, and passes its events to a receiver. */
@@ -68,19 +65,14 @@ final class WatchThread {
           receiver.event(
               new WatchEvent.Changes(
                   frame.number("revision"),
-                  frame.list("events").stream().map(WatchThread::change).toList()));
+                  KeyJson.stamp(frame),
+                  frame.list("events").stream()
+                      .map(event -> KeyJson.change(event, frame))
+                      .toList()));
       case "state" ->
           receiver.event(new WatchEvent.State(frame.number("revision"), KeyJson.items(frame)));
       case "reset" -> receiver.event(new WatchEvent.Reset(frame.text("reason")));
       default -> receiver.progress(frame.number("revision"));
     }
-  }
-
-  private static Change change(Json event) {
-    Change.Type type = Change.Type.valueOf(event.text("type").toUpperCase(Locale.ROOT));
-    return new Change(
-        type,
-        KeyJson.name(event, "key"),
-        type == Change.Type.PUT ? Optional.of(KeyJson.keyValue(event)) : Optional.empty());
   }
 }

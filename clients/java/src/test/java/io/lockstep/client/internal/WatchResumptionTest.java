@@ -198,7 +198,9 @@ class WatchResumptionTest {
 
   private static WatchEvent changes(long revision) {
     return new WatchEvent.Changes(
-        revision, List.of(new Change(Change.Type.DELETE, Bytes.of("k"), Optional.empty())));
+        revision,
+        Optional.empty(),
+        List.of(new Change(Change.Type.DELETE, Bytes.of("k"), Optional.empty(), Optional.empty())));
   }
 
   private static String state(String key) {

@@ -1,0 +1,91 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Table;
+import io.lockstep.cli.common.Times;
+import io.lockstep.client.Bytes;
+import io.lockstep.client.internal.HistoryRequest;
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.Request;
+import io.lockstep.client.internal.RequestOption;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Lists past changes of keys, the newest first. */
+abstract class ChangeListCommand extends ClusterCommand {
+  @Option(
+      names = "--since",
+      paramLabel = "WHEN",
+      description = "List only the changes after " + PastPoint.FORMS + ".")
+  @Nullable String since;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "COUNT",
+      description = "List at most this many changes (default: 100).")
+  int limit = 100;
+
+  @Mixin final StaleOption consistency = new StaleOption();
+
+  /** The request that selects the keys. */
+  abstract Request request();
+
+  /** The table for the changes in a response. */
+  abstract Table table(Json response, Times times);
+
+  @Override
+  protected final int run() {
+    if (limit < 1) {
+      throw CommandException.usage("--limit is " + limit + ": give at least 1");
+    }
+    Times times = Times.of(invocation());
+    PastPoint start = since == null ? null : PastPoint.parse("--since", since, times);
+    Object[] options =
+        start == null ? new Object[0] : new Object[] {start.parameter("since", "since_time")};
+    Json response =
+        HistoryRequest.readPages(
+            api(),
+            () ->
+                RequestOption.addAll(consistency.addTo(request()), options)
+                    .query("order", "newest"),
+            limit);
+    if (output().isJson()) {
+      output().json(response);
+      return ExitStatus.OK;
+    }
+    Table table = table(response, times);
+    if (start != null) {
+      output().note("changes since " + start.text());
+    }
+    output().print(table);
+    output().flush();
+    if (response.flag("more")) {
+      output().note("listed the newest " + limit + " changes: a higher --limit lists more");
+    } else if (start == null
+        ? response.number("oldest_revision") > 1
+        : !response.flag("complete")) {
+      output().note(Fields.historyStart(response, times) + ", and earlier changes are unknown");
+    }
+    return ExitStatus.OK;
+  }
+
+  /**
+   * The cells for the values before and after a change. Of long values they show the difference.
+   */
+  static ValueCells cells(Json change) {
+    Bytes before = Fields.bytes(change.get("previous"), "value");
+    Bytes after = Fields.bytes(change, "value");
+    if (before.size() == 0 || after.size() == 0 || before.equals(after)) {
+      return new ValueCells(Fields.preview(before), Fields.preview(after));
+    }
+    ValueDifference difference = ValueDifference.of(before, after);
+    return new ValueCells(
+        Fields.cut(String.join("\n", difference.before()), before),
+        Fields.cut(String.join("\n", difference.after()), after));
+  }
+
+  record ValueCells(String previous, String value) {}
+}

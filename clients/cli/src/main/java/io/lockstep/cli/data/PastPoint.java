@@ -1,0 +1,70 @@
+package io.lockstep.cli.data;
+
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.Durations;
+import io.lockstep.cli.common.Times;
+import io.lockstep.client.internal.RequestOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * A point in the history that a user has named.
+ *
+ * @param value a revision, an instant, or a duration that the node subtracts from its own clock
+ * @param text the point for people; an instant has its time zone
+ */
+record PastPoint(Object value, String text) {
+  /** The accepted forms, for help texts and errors. */
+  static final String FORMS =
+      "a revision, a duration such as 15m, or a time such as 03:00 or '2026-12-26 03:00', which"
+          + " may end with Z or an offset";
+
+  /** The cluster's clock may be ahead of this machine's. */
+  private static final Duration SKEW_MAX = Duration.ofMinutes(5);
+
+  /** Parses the value of an option. Throws a usage error if it is wrong. */
+  static PastPoint parse(String option, String given, Times times) {
+    String text = given.strip();
+    if (text.matches("0*[1-9]\\d{0,17}")) {
+      long revision = Long.parseLong(text);
+      return new PastPoint(revision, "revision " + revision);
+    }
+    Instant now = Instant.now();
+    Instant time;
+    try {
+      time = times.parse(text, now);
+    } catch (IllegalArgumentException e) {
+      throw CommandException.usage(option + ": " + e.getMessage());
+    }
+    if (time == null) {
+      Duration age = age(option, text);
+      return new PastPoint(age, text.replaceFirst("(?i)\\s*ago$", "") + " ago");
+    }
+    String shown = times.format(time) + " (time zone " + times.zone() + ")";
+    if (time.isAfter(now.plus(SKEW_MAX))) {
+      throw CommandException.usage(
+          option + ": " + shown + " is in the future: check the date and the time zone");
+    }
+    return new PastPoint(time.truncatedTo(ChronoUnit.MILLIS), shown);
+  }
+
+  private static Duration age(String option, String text) {
+    String wrong = option + ": '" + text + "' is not a point in the past: give " + FORMS;
+    Duration age;
+    try {
+      age = Durations.parse(text.replaceFirst("(?i)\\s*ago$", ""));
+    } catch (IllegalArgumentException e) {
+      throw CommandException.usage(wrong);
+    }
+    if (age.isZero()) {
+      throw CommandException.usage(wrong);
+    }
+    return age;
+  }
+
+  /** The query parameter for this point, with one of these names. */
+  RequestOption parameter(String forRevision, String forTime) {
+    return RequestOption.parameter(value instanceof Long ? forRevision : forTime, value);
+  }
+}

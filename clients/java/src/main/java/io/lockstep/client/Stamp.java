@@ -1,0 +1,12 @@
+package io.lockstep.client;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The time and author of a revision. Revisions from before level 3 have no stamp.
+ *
+ * @param time the time by the leader's clock. It never goes backwards
+ * @param author the user; empty if the cluster made the change, as when a lease expires
+ */
+public record Stamp(Instant time, Optional<String> author) {}
