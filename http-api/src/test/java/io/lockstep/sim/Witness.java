@@ -6,6 +6,7 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.RenewalResult;
 import io.lockstep.kv.command.RenewalResult.Alive;
@@ -13,6 +14,7 @@ import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.watch.Event;
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  *       claimed again;
  *   <li>a guarded write succeeds only with the token of the present grant;
  *   <li>sequences and fences only increase;
+ *   <li>each revision has a time, and times never go backwards;
  *   <li>a retry of an acquire request never creates a second waiter.
  * </ul>
  *
@@ -64,6 +67,7 @@ final class Witness {
   private final WorkerWitness workers = new WorkerWitness(this::check);
   private final PeriodWitness periods = new PeriodWitness(this::check);
   private State state = State.EMPTY;
+  private long lastTimeMillis;
   private LongSupplier now = () -> 0;
   private BiConsumer<String, String> fail = (property, detail) -> {};
 
@@ -132,6 +136,7 @@ final class Witness {
     }
     for (long revision = before + 1; revision <= state.revision(); revision++) {
       checkEvents(revision, entry, command);
+      checkStamp(state.log().at(revision).stamp(), request);
     }
     if (!applied.replayed()) {
       holders.applied(command, applied.result(), entry.clusterTimeMillis());
@@ -196,6 +201,18 @@ final class Witness {
       case RenewalResult.Polled polled -> null;
       case RenewalResult.Refused refused -> null;
     };
+  }
+
+  private void checkStamp(Stamp stamp, @Nullable Request request) {
+    check(
+        stamp.isKnown() == state.level() >= Level.THIRD, "revisions have times", stamp.toString());
+    check(stamp.timeMillis() >= lastTimeMillis, "times never go backwards", stamp.toString());
+    check(
+        stamp.author().isEmpty()
+            || request != null && request.principal().startsWith(stamp.author()),
+        "the author sent the request",
+        stamp.toString());
+    lastTimeMillis = stamp.timeMillis();
   }
 
   private void checkEvents(long number, Entry entry, @Nullable Command command) {
