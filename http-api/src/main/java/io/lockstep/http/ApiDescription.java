@@ -32,6 +32,7 @@ public final class ApiDescription {
           "watches",
           "cluster",
           "users",
+          "quotas",
           "operations");
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 

@@ -37,6 +37,8 @@ import io.lockstep.http.locks.LocksResource;
 import io.lockstep.http.locks.MultiLocksResource;
 import io.lockstep.http.locks.OnceResource;
 import io.lockstep.http.locks.WorkerIdsResource;
+import io.lockstep.http.quotas.QuotasResource;
+import io.lockstep.http.quotas.UsageResource;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.ProblemsResource;
 import io.lockstep.http.resource.Reads;
@@ -47,6 +49,7 @@ import io.lockstep.http.server.AccessOptions;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.http.server.NodeQuotas;
 import io.lockstep.http.server.PasswordWorkers;
 import io.lockstep.http.server.RequestListener;
 import io.lockstep.http.server.RequestMemory;
@@ -233,6 +236,11 @@ public final class HttpService {
     return drained.future().onComplete(done -> vertx.cancelTimer(timer));
   }
 
+  /** This node's counts for the quotas of prefixes and users. */
+  public NodeQuotas quotas() {
+    return accessControl.quotas();
+  }
+
   /** The current numbers of connections, watches and unsent bytes. */
   public Stats stats() {
     return new Stats(limits.connections().count(), watches.get(), parts.unsent().count());
@@ -269,6 +277,12 @@ public final class HttpService {
             new HttpWatchLoop(loop), loop.options().times().progressMillis(), coordinator, watches);
     Router router = newApiRouter(mutations, reads, hub);
     ListResource.addTo(router, reads);
+    UsageResource usage = new UsageResource(reads, quotas());
+    router
+        .exact(UsageResource.USAGE, usage)
+        .exact(UsageResource.QUOTAS, usage)
+        .prefix(QuotasResource.PREFIXES, new QuotasResource(mutations))
+        .prefix(QuotasResource.USERS, new QuotasResource(mutations));
     router.wrap(LeaderRedirect::appliesTo, new LeaderRedirect(coordinator, directory)::wrap);
     DocsResource docs = new DocsResource();
     router

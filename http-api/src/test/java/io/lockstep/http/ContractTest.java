@@ -151,6 +151,7 @@ class ContractTest {
   private void withUsers() throws IOException {
     try (HttpTestNode node = HttpTestNode.lone(DEFAULT)) {
       new UserScript(contract, node).run();
+      new QuotaScript(contract, node).run();
     }
     try (HttpTestNode node = HttpTestNode.lone(DEFAULT)) {
       new PermissionMatrix(contract, node).run();
@@ -441,7 +442,9 @@ class ContractTest {
       trio.network.dropEntries(true);
       List<Operation> writes = new ArrayList<>();
       for (Operation operation : operationsWithStatus(504)) {
-        if (hasParameter(operation, "Idempotency-Key") || operation.id().equals("raiseRevision")) {
+        if (hasParameter(operation, "Idempotency-Key")
+            || operation.id().equals("raiseRevision")
+            || operation.path().startsWith("/v1/quotas/")) {
           writes.add(operation);
         }
       }

@@ -64,7 +64,9 @@ final class ReferencePage {
       `request-superseded` | A key or \
       name does not have 1 to 1,024 bytes, a duration is out of range, or the `Idempotency-Key` \
       was used for another request or is superseded. |
-      | 429 | `too-many-connections`, `answers-full` | Too many connections are open, or the \
+      | 429 | `too-many-connections`, `answers-full`, `prefix-quota-exceeded`, \
+      `user-quota-exceeded`, `rate-limited` | Too many connections are open, a prefix or the user \
+      has reached a limit of its quota, or the \
       table of stored responses is full and the request has an `Idempotency-Key`. |
       | 503 | `no-leader`, `overloaded`, `shutting-down`, `diverged`; reads: `too-stale` | This \
       node cannot serve the request now. Nothing was changed. |

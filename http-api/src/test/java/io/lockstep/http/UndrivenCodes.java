@@ -61,6 +61,11 @@ final class UndrivenCodes {
               "ambiguous-token",
               (document, operation) -> operation.path().startsWith("/v1/elections"),
               "an election has one holder"),
+          new Exemption(
+              "prefix-quota-exceeded", (document, operation) -> true, "a quota: QuotasTest"),
+          new Exemption(
+              "user-quota-exceeded", (document, operation) -> true, "a quota: QuotasTest"),
+          new Exemption("rate-limited", (document, operation) -> true, "a quota: QuotasTest"),
           new Exemption("ids-exhausted", (document, operation) -> true, "2^60 ids"),
           new Exemption("too-many-members", (document, operation) -> true, "23 members"),
           new Exemption(

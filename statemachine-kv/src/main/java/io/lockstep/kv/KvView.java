@@ -8,6 +8,7 @@ import io.lockstep.kv.apply.LockResults;
 import io.lockstep.kv.apply.ReplayedAnswer;
 import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.apply.State;
+import io.lockstep.kv.apply.Usage;
 import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.GrantReference;
@@ -141,6 +142,10 @@ public final class KvView {
   /** The size of all state, as the quota counts it. */
   public long usedBytes() {
     return state.usedBytes();
+  }
+
+  public Usage usage() {
+    return new Usage(state);
   }
 
   /** Whether {@code revision} exists and is not compacted. */

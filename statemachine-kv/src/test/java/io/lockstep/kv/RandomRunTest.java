@@ -65,6 +65,9 @@ class RandomRunTest {
    */
   private static void checkCoverage(Class<?> type, SortedMap<String, Integer> resultCounts) {
     for (Class<?> subtype : type.getPermittedSubclasses()) {
+      if (subtype == Failure.OfQuota.class) {
+        continue; // QuotaRandomTest has the runs with quotas.
+      }
       if (subtype.isSealed()) {
         checkCoverage(subtype, resultCounts);
         continue;

@@ -52,7 +52,8 @@ class ReleasedBytesTest {
             "RaiseRevision",
             "ReleaseAfter",
             "RenewWithTtl",
-            "Revert"),
+            "Revert",
+            "SetQuota"),
         typesOfLaterReleases("requests.txt", Command.class));
   }
 
@@ -72,13 +73,16 @@ class ReleasedBytesTest {
             "KeysChanged",
             "LevelTooLow",
             "NoLeaseToKeep",
+            "QuotaNotFound",
+            "QuotaReached",
             "RequestSuperseded",
             "ReservedName",
             "SeparateLease",
             "RevertOutOfHistory",
             "RevertTooLarge",
             "Reverted",
-            "TooManyAccessNames"),
+            "TooManyAccessNames",
+            "TooManyQuotas"),
         typesOfLaterReleases("results.txt", Result.class));
   }
 

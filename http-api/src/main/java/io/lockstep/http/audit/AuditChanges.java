@@ -6,6 +6,7 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.Role;
 import io.lockstep.raft.MemberInfo;
 import io.lockstep.raft.MembershipChange;
@@ -31,6 +32,11 @@ public final class AuditChanges {
     } else if (command instanceof Command.SetLimits set) {
       begin(json, "set_limits").name("limits").begin();
       set.changes().forEach((limit, value) -> json.field(limit.text(), value));
+      json.end().end();
+    } else if (command instanceof Command.SetQuota(Quota quota)) {
+      begin(json, "set_quota").key(quota.subject().kind().text(), quota.subject().name());
+      json.name("limits").begin();
+      quota.limits().forEach((limit, value) -> json.field(limit.text(), value));
       json.end().end();
     } else if (command instanceof Command.Compact(long revision)) {
       begin(json, "compact").field("revision", revision).end();

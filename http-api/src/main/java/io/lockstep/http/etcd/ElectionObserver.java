@@ -40,6 +40,7 @@ final class ElectionObserver implements WatchCallback {
   }
 
   private void start(KvView view) {
+    call.access().quota().openWatches(1);
     call.onEnd(this::cancel);
     out.begin(view.revision());
     follow(candidates.first(view.events().keys()), view.revision());

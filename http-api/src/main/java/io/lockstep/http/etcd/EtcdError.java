@@ -2,6 +2,7 @@ package io.lockstep.http.etcd;
 
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.Problems;
+import io.lockstep.http.request.QuotaProblems;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.command.Failure;
 
@@ -98,6 +99,7 @@ public record EtcdError(int code, String message, int status) {
       case Failure.DuplicateKey twice -> DUPLICATE_KEY;
       case Failure.TtlOutOfRange range -> TTL_TOO_LARGE;
       case Failure.QuotaExceeded quota -> NO_SPACE;
+      case Failure.OfQuota quota -> of(QuotaProblems.of(quota));
       case Failure.TooManyKeysOnLease many -> TOO_MANY_REQUESTS;
       case Failure.TxnTooLarge large ->
           switch (large.bound()) {
@@ -148,6 +150,8 @@ public record EtcdError(int code, String message, int status) {
       case UNAUTHENTICATED -> new EtcdError(UNAUTHENTICATED, "etcdserver: invalid auth token");
       case CERTIFICATE_REQUIRED ->
           new EtcdError(UNAUTHENTICATED, "etcdserver: " + problem.detail());
+      case PREFIX_QUOTA_EXCEEDED, USER_QUOTA_EXCEEDED, RATE_LIMITED ->
+          new EtcdError(RESOURCE_EXHAUSTED, "etcdserver: " + problem.detail());
       case INTERNAL -> new EtcdError(INTERNAL, "etcdserver: " + problem.detail());
       default ->
           problem.code().status() < SERVER_ERROR

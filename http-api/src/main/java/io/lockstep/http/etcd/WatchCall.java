@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.lockstep.http.etcd.proto.WatchCreateRequest;
 import io.lockstep.http.etcd.proto.WatchRequest;
 import io.lockstep.http.etcd.proto.WatchResponse;
+import io.lockstep.http.request.ProblemException;
 import io.lockstep.kv.KvView;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stream with the events of any number of watches, each with an id. It handles the client's
@@ -30,8 +32,7 @@ final class WatchCall implements RequestStream {
 
   private static final String FORBIDDEN =
       "rpc error: code = PermissionDenied desc = " + EtcdError.FORBIDDEN.message();
-  private static final String NO_MEMORY =
-      "rpc error: code = ResourceExhausted desc = " + EtcdError.TOO_MANY_REQUESTS.message();
+  private static final String EXHAUSTED = "rpc error: code = ResourceExhausted desc = ";
 
   private sealed interface Request {
     record Create(WatchSpec spec) implements Request {}
@@ -54,7 +55,7 @@ final class WatchCall implements RequestStream {
   private final List<Request> waiting = new ArrayList<>();
   private int waitingBytes;
   private boolean handling;
-  private boolean anyForbidden;
+  private boolean anyRefused;
   private long nextId;
 
   /** The memory of the open watches. */
@@ -134,7 +135,7 @@ final class WatchCall implements RequestStream {
 
   private void handle(List<Request> batch, KvView view) {
     Set<Request> forbidden = forbidden(batch, view);
-    anyForbidden |= !forbidden.isEmpty();
+    anyRefused |= !forbidden.isEmpty();
     if (!out.hasBegun()) {
       call.onEnd(() -> List.copyOf(watches.values()).forEach(this::remove));
       out.begin(view.revision());
@@ -150,7 +151,7 @@ final class WatchCall implements RequestStream {
         case Request.Cancel(long id) -> cancel(id, view);
         case Request.Progress _ -> progress.request(view.revision());
         case Request.End _ -> {
-          if (anyForbidden && watches.isEmpty()) {
+          if (anyRefused && watches.isEmpty()) {
             out.end(); // Some clients ignore the field "canceled", and would wait for ever.
           }
         }
@@ -178,8 +179,8 @@ final class WatchCall implements RequestStream {
       refusal = "mvcc: watcher range is empty";
     } else if (spec.id() != 0 && watches.containsKey(spec.id())) {
       refusal = "mvcc: duplicate watch ID provided on the WatchStream";
-    } else if (!call.memory().resizeWatches(weightBytes, weightBytes + spec.weightBytes())) {
-      refusal = NO_MEMORY;
+    } else {
+      refusal = reserve(spec);
     }
     if (refusal != null) {
       call.access().noLongerNeeds(spec.need());
@@ -197,6 +198,21 @@ final class WatchCall implements RequestStream {
     } else if (spec.notifiesProgress()) {
       progress.startNotifying();
     }
+  }
+
+  /** Counts a watch against its user's quota and the memory. Returns the refusal, or null. */
+  private @Nullable String reserve(WatchSpec spec) {
+    try {
+      call.access().quota().openWatches(1);
+    } catch (ProblemException e) {
+      anyRefused = true;
+      return EXHAUSTED + EtcdError.of(e.problem()).message();
+    }
+    if (call.memory().resizeWatches(weightBytes, weightBytes + spec.weightBytes())) {
+      return null;
+    }
+    call.access().quota().closeWatch();
+    return EXHAUSTED + EtcdError.TOO_MANY_REQUESTS.message();
   }
 
   private void refuse(KvView view, String reason) {
@@ -235,6 +251,7 @@ final class WatchCall implements RequestStream {
     watches.remove(watch.id());
     paused.remove(watch);
     watch.cancel();
+    call.access().quota().closeWatch();
     long remaining = weightBytes - watch.spec().weightBytes();
     call.memory().resizeWatches(weightBytes, remaining);
     weightBytes = remaining;

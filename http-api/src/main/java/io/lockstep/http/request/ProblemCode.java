@@ -256,6 +256,16 @@ public enum ProblemCode {
       "Answers full",
       "The table of stored answers is full, and all of them are too recent to delete. Requests with"
           + " an Idempotency-Key are refused for now."),
+  PREFIX_QUOTA_EXCEEDED(
+      429,
+      "Prefix quota exceeded",
+      "A key prefix has reached a limit of its quota; deletes still work."),
+  USER_QUOTA_EXCEEDED(
+      429,
+      "User quota exceeded",
+      "The user has reached a limit of its quota; renewals, releases and deletes still work."),
+  RATE_LIMITED(
+      429, "Rate limited", "The user sends more requests per second than its quota allows."),
   HEADERS_TOO_LARGE(431, "Headers too large", "The request's headers are over the limit."),
   INTERNAL(500, "Internal error", "A bug in Lockstep; see the log of this node."),
   NO_LEADER(503, "No leader", "No leader accepted the request in time."),

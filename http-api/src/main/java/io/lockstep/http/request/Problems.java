@@ -133,6 +133,7 @@ public final class Problems {
       case Failure.OfLock refused -> LockProblems.of(refused);
       case Failure.StaleToken stale -> ofStale(stale);
       case Failure.QuotaExceeded quota -> ofQuota(quota);
+      case Failure.OfQuota quota -> QuotaProblems.of(quota);
       case Failure.TooManyKeysOnLease many ->
           limited(ProblemCode.TOO_MANY_KEYS_ON_LEASE, "keys can share one lease", many.limit());
       case Failure.TooManyKeysInRange many -> ofRange(many);

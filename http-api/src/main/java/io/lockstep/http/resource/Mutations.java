@@ -14,6 +14,7 @@ import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyCondition;
+import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.Invariant;
@@ -112,7 +113,10 @@ public final class Mutations {
     Problem problem = AppliedResults.problem(applied, failure, condition);
     // The table of stored answers itself causes these failures, so it does not store them.
     boolean ofTable =
-        failure instanceof Failure.AnswersFull || failure instanceof Failure.RequestSuperseded;
+        failure instanceof Failure.AnswersFull
+            || failure instanceof Failure.RequestSuperseded
+            || failure instanceof Failure.QuotaReached quota
+                && quota.limit() == QuotaLimit.STORED_ANSWERS;
     boolean kept = hasIdempotencyKey(exchange) && !ofTable;
     exchange.problem(kept ? Problems.keptUnderKey(problem, applied.replayed()) : problem);
   }

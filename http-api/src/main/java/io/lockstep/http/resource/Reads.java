@@ -114,6 +114,7 @@ public final class Reads {
     if (!coordinator.mayServe()) {
       throw new ProblemException(Problems.of(RequestRefusal.DIVERGED));
     }
+    exchange.access().quota().countRequest();
     switch (wanted) {
       case Consistency.Linearizable linearizable ->
           coordinator.read(

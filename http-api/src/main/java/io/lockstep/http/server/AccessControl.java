@@ -50,6 +50,7 @@ public final class AccessControl {
   private final PasswordWorkers passwordWorkers;
   private final TokenUsers tokenUsers;
   private final RefusedRequests refused = new RefusedRequests();
+  private final NodeQuotas quotas = new NodeQuotas();
 
   /**
    * Creates the access control of a node.
@@ -73,6 +74,10 @@ public final class AccessControl {
   /** The requests that were refused, or would be refused if permissions were enforced. */
   public RefusedRequests refused() {
     return refused;
+  }
+
+  public NodeQuotas quotas() {
+    return quotas;
   }
 
   /** Identifies the client of a request, using the current state of this node. */

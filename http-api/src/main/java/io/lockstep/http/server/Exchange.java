@@ -401,6 +401,7 @@ public final class Exchange {
     if (!over) {
       over = true;
       serverContext.requestMemory().release(this);
+      access.ended();
       record.disconnected();
       Runnable action = onDisconnect;
       onDisconnect = null;
@@ -415,6 +416,7 @@ public final class Exchange {
     over = true;
     onDisconnect = null;
     serverContext.requestMemory().release(this);
+    access.ended();
     long now = serverContext.nodeInfo().nanoTime();
     connection.end(this, now);
     record.answered(status, now);

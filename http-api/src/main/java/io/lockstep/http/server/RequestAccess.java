@@ -11,6 +11,7 @@ import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Request;
@@ -40,6 +41,7 @@ public final class RequestAccess {
   private @Nullable Map<AccessCheck, Integer> parts;
 
   private @Nullable Caller caller;
+  private @Nullable RequestQuota quota;
   private @Nullable String login;
   private @Nullable String authorization;
   private @Nullable Need lacking;
@@ -67,6 +69,26 @@ public final class RequestAccess {
 
   private AccessControl control() {
     return Invariant.present(control, "a node that serves data has access control");
+  }
+
+  /** The share of this request in the quota of its user. */
+  public RequestQuota quota() {
+    if (quota == null) {
+      quota = new RequestQuota(exchange, control());
+    }
+    return quota;
+  }
+
+  /** Counts the refusal of a command by a quota. */
+  void refusedByQuota(Failure.QuotaReached reached) {
+    control().quotas().countRefusal(reached);
+  }
+
+  /** Called when the response is complete, or the client has disconnected. */
+  void ended() {
+    if (quota != null) {
+      quota.requestEnded();
+    }
   }
 
   /** The value of the header {@code Authorization}, or its replacement; null if there is none. */
@@ -114,6 +136,7 @@ public final class RequestAccess {
 
   /** Runs {@code then} if the client may submit {@code command}. May run it asynchronously. */
   public void whenAllowed(Command command, Runnable then) {
+    quota().countRequest(command);
     control().whenAllowed(exchange, new AccessCheck.ForCommand(command), then);
   }
 

@@ -47,7 +47,7 @@ public final class AccessChanges {
   }
 
   /** Reads the name of a user or a role from the path. */
-  static String name(Bytes encoded) {
+  public static String name(Bytes encoded) {
     String name = encoded.utf8();
     if (!Principal.isValidName(name)) {
       throw new ProblemException(

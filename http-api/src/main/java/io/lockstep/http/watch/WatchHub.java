@@ -77,6 +77,7 @@ public final class WatchHub {
       Selection selection,
       long after,
       @Nullable WatchInitialState state) {
+    exchange.access().quota().openWatches(1);
     open(new HttpWatchOutput(exchange), format, selection, after, state);
   }
 
@@ -100,6 +101,7 @@ public final class WatchHub {
    */
   public void open(
       Exchange exchange, WatchFormat format, long revision, List<WatchRequest> requests) {
+    exchange.access().quota().openWatches(requests.size());
     WatchGroup group = new WatchGroup(new HttpWatchOutput(exchange), format);
     List<WatchStream> streams = new ArrayList<>();
     long completeUntil = Long.MAX_VALUE;
@@ -144,6 +146,7 @@ public final class WatchHub {
    */
   public void poll(
       Exchange exchange, Selection selection, long after, long waitMillis, LongPoll.Ending ending) {
+    exchange.access().quota().openWatches(1);
     LongPoll poll = new LongPoll(this, exchange, selection, after, ending);
     register(poll);
     poll.start(waitMillis);

@@ -16,6 +16,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -28,8 +29,10 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -74,6 +77,7 @@ public final class NodeMetrics implements NodeListener, RequestListener, Metrics
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final List<Runnable> updates = new CopyOnWriteArrayList<>();
   private final JvmGcMetrics pauses = new JvmGcMetrics();
   private final Timer force = timer("lockstep.log.force", "Duration of one fsync of the log");
   private final DistributionSummary batch =
@@ -243,6 +247,15 @@ public final class NodeMetrics implements NodeListener, RequestListener, Metrics
         .register(registry);
   }
 
+  MeterRegistry registry() {
+    return registry;
+  }
+
+  /** Runs {@code update} before each scrape, so that it can add and remove series. */
+  void beforeScrape(Runnable update) {
+    updates.add(update);
+  }
+
   /** Registers a counter of events. */
   public Counter event(String name, String description) {
     return Counter.builder(name).description(description).register(registry);
@@ -255,6 +268,7 @@ public final class NodeMetrics implements NodeListener, RequestListener, Metrics
 
   @Override
   public String text() {
+    updates.forEach(Runnable::run);
     return registry.scrape();
   }
 }

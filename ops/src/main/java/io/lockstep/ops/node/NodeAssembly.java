@@ -21,6 +21,7 @@ import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.config.TlsFolders;
 import io.lockstep.ops.config.TokenIssuer;
 import io.lockstep.ops.metrics.NodeMetrics;
+import io.lockstep.ops.metrics.QuotaMeters;
 import io.lockstep.ops.metrics.RaftMeters;
 import io.lockstep.ops.metrics.ServiceMeters;
 import io.lockstep.raft.Membership;
@@ -177,7 +178,7 @@ final class NodeAssembly {
     coordinator.start();
     raft.start(() -> transport.start(new PeerMessageRouter(raft, coordinator)));
     ServiceMeters.bind(metrics, machine::view, transport::stats, coordinator::openRequests);
-    bindNodeMeters(metrics, raft, http);
+    bindNodeMeters(metrics, raft, http, machine);
     checks.log(LogQueue.ofProcess());
     checks.limits(transport, machine, config, raftOptions());
     checks.signingKeys(keys, machine, config);
@@ -189,7 +190,9 @@ final class NodeAssembly {
         found -> threads.log().execute(() -> NodeStorage.markDiverged(directory, found)));
   }
 
-  private void bindNodeMeters(NodeMetrics metrics, RaftNode<?> raft, HttpService http) {
+  private void bindNodeMeters(
+      NodeMetrics metrics, RaftNode<?> raft, HttpService http, KvStateMachine machine) {
+    QuotaMeters.bind(metrics, machine::view, http.quotas());
     RaftMeters.bind(metrics, raft::status, raft::stats, raft::room);
     metrics.gauge("lockstep.watchers", "Open watches", http::stats, HttpService.Stats::watches);
     metrics.gauge(

@@ -18,6 +18,8 @@ import io.lockstep.kv.command.Failure.ReservedName;
 import io.lockstep.kv.command.Failure.TooManyAccessNames;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
+import io.lockstep.kv.command.Quota;
+import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.AccessChanged;
 import io.lockstep.kv.command.Role;
@@ -40,6 +42,8 @@ final class AccessCommands {
       case PutUser put -> put(draft, put);
       case RemoveUser(String name) -> {
         User user = table.user(name);
+        draft.access =
+            draft.access.with(draft.access.quotas().with(Quota.none(QuotaSubject.user(name))));
         yield user == null
             ? new AccessNameNotFound(name)
             : changed(draft, table.without(user, draft.index), false);

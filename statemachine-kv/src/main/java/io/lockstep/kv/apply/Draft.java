@@ -115,6 +115,10 @@ final class Draft {
     this.index = index;
     this.term = term;
     this.now = clusterTimeMillis;
+    load(state);
+  }
+
+  private void load(State state) {
     level = state.level();
     limits = state.limits();
     keys = state.keys();
@@ -246,6 +250,24 @@ final class Draft {
     access = savepoint.access();
     events.subList(savepoint.events(), events.size()).clear();
     pendingBytes = savepoint.pendingBytes();
+  }
+
+  /** Undoes all changes since {@link #state} returned {@code earlier}. */
+  void rollBack(State earlier) {
+    load(earlier);
+    events.clear();
+    pendingBytes = 0;
+  }
+
+  /** The keys that were put since the last revision. */
+  List<Bytes> keysPut() {
+    List<Bytes> put = new ArrayList<>();
+    for (Event event : events) {
+      if (event instanceof Event.OfKey change && change.change() == KeyChange.PUT) {
+        put.add(change.key());
+      }
+    }
+    return put;
   }
 
   void compact(long upTo) {

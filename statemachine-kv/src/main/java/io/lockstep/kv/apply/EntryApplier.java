@@ -35,6 +35,7 @@ import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
 import io.lockstep.kv.command.CommandTraits;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Failure.LimitsContradict;
 import io.lockstep.kv.command.Failure.MalformedCommand;
@@ -106,13 +107,25 @@ public final class EntryApplier {
     draft.author = request.author();
     int level = CommandTraits.of(request.command()).level();
     Result result =
-        draft.level < level ? new LevelTooLow(level) : execute(draft, request.command());
-    LeaseOwners.record(draft, request, result);
+        draft.level < level ? new LevelTooLow(level) : executeWithinQuotas(draft, request);
     draft.closeRevision();
     if (key != null) {
       IdempotentRequests.store(draft, key, result);
     }
     return applied(draft, result);
+  }
+
+  /** Executes a request, and undoes it if it takes a prefix or its user above a quota. */
+  private static Result executeWithinQuotas(Draft draft, Request request) {
+    State before = QuotaCommands.applyTo(draft, request.command()) ? draft.state() : null;
+    Result result = execute(draft, request.command());
+    LeaseOwners.record(draft, request, result);
+    Failure refusal = before == null ? null : QuotaCommands.refusal(draft, before, request);
+    if (before == null || refusal == null) {
+      return result;
+    }
+    draft.rollBack(before);
+    return refusal;
   }
 
   /** Returns an enforced permission that the client lacks, or null if the request is allowed. */
@@ -174,6 +187,7 @@ public final class EntryApplier {
         draft.limits = changed;
         yield new LimitsSet(changed);
       }
+      case Command.SetQuota set -> QuotaCommands.set(draft, set.quota());
       case ChangeAccess change -> AccessCommands.change(draft, change);
       case FirstQuota first -> {
         if (draft.limits.quotaBytes() == 0) {

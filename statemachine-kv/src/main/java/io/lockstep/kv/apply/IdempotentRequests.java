@@ -13,6 +13,9 @@ import io.lockstep.kv.command.FirstOutcome;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Principal;
+import io.lockstep.kv.command.Quota;
+import io.lockstep.kv.command.QuotaLimit;
+import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.LockQueued;
@@ -63,14 +66,35 @@ final class IdempotentRequests {
       }
       draft.requests = draft.requests.without(latest);
     }
-    if (makeRoom(draft, command)) {
+    Failure overQuota = makeRoomOfUser(draft, key.scope(), command);
+    if (overQuota == null && makeRoom(draft, command)) {
       return null;
     }
     if (latest != null) {
       // Without this answer, a late copy of an earlier request would be applied again.
       draft.requests = draft.requests.with(latest);
     }
-    return new AnswersFull(Math.min(draft.requests.size(), draft.limits.storedAnswersMax()));
+    return overQuota != null
+        ? overQuota
+        : new AnswersFull(Math.min(draft.requests.size(), draft.limits.storedAnswersMax()));
+  }
+
+  /**
+   * Removes the oldest answers of a user until one more fits into the user's quota, but at most
+   * {@link Expiry#REMOVALS_MAX}. If they are too recent, refuses a command that can grow the state.
+   */
+  private static @Nullable Failure makeRoomOfUser(Draft draft, String user, Command command) {
+    long max = draft.access.quotas().max(user, QuotaLimit.STORED_ANSWERS);
+    long used = max == Quota.UNLIMITED ? 0 : draft.requests.countOf(user);
+    for (int removed = 0; removed < Expiry.REMOVALS_MAX && used - removed >= max; removed++) {
+      if (!removeIfOld(draft, draft.requests.oldestOf(user))) {
+        return CommandTraits.of(command).growth() == Growth.GROWS
+            ? new Failure.QuotaReached(
+                QuotaSubject.user(user), QuotaLimit.STORED_ANSWERS, max, used - removed)
+            : null;
+      }
+    }
+    return null;
   }
 
   /**
@@ -156,7 +180,7 @@ final class IdempotentRequests {
       if (draft.requests.size() < max && draft.requests.weightBytes() < bytesMax) {
         return true;
       }
-      if (max == 0 || !removeOldest(draft)) {
+      if (max == 0 || !removeIfOld(draft, draft.requests.oldest())) {
         return false;
       }
     }
@@ -170,15 +194,14 @@ final class IdempotentRequests {
   static void removeAnswers(Draft draft, long bytes) {
     long target = draft.requests.weightBytes() - bytes;
     for (int i = 0; i < REMOVALS_MAX && draft.requests.weightBytes() > target; i++) {
-      if (!removeOldest(draft)) {
+      if (!removeIfOld(draft, draft.requests.oldest())) {
         return;
       }
     }
   }
 
-  /** Removes the oldest answer. Returns false if there is none or it is too young. */
-  private static boolean removeOldest(Draft draft) {
-    StoredAnswer oldest = draft.requests.oldest();
+  /** Removes an answer. Returns false if there is none or it is too young. */
+  private static boolean removeIfOld(Draft draft, @Nullable StoredAnswer oldest) {
     if (oldest == null
         || draft.now - oldest.clusterTimeMillis() < draft.limits.storedAnswerMillisMin()) {
       return false;

@@ -72,7 +72,7 @@ final class KeyCommands {
     // Reuse the stored key, so that all versions of the key share one byte array.
     Bytes key = previous == null ? put.key() : previous.key();
     KeyRecord record = new KeyRecord(key, put.value(), put.contentType(), meta, draft.stamp());
-    draft.keys = draft.keys.put(record, previous);
+    draft.keys = draft.keys.put(record);
     draft.keyChanged(KeyChange.PUT, key, record, previous);
     return put.lease() instanceof OwnTtl(long ttlMillis, long nonce)
         ? new TtlKeyPut(meta, previous == null, ttlMillis, ttlMillis)

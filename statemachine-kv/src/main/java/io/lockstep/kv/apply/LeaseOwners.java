@@ -12,12 +12,14 @@ import io.lockstep.kv.command.Result.PeriodClaimed;
 import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.quota.TicketOwners;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records the user whose request created a lease. Nodes and anonymous clients own no leases. Below
- * {@link Level#THIRD}, the leases that were made for a key or a lock get no owner either.
+ * Records the user whose request created a lease or a ticket. Nodes and anonymous clients own no
+ * leases. Below {@link Level#THIRD}, the leases that were made for a key or a lock get no owner
+ * either.
  */
 final class LeaseOwners {
   private LeaseOwners() {}
@@ -37,6 +39,18 @@ final class LeaseOwners {
       for (LeaseId lease : created) {
         draft.access = draft.access.withOwner(lease, client.user());
       }
+      if (draft.level >= Level.THIRD && request.command() instanceof LockAcquire acquire) {
+        recordTicket(draft, acquire, client.user());
+      }
+    }
+  }
+
+  /** Records the user of the ticket that {@code acquire} has created, if it has created one. */
+  private static void recordTicket(Draft draft, LockAcquire acquire, String user) {
+    TicketId ticket = new TicketId(draft.index, acquire.nonce());
+    if (draft.tickets.lockOf(ticket) != null) {
+      TicketOwners.Owner owner = new TicketOwners.Owner(user, acquire.names().size());
+      draft.access = draft.access.with(draft.access.tickets().with(ticket, owner));
     }
   }
 

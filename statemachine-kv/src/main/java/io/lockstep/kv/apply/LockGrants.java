@@ -106,6 +106,7 @@ final class LockGrants {
             : ended;
     draft.locks = draft.locks.with(rest);
     draft.tickets = draft.tickets.without(grant.ticket(), lock.name());
+    draft.access = draft.access.withoutTicket(grant.ticket());
     switch (end) {
       case RELEASED, REVOKED -> draft.lockChanged(LockChange.RELEASED, rest, grant);
       case EXPIRED -> draft.lockChanged(LockChange.EXPIRED, rest, grant);
@@ -249,6 +250,7 @@ final class LockGrants {
     Lock rest = lock.withoutWaiter(ticket, draft.now);
     draft.locks = draft.locks.with(rest);
     draft.tickets = draft.tickets.replace(waiter, null).without(ticket, lock.name());
+    draft.access = draft.access.withoutTicket(ticket);
     draft.lockChanged(LockChange.QUEUE, rest, rest.grants().latest());
   }
 

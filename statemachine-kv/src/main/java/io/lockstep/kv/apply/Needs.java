@@ -165,6 +165,7 @@ public final class Needs {
       case OfLatchesAndPeriods latchOrPeriod -> latchOrPeriod(latchOrPeriod);
       case Compact _, EtcdCompact _, SetLimits _, RaiseLevel _, RaiseRevision _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
+      case Command.SetQuota _ -> out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
       case ChangeAccess _ -> out.accept(Need.on(ObjectKind.USER, Verb.ADMIN));
       case ConfirmWaiter _, ServerAlive _, ServerGone _ -> out.accept(new Need.OnlyNodes());
       case AnnounceAddress _, PublishKey _, FirstQuota _ -> out.accept(new Need.OnlyNodes());

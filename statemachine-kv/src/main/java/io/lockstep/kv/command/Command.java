@@ -404,6 +404,9 @@ public sealed interface Command {
     public static final long MAX = 1L << 52;
   }
 
+  /** Replaces the quota of a prefix or a user. A quota without limits removes it. */
+  record SetQuota(Quota quota) implements Command {}
+
   /** Sets the quota of a new cluster. A cluster that has a quota keeps it. */
   record FirstQuota(long bytes) implements Command {}
 

@@ -113,6 +113,7 @@ final class CommandCodec {
       case Compact compact -> out.u8(11).varint(compact.revision());
       case EtcdCompact compact -> out.u8(ETCD_COMPACT).varint(compact.revision());
       case SetLimits set -> writeSetLimits(out, set);
+      case Command.SetQuota(Quota quota) -> QuotaCodec.write(out.u8(QuotaCodec.SET_QUOTA), quota);
       case FirstQuota first -> out.u8(FIRST_QUOTA).varint(first.bytes());
       case ChangeAccess(long ifVersion, AccessChange change) ->
           AccessCodec.write(out.u8(CHANGE_ACCESS).varint(ifVersion), change);
@@ -168,6 +169,7 @@ final class CommandCodec {
       case PUBLISH -> readPublish(in);
       case SET_LIMITS -> new SetLimits(LimitsCodec.readChanges(in));
       case RENEW_GUARDED -> readGuardedRenew(in);
+      case QuotaCodec.SET_QUOTA -> new Command.SetQuota(QuotaCodec.read(in));
       case FIRST_QUOTA -> new FirstQuota(FieldCodec.number(in, LimitsCodec.LIMIT_MAX));
       case CHANGE_ACCESS -> new ChangeAccess(in.varint(), AccessCodec.readChange(in));
       case RAISE_LEVEL -> new RaiseLevel((int) FieldCodec.number(in, Integer.MAX_VALUE));

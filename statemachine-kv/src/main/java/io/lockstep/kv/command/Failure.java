@@ -281,6 +281,23 @@ public sealed interface Failure extends Result {
    */
   record NameInUse(long count, long retryAfterMillis) implements OfPrimitives {}
 
+  /** Failures that concern the quota of a prefix or a user. */
+  sealed interface OfQuota extends Failure {}
+
+  /**
+   * The request would take {@code subject} above a limit of its quota.
+   *
+   * @param used the usage without the request
+   */
+  record QuotaReached(QuotaSubject subject, QuotaLimit limit, long max, long used)
+      implements OfQuota {}
+
+  /** The prefix or user has no quota to remove. */
+  record QuotaNotFound() implements OfQuota {}
+
+  /** The cluster has the maximum number of quotas. */
+  record TooManyQuotas(long limit) implements OfQuota {}
+
   /** Failures of permission checks and of changes to users and roles. */
   sealed interface OfAccess extends Failure {}
 

@@ -71,6 +71,7 @@ final class FailureCodec {
       case Failure.OfRevert revert -> RevertCodec.write(out, revert);
       case StaleToken stale -> writeStale(out, stale);
       case QuotaExceeded(long used, long quota) -> out.u8(43).varint(used).varint(quota);
+      case Failure.OfQuota quota -> QuotaCodec.write(out, quota);
       case TooManyKeysOnLease(long limit) -> out.u8(44).varint(limit);
       case TooManyKeysInRange(long count, long limit) -> out.u8(45).varint(count).varint(limit);
       case QueueFull(long limit) -> out.u8(46).varint(limit);
@@ -169,6 +170,7 @@ final class FailureCodec {
       case 41 -> new TicketNotFound(FieldCodec.ticketId(in));
       case 42, 62 -> readStale(tag, in);
       case 43 -> new QuotaExceeded(in.varint(), in.varint());
+      case 90, 91, 92 -> QuotaCodec.readFailure(tag, in);
       case 44 -> new TooManyKeysOnLease(in.varint());
       case 45 -> new TooManyKeysInRange(in.varint(), in.varint());
       case 46 -> new QueueFull(in.varint());

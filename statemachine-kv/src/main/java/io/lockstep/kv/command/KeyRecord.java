@@ -1,6 +1,7 @@
 package io.lockstep.kv.command;
 
 import io.lockstep.kv.map.Digest;
+import io.lockstep.kv.map.Weighted;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a key after one put. Immutable, except that it caches its digest. {@link #equals}
  * and {@link #toString} ignore the stamp, because the encoding of results does not contain it.
  */
-public final class KeyRecord {
+public final class KeyRecord implements Weighted {
   /**
    * The memory that a key uses in addition to its name and value: its Java objects and its share of
    * the tree nodes.
@@ -64,6 +65,7 @@ public final class KeyRecord {
   }
 
   /** How many bytes this record counts against the quota. */
+  @Override
   public long weightBytes() {
     return weightBytes(key, value, contentType);
   }

@@ -18,30 +18,26 @@ import org.jspecify.annotations.Nullable;
 public final class KeySpace {
   /** No keys. */
   public static final KeySpace EMPTY =
-      new KeySpace(OrderedMap.natural((key, record) -> record.digest()), 0);
+      new KeySpace(OrderedMap.natural((key, record) -> record.digest()));
 
   /** Builds a key space from records in key order. Do not reuse a builder. */
   public static final class Builder {
     private final OrderedMapBuilder<Bytes, KeyRecord> records = EMPTY.records.builder();
-    private long weightBytes;
 
     /** Adds a record. Throws {@code Malformed} unless its key is greater than the previous one. */
     public void add(KeyRecord record) {
       records.add(record.key(), record);
-      weightBytes += record.weightBytes();
     }
 
     public KeySpace build() {
-      return new KeySpace(records.build(), weightBytes);
+      return new KeySpace(records.build());
     }
   }
 
   private final OrderedMap<Bytes, KeyRecord> records;
-  private final long weightBytes;
 
-  private KeySpace(OrderedMap<Bytes, KeyRecord> records, long weightBytes) {
+  private KeySpace(OrderedMap<Bytes, KeyRecord> records) {
     this.records = records;
-    this.weightBytes = weightBytes;
   }
 
   public int size() {
@@ -50,7 +46,22 @@ public final class KeySpace {
 
   /** The size of all records, as the quota counts it. */
   public long weightBytes() {
-    return weightBytes;
+    return records.weight();
+  }
+
+  /** The size of the records in {@code range}. Takes O(log n). */
+  public long weightBytes(KeyRange range) {
+    return weightBefore(range.end()) - weightBefore(range.from());
+  }
+
+  /** The size of the records whose keys are less than {@code key}; of all, if it is null. */
+  public long weightBefore(@Nullable Bytes key) {
+    return key == null ? records.weight() : records.weightBefore(key);
+  }
+
+  /** See {@link OrderedMap#keyAtWeight}. */
+  public @Nullable Bytes keyAtWeight(long offset) {
+    return records.keyAtWeight(offset);
   }
 
   public long digest() {
@@ -61,21 +72,14 @@ public final class KeySpace {
     return records.get(key);
   }
 
-  /**
-   * Returns this key space with {@code record}.
-   *
-   * @param previous the current record of the same key, which {@code record} replaces; null if the
-   *     key does not exist
-   */
-  public KeySpace put(KeyRecord record, @Nullable KeyRecord previous) {
-    long replaced = previous == null ? 0 : previous.weightBytes();
-    return new KeySpace(
-        records.put(record.key(), record), weightBytes - replaced + record.weightBytes());
+  /** Returns this key space with {@code record}, which replaces the record of the same key. */
+  public KeySpace put(KeyRecord record) {
+    return new KeySpace(records.put(record.key(), record));
   }
 
   /** Returns this key space without {@code record}, which must be the current record of its key. */
   public KeySpace remove(KeyRecord record) {
-    return new KeySpace(records.remove(record.key()), weightBytes - record.weightBytes());
+    return new KeySpace(records.remove(record.key()));
   }
 
   /**
@@ -86,7 +90,7 @@ public final class KeySpace {
    */
   public KeySpace replaced(@Nullable KeyRecord before, @Nullable KeyRecord after) {
     if (after != null) {
-      return put(after, before);
+      return put(after);
     }
     return before == null ? this : remove(before);
   }

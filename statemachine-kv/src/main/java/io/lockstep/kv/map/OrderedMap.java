@@ -86,6 +86,24 @@ public final class OrderedMap<K, V> {
     return root.rank(kind, key);
   }
 
+  /** The sum of the sizes of the values, if they are {@link Weighted}. Takes O(1). */
+  public long weight() {
+    return root.weight();
+  }
+
+  /** The weight of the entries whose keys are less than {@code key}. Takes O(log n). */
+  public long weightBefore(K key) {
+    return root.weightBefore(kind, key);
+  }
+
+  /**
+   * The key at which the running sum of weights exceeds {@code offset}; null if the map does not
+   * weigh that much. Takes O(log n).
+   */
+  public @Nullable K keyAtWeight(long offset) {
+    return offset < weight() ? root.keyAtWeight(offset) : null;
+  }
+
   public @Nullable K firstKey() {
     return isEmpty() ? null : root.firstKey();
   }

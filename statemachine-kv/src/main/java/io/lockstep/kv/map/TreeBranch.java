@@ -13,15 +13,17 @@ final class TreeBranch<K, V> extends TreeNode<K, V> {
   private final Object[] lows;
   private final TreeNode<K, V>[] children;
   private final int size;
+  private final long weight;
 
-  private TreeBranch(Object[] lows, TreeNode<K, V>[] children, int size) {
+  private TreeBranch(Object[] lows, TreeNode<K, V>[] children, int size, long weight) {
     this.lows = lows;
     this.children = children;
     this.size = size;
+    this.weight = weight;
   }
 
   private TreeBranch(Object[] lows, TreeNode<K, V>[] children) {
-    this(lows, children, sizeOf(children));
+    this(lows, children, sizeOf(children), weightOfFirst(children, children.length));
   }
 
   /** Creates a root over the two halves of a node that became too wide. */
@@ -55,6 +57,35 @@ final class TreeBranch<K, V> extends TreeNode<K, V> {
       sum += child.size();
     }
     return sum;
+  }
+
+  private static <K, V> long weightOfFirst(TreeNode<K, V>[] children, int count) {
+    long sum = 0;
+    for (int i = 0; i < count; i++) {
+      sum += children[i].weight();
+    }
+    return sum;
+  }
+
+  @Override
+  long weight() {
+    return weight;
+  }
+
+  @Override
+  long weightBefore(MapKind<K, V> kind, K key) {
+    int position = position(kind, key);
+    return weightOfFirst(children, position) + children[position].weightBefore(kind, key);
+  }
+
+  @Override
+  K keyAtWeight(long offset) {
+    long rest = offset;
+    int position = 0;
+    while (rest >= children[position].weight()) {
+      rest -= children[position++].weight();
+    }
+    return children[position].keyAtWeight(rest);
   }
 
   @Override
@@ -202,7 +233,9 @@ final class TreeBranch<K, V> extends TreeNode<K, V> {
   private TreeBranch<K, V> withChild(int position, TreeNode<K, V> child) {
     TreeNode<K, V>[] changed = children.clone();
     changed[position] = child;
-    return new TreeBranch<>(lows, changed, size - children[position].size() + child.size());
+    TreeNode<K, V> old = children[position];
+    return new TreeBranch<>(
+        lows, changed, size - old.size() + child.size(), weight - old.weight() + child.weight());
   }
 
   /**
@@ -217,13 +250,18 @@ final class TreeBranch<K, V> extends TreeNode<K, V> {
     int length = children.length - count + replacements.length;
     Object[] newLows = Arrays.copyOf(lows, length);
     TreeNode<K, V>[] changed = Arrays.copyOf(children, length);
+    long newWeight = weight;
+    for (int i = 0; i < count; i++) {
+      newWeight -= children[position + i].weight();
+    }
     for (int i = 0; i < replacements.length; i++) {
+      newWeight += replacements[i].weight();
       newLows[position + i] = replacements[i].firstKey();
       changed[position + i] = replacements[i];
     }
     int rest = children.length - position - count;
     System.arraycopy(lows, position + count, newLows, length - rest, rest);
     System.arraycopy(children, position + count, changed, length - rest, rest);
-    return new TreeBranch<>(newLows, changed, newSize);
+    return new TreeBranch<>(newLows, changed, newSize, newWeight);
   }
 }

@@ -6,9 +6,32 @@ import org.jspecify.annotations.Nullable;
 /** A leaf. Its array contains key, value, key, value and so on. */
 final class TreeLeaf<K, V> extends TreeNode<K, V> {
   private final Object[] slots;
+  private final long weight;
+
+  private TreeLeaf(Object[] slots, long weight) {
+    this.slots = slots;
+    this.weight = weight;
+  }
 
   private TreeLeaf(Object[] slots) {
-    this.slots = slots;
+    this(slots, weightOfFirst(slots, slots.length / 2));
+  }
+
+  private static long weightOfFirst(Object[] slots, int entries) {
+    long sum = 0;
+    for (int i = 0; i < entries; i++) {
+      sum += weightOf(slots[2 * i + 1]);
+    }
+    return sum;
+  }
+
+  private static long weightOf(Object value) {
+    return value instanceof Weighted weighted ? weighted.weightBytes() : 0;
+  }
+
+  /** Does not read the value if the leaf has no weight, which is true in most maps. */
+  private long weightAt(int position) {
+    return weight == 0 ? 0 : weightOf(value(position));
   }
 
   static <K, V> TreeLeaf<K, V> empty() {
@@ -23,6 +46,25 @@ final class TreeLeaf<K, V> extends TreeNode<K, V> {
   @Override
   int size() {
     return slots.length / 2;
+  }
+
+  @Override
+  long weight() {
+    return weight;
+  }
+
+  @Override
+  long weightBefore(MapKind<K, V> kind, K key) {
+    return weightOfFirst(slots, rank(kind, key));
+  }
+
+  @Override
+  K keyAtWeight(long offset) {
+    int position = 0;
+    for (long sum = weightAt(0); sum <= offset; sum += weightAt(position)) {
+      position++;
+    }
+    return key(position);
   }
 
   @Override
@@ -79,7 +121,7 @@ final class TreeLeaf<K, V> extends TreeNode<K, V> {
     }
     changed[2 * position] = key;
     changed[2 * position + 1] = value;
-    return new TreeLeaf<>(changed);
+    return new TreeLeaf<>(changed, weight - (replaces ? weightAt(position) : 0) + weightOf(value));
   }
 
   @Override
@@ -90,7 +132,7 @@ final class TreeLeaf<K, V> extends TreeNode<K, V> {
     }
     Object[] shrunk = Arrays.copyOf(slots, slots.length - 2);
     System.arraycopy(slots, 2 * position + 2, shrunk, 2 * position, shrunk.length - 2 * position);
-    return new TreeLeaf<>(shrunk);
+    return new TreeLeaf<>(shrunk, weight - weightAt(position));
   }
 
   @Override
@@ -123,7 +165,7 @@ final class TreeLeaf<K, V> extends TreeNode<K, V> {
     Object[] more = ((TreeLeaf<K, V>) right).slots;
     Object[] all = Arrays.copyOf(slots, slots.length + more.length);
     System.arraycopy(more, 0, all, slots.length, more.length);
-    return new TreeLeaf<>(all);
+    return new TreeLeaf<>(all, weight + right.weight());
   }
 
   @Override

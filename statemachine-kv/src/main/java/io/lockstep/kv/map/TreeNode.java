@@ -20,6 +20,15 @@ abstract sealed class TreeNode<K, V> permits TreeLeaf, TreeBranch {
   /** The number of entries in this subtree. */
   abstract int size();
 
+  /** The sum of the sizes of the {@link Weighted} values in this subtree. */
+  abstract long weight();
+
+  /** The weight of the entries whose keys are less than {@code key}. */
+  abstract long weightBefore(MapKind<K, V> kind, K key);
+
+  /** The key at which the running sum of weights exceeds {@code offset}, which is in this node. */
+  abstract K keyAtWeight(long offset);
+
   /** The number of entries of a leaf, or of children of a branch. */
   abstract int width();
 

@@ -1,5 +1,6 @@
 package io.lockstep.kv.primitive;
 
+import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
@@ -16,6 +17,7 @@ public final class RequestTable {
       new RequestTable(
           OrderedMap.natural((name, answer) -> answer.digest()),
           OrderedMap.natural((index, name) -> 0),
+          OrderedMap.natural((position, name) -> 0),
           0);
 
   /** Walks all answers, the oldest first. Owned by one thread. */
@@ -35,16 +37,35 @@ public final class RequestTable {
     }
   }
 
+  /** The order of answers by user, and then by age. */
+  private record OfUser(String user, long index) implements Comparable<OfUser> {
+    static OfUser of(StoredAnswer answer) {
+      return new OfUser(answer.key().scope(), answer.index());
+    }
+
+    @Override
+    public int compareTo(OfUser other) {
+      int order = user.compareTo(other.user);
+      return order != 0 ? order : Long.compare(index, other.index);
+    }
+  }
+
   private final OrderedMap<AnswerName, StoredAnswer> answers;
   private final OrderedMap<Long, AnswerName> byIndex;
+
+  /** Leaves out the answers to anonymous clients, which cannot have a quota. */
+  private final OrderedMap<OfUser, AnswerName> byUser;
+
   private final long weightBytes;
 
   private RequestTable(
       OrderedMap<AnswerName, StoredAnswer> answers,
       OrderedMap<Long, AnswerName> byIndex,
+      OrderedMap<OfUser, AnswerName> byUser,
       long weightBytes) {
     this.answers = answers;
     this.byIndex = byIndex;
+    this.byUser = byUser;
     this.weightBytes = weightBytes;
   }
 
@@ -85,6 +106,17 @@ public final class RequestTable {
     return index == null ? null : at(index);
   }
 
+  /** The number of answers to {@code user}. */
+  public long countOf(String user) {
+    return (long) byUser.rank(new OfUser(user, Long.MAX_VALUE)) - byUser.rank(new OfUser(user, 0));
+  }
+
+  /** The oldest answer to {@code user}; null if there is none. */
+  public @Nullable StoredAnswer oldestOf(String user) {
+    AnswerName name = byUser.cursor(new OfUser(user, 0)).nextValue();
+    return name == null || !name.scope().equals(user) ? null : answers.require(name);
+  }
+
   /** A cursor before the oldest answer. */
   public Cursor cursor() {
     return new Cursor(this);
@@ -98,6 +130,9 @@ public final class RequestTable {
     return new RequestTable(
         others.answers.put(name, answer),
         others.byIndex.put(answer.index(), name),
+        name.scope().equals(Principal.ANONYMOUS.user())
+            ? others.byUser
+            : others.byUser.put(OfUser.of(answer), name),
         others.weightBytes + answer.weightBytes());
   }
 
@@ -105,6 +140,7 @@ public final class RequestTable {
     return new RequestTable(
         answers.remove(nameOf(answer)),
         byIndex.remove(answer.index()),
+        byUser.remove(OfUser.of(answer)),
         weightBytes - answer.weightBytes());
   }
 

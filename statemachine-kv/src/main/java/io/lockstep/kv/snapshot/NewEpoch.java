@@ -30,6 +30,7 @@ import io.lockstep.kv.primitive.SequenceFenceTable;
 import io.lockstep.kv.primitive.WorkerPool;
 import io.lockstep.kv.primitive.WorkerPool.Slot;
 import io.lockstep.kv.primitive.WorkerTable;
+import io.lockstep.kv.quota.TicketOwners;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.Invariant;
 import java.util.ArrayList;
@@ -156,9 +157,9 @@ public final class NewEpoch {
         .withClock(before.log().clock());
   }
 
-  /** Users and roles stay, and so do the owners of the leases that are still alive. */
+  /** Users, roles and quotas stay, and so do the owners of the leases that are still alive. */
   private AccessState access(LeaseTable leases) {
-    AccessState access = before.access();
+    AccessState access = before.access().with(TicketOwners.EMPTY);
     MapCursor<LeaseId, String> owners = access.leaseOwners().cursor();
     for (LeaseId lease = owners.nextKey(); lease != null; lease = owners.nextKey()) {
       if (leases.get(lease) == null) {

@@ -138,7 +138,8 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               1,
               Level.THIRD,
               PastUsersSection::write,
-              PastUsersSection::read));
+              PastUsersSection::read),
+          new Section(17, "quotas", 1, Level.THIRD, QuotasSection::write, QuotasSection::read));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {

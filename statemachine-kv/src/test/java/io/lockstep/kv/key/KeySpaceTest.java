@@ -17,7 +17,7 @@ class KeySpaceTest {
   private static KeySpace keySpace(String... keys) {
     KeySpace space = KeySpace.EMPTY;
     for (String key : keys) {
-      space = space.put(record(Bytes.utf8(key)), space.get(Bytes.utf8(key)));
+      space = space.put(record(Bytes.utf8(key)));
     }
     return space;
   }
@@ -49,7 +49,7 @@ class KeySpaceTest {
   void prefixOfTheHighestBytesFindsLongerKeys() {
     Bytes high = Bytes.wrap(new byte[] {(byte) 0xff, (byte) 0xff});
     Bytes key = Bytes.wrap(new byte[] {(byte) 0xff, (byte) 0xff, 1});
-    KeySpace space = keySpace("a").put(record(key), null);
+    KeySpace space = keySpace("a").put(record(key));
     assertEquals(1, space.count(high));
     assertEquals(1, space.count(Bytes.wrap(new byte[] {(byte) 0xff})));
     assertEquals(2, space.count(Bytes.EMPTY));
@@ -105,7 +105,7 @@ class KeySpaceTest {
     long total = space.weightBytes();
     KeyRecord record = space.get(Bytes.utf8("a"));
     assertEquals(total - record.weightBytes(), space.remove(record).weightBytes());
-    assertEquals(total, space.put(record, record).weightBytes());
+    assertEquals(total, space.put(record).weightBytes());
     assertEquals(0, keySpace().weightBytes());
   }
 }

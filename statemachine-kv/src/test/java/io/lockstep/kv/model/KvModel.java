@@ -75,6 +75,7 @@ public final class KvModel {
   private final ModelElections elections = new ModelElections(this);
   public final ModelAnswers answers = new ModelAnswers(this);
   public final ModelAccess access = new ModelAccess(this);
+  private final ModelQuotas quotas = new ModelQuotas();
 
   public AppliedResult apply(Entry entry) {
     AppliedResult applied = applyEntry(entry);
@@ -170,6 +171,8 @@ public final class KvModel {
       case Command.EtcdCompact compact ->
           level < 3 ? new LevelTooLow(3) : history.compactForEtcd(compact.revision());
       case Command.RaiseLevel raise -> raiseLevel(raise.level());
+      case Command.SetQuota set ->
+          level < 3 ? new LevelTooLow(3) : quotas.set(set.quota(), access.users.keySet());
       case Command.ChangeAccess change -> access.change(change);
       case Command.FirstQuota first -> {
         boolean none = limits.quotaBytes() == 0;

@@ -228,6 +228,7 @@ public final class ModelAnswers {
       case Command.ServerAlive _, Command.Compact _, Command.SetLimits _ -> true;
       case Command.AnnounceAddress _, Command.PublishKey _, Command.FirstQuota _ -> true;
       case Command.RaiseLevel _, Command.RaiseRevision _, Command.EtcdCompact _ -> true;
+      case Command.SetQuota _ -> true;
       case Command.ServerGone _ -> true;
       default -> false;
     };

@@ -1,0 +1,179 @@
+package io.lockstep.http.quotas;
+
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.server.NodeQuotas;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.apply.Authorization;
+import io.lockstep.kv.apply.Usage;
+import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Quota;
+import io.lockstep.kv.command.QuotaLimit;
+import io.lockstep.kv.command.QuotaSubject;
+import io.lockstep.kv.command.QuotaSubject.Kind;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the usage of the prefixes and users that one client may see: its own user, and the
+ * prefixes whose keys it may read. A reader of the cluster also sees all that have a quota, as the
+ * metrics show them. An administrator of the cluster sees everything. Owned by one thread.
+ */
+final class UsageReport {
+  /** The maximum number of prefixes without a quota in a report, and of such users. */
+  private static final int LARGEST_MAX = 100;
+
+  /** A prefix or a user. Its {@code size} decides whether it is among the largest. */
+  private record Row(Quota quota, long size) {}
+
+  private final KvView view;
+  private final Usage usage;
+  private final NodeQuotas node;
+  private final @Nullable Authorization reader;
+  private final QuotaSubject self;
+  private final JsonWriter json = new JsonWriter(1_024);
+
+  /**
+   * Creates a report for {@code user}.
+   *
+   * @param reader the user's permissions; null if it may see everything
+   */
+  UsageReport(KvView view, NodeQuotas node, @Nullable Authorization reader, String user) {
+    this.view = view;
+    this.usage = view.usage();
+    this.node = node;
+    this.reader = reader;
+    this.self = QuotaSubject.user(user);
+  }
+
+  /** The prefixes and users that have a quota, by name. */
+  JsonWriter quotas() {
+    json.begin();
+    return finish(usage.quotas().all().stream().filter(this::isVisible).toList());
+  }
+
+  /** The users, and the folders and quotas below {@code parent}, the largest first. */
+  JsonWriter largest(Bytes parent) {
+    json.begin();
+    if (mayOnCluster(Verb.READ)) {
+      json.field("quota_bytes", view.limits().quotaBytes()).field("used_bytes", view.usedBytes());
+    }
+    if (isVisible(Quota.none(QuotaSubject.prefix(parent)))) {
+      writeUsed(QuotaSubject.prefix(parent));
+    }
+    Stream<Row> withQuota =
+        usage.quotas().all().stream()
+            .filter(
+                quota ->
+                    quota.subject().kind() == Kind.USER || overlaps(quota.subject().name(), parent))
+            .filter(this::isVisible)
+            .map(this::rowOf);
+    Stream<Row> others =
+        Stream.concat(
+            largestWithoutQuota(usage.foldersBelow(parent).stream().map(QuotaSubject::prefix)),
+            largestWithoutQuota(users().stream()));
+    return finish(largestFirst(Stream.concat(withQuota, others)).map(Row::quota).toList());
+  }
+
+  private static boolean overlaps(Bytes prefix, Bytes other) {
+    return prefix.startsWith(other) || other.startsWith(prefix);
+  }
+
+  private List<QuotaSubject> users() {
+    if (!mayOnCluster(Verb.ADMIN)) {
+      return List.of(self);
+    }
+    List<QuotaSubject> all = new ArrayList<>();
+    MapCursor<String, ?> users = view.access().users("");
+    for (String user = users.nextKey(); user != null; user = users.nextKey()) {
+      all.add(QuotaSubject.user(user));
+    }
+    return all;
+  }
+
+  private Stream<Row> largestWithoutQuota(Stream<QuotaSubject> subjects) {
+    Stream<Row> rows =
+        subjects
+            .filter(subject -> usage.quotas().get(subject) == null)
+            .map(Quota::none)
+            .filter(this::isVisible)
+            .map(this::rowOf)
+            .filter(row -> row.size() > 0);
+    return largestFirst(rows).limit(LARGEST_MAX);
+  }
+
+  private static Stream<Row> largestFirst(Stream<Row> rows) {
+    return rows.sorted(
+        Comparator.comparingLong(Row::size).reversed().thenComparing(row -> row.quota().subject()));
+  }
+
+  /** The size of a prefix is its bytes, and that of a user is the sum of its counts. */
+  private Row rowOf(Quota quota) {
+    QuotaSubject subject = quota.subject();
+    List<QuotaLimit> limits =
+        subject.kind() == Kind.PREFIX ? List.of(QuotaLimit.BYTES) : QuotaLimit.of(Kind.USER);
+    return new Row(
+        quota, limits.stream().mapToLong(limit -> node.used(usage, subject, limit)).sum());
+  }
+
+  private boolean isVisible(Quota quota) {
+    if (mayOnCluster(Verb.ADMIN) || !quota.limits().isEmpty() && mayOnCluster(Verb.READ)) {
+      return true;
+    }
+    QuotaSubject subject = quota.subject();
+    return subject.kind() == Kind.USER
+        ? subject.equals(self)
+        : may(new Need.OnRange(ObjectKind.KEY, Verb.READ, KeyRange.prefix(subject.name())));
+  }
+
+  private boolean mayOnCluster(Verb verb) {
+    return may(Need.on(ObjectKind.CLUSTER, verb));
+  }
+
+  private boolean may(Need need) {
+    return reader == null || reader.allows(need);
+  }
+
+  private JsonWriter finish(List<Quota> rows) {
+    writeRows("prefixes", Kind.PREFIX, rows);
+    writeRows("users", Kind.USER, rows);
+    return json.field("revision", view.revision()).end();
+  }
+
+  private void writeRows(String field, Kind kind, List<Quota> rows) {
+    json.name(field).beginArray();
+    for (Quota quota : rows) {
+      if (quota.subject().kind() == kind) {
+        json.begin().key(kind.text(), quota.subject().name());
+        writeUsed(quota.subject());
+        writeLimits(json, quota);
+        json.end();
+      }
+    }
+    json.endArray();
+  }
+
+  private void writeUsed(QuotaSubject subject) {
+    for (QuotaLimit limit : QuotaLimit.of(subject.kind())) {
+      if (limit != QuotaLimit.REQUESTS_PER_SECOND) {
+        json.field(limit.text(), node.used(usage, subject, limit));
+      }
+    }
+  }
+
+  /** Writes the field {@code quota} into an open object, unless the quota has no limits. */
+  static void writeLimits(JsonWriter json, Quota quota) {
+    if (!quota.limits().isEmpty()) {
+      json.name("quota").begin();
+      quota.limits().forEach((limit, max) -> json.field(limit.text(), max));
+      json.end();
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package io.lockstep.http.quotas;
+
+import io.lockstep.http.request.Consistency;
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.Query;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Keys;
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.NodeQuotas;
+import io.lockstep.kv.KvView;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** {@code /v1/usage} and {@code /v1/quotas}: show what prefixes and users use, and their quotas. */
+public final class UsageResource implements Resource {
+  /** The path of the largest prefixes and users. */
+  public static final String USAGE = "/v1/usage";
+
+  /** The path of those that have a quota. */
+  public static final String QUOTAS = "/v1/quotas";
+
+  private final Reads reads;
+  private final NodeQuotas node;
+
+  public UsageResource(Reads reads, NodeQuotas node) {
+    this.reads = reads;
+    this.node = node;
+  }
+
+  @Override
+  public void serve(Exchange exchange) {
+    boolean ofQuotas = exchange.target().path().equals(QUOTAS);
+    exchange.route(ofQuotas ? "GET /v1/quotas" : "GET /v1/usage");
+    AcceptHeader.json(exchange);
+    AllowedMethods.readOnly(exchange);
+    Function<UsageReport, JsonWriter> content =
+        ofQuotas ? UsageReport::quotas : usageOf(exchange.query());
+    Consistency consistency = Consistency.of(exchange.query());
+    exchange.query().finish();
+    reads.readOwn(exchange, consistency, (x, view) -> answer(x, view, content));
+  }
+
+  private static Function<UsageReport, JsonWriter> usageOf(Query query) {
+    Bytes prefix = Objects.requireNonNullElse(query.bytes("prefix"), Bytes.EMPTY);
+    Keys.requirePrefix(prefix);
+    return report -> report.largest(prefix);
+  }
+
+  /** A report on a thousand prefixes takes milliseconds, so a worker thread writes it. */
+  private void answer(Exchange exchange, KvView view, Function<UsageReport, JsonWriter> content) {
+    UsageReport report =
+        new UsageReport(view, node, exchange.access().reader(view), exchange.access().user());
+    exchange
+        .loop()
+        .context()
+        .executeBlocking(() -> content.apply(report), false)
+        .onComplete(
+            done ->
+                exchange.runOnLoop(
+                    () -> {
+                      if (done.failed()) {
+                        throw new IllegalStateException(done.cause());
+                      }
+                      exchange.answer(200, view.revision(), done.result());
+                    }));
+  }
+}

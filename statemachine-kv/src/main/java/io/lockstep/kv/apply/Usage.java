@@ -1,0 +1,51 @@
+package io.lockstep.kv.apply;
+
+import io.lockstep.kv.access.AccessState;
+import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.QuotaLimit;
+import io.lockstep.kv.command.QuotaSubject;
+import io.lockstep.kv.key.KeySpace;
+import io.lockstep.kv.primitive.RequestTable;
+import io.lockstep.kv.quota.Folders;
+import io.lockstep.kv.quota.QuotaTable;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.List;
+
+/** What prefixes and users use in one state. Each figure takes O(log n). */
+public final class Usage {
+  private final KeySpace keys;
+  private final AccessState access;
+  private final RequestTable requests;
+
+  public Usage(State state) {
+    this(state.keys(), state.access(), state.requests());
+  }
+
+  Usage(KeySpace keys, AccessState access, RequestTable requests) {
+    this.keys = keys;
+    this.access = access;
+    this.requests = requests;
+  }
+
+  public QuotaTable quotas() {
+    return access.quotas();
+  }
+
+  /** See {@link Folders#below}. */
+  public List<Bytes> foldersBelow(Bytes parent) {
+    return Folders.below(keys, parent);
+  }
+
+  /** The usage that {@code limit} bounds; 0 for the limits that each node counts. */
+  public long of(QuotaSubject subject, QuotaLimit limit) {
+    Bytes name = subject.name();
+    return switch (limit) {
+      case KEYS -> keys.count(name);
+      case BYTES -> keys.weightBytes(KeyRange.prefix(name));
+      case LEASES -> access.leaseCounts().of(name.utf8());
+      case LOCKS -> access.tickets().locks().of(name.utf8());
+      case STORED_ANSWERS -> requests.countOf(name.utf8());
+      case WATCHES, REQUESTS_PER_SECOND -> 0;
+    };
+  }
+}
