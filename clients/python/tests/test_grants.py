@@ -40,7 +40,7 @@ class GrantsTest(NodeTestCase):
         for acquire in acquires:
             with acquire() as grant:
                 self.ls.kv.add(self.name, if_held=grant)
-                self.assertRaises(lockstep.BusyError, acquire)
+                self.assertRaisesRegex(lockstep.BusyError, self.name, acquire)
             with self.assert_code("stale-token", lockstep.GrantLostError):
                 self.ls.kv.add(self.name, if_held=grant)
             self.assertRaises(lockstep.GrantLostError, grant.check)

@@ -37,6 +37,9 @@ class KeysTest(NodeTestCase):
     def test_wrong_input_is_refused(self):
         with self.assertRaisesRegex(TypeError, "int"):
             self.ls.kv.put(self.name, 5)
+        for option in ("if_held", "lease"):
+            with self.assertRaisesRegex(TypeError, option):
+                self.ls.kv.put(self.name, "", **{option: 5})
         with self.assertRaisesRegex(ValueError, "content_type"):
             self.ls.kv.put(self.name, "", content_type="a\r\nb: c")
         with self.assert_code("ttl-out-of-range"):

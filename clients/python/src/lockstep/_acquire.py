@@ -49,8 +49,9 @@ class Acquisition:
             # `cancel` does not end this request, because nobody would release its grant.
             response = self._api.call(self._target.acquisition({**self._fields, "ttl": self._ttl}))
             return self._hold(response, Expiry.of(response), separate_lease=False)
-        except (BusyError, GrantLostError):
+        except (BusyError, GrantLostError) as error:
             if wait == 0:
+                error.message = f"{self._target.subject()} was not granted: {error.message}"
                 raise
         try:
             return self._wait(end)

@@ -120,6 +120,8 @@ def guard_headers(grant: Grant | None) -> dict[str, str]:
     """An older node would ignore If-Leader and write, but it refuses an If-Lock with a kind."""
     if grant is None:
         return {}
+    if not isinstance(grant, Grant):
+        raise TypeError(f"if_held is of the type {type(grant).__name__}. Give a Grant.")
     acquired = grant._acquired
     kind = acquired.target.kind
     parameters = {

@@ -50,7 +50,7 @@ class Leases:
             while expiry.is_in_doubt(self.api.clock()):
                 if renewals == _RENEWALS_BEFORE_USE_MAX:
                     message = f"{subject} expires before the responses arrive. Use a longer ttl."
-                    raise LockstepError("ttl-too-short", message)
+                    raise GrantLostError("grant-lost", message)
                 expiry = Expiry.of(self.api.call(renewal))
                 renewals += 1
         except LockstepError as error:

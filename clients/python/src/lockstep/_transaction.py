@@ -13,6 +13,8 @@ Operator = Literal["=", "!=", "<", ">"]
 
 
 def lease_id(lease: Lease | str | None) -> str | None:
+    if not isinstance(lease, Lease | str | None):
+        raise TypeError(f"lease is of the type {type(lease).__name__}. Give a Lease or its id.")
     return lease.id if isinstance(lease, Lease) else lease
 
 
