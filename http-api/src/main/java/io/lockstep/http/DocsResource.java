@@ -8,6 +8,8 @@ import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
@@ -28,26 +30,19 @@ public final class DocsResource implements Resource {
           + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
   private static final String SWAGGER_UI = "swagger-ui";
-  private static final String SCRIPT = "text/javascript; charset=utf-8";
-  private static final String STYLE = "text/css; charset=utf-8";
-  private static final String HTML = "text/html; charset=utf-8";
+  private static final List<String> SWAGGER_FILES =
+      List.of("swagger-ui.css", "swagger-ui-bundle.js", "favicon-32x32.png");
 
-  private final Map<String, StaticFile> files =
-      Map.of(
-          "",
-          ownFile("index.html", HTML),
-          "start.js",
-          ownFile("start.js", SCRIPT),
-          "console.js",
-          ownFile("console.js", SCRIPT),
-          "console.css",
-          ownFile("console.css", STYLE),
-          "swagger-ui.css",
-          swaggerFile("swagger-ui.css", STYLE),
-          "swagger-ui-bundle.js",
-          swaggerFile("swagger-ui-bundle.js", SCRIPT),
-          "favicon-32x32.png",
-          swaggerFile("favicon-32x32.png", "image/png"));
+  private final Map<String, StaticFile> files = new HashMap<>();
+
+  public DocsResource() {
+    files.put("", ownFile("index.html"));
+    files.put("start.js", ownFile("start.js"));
+    SWAGGER_FILES.forEach(name -> files.put(name, swaggerFile(name)));
+    for (String name : ConsoleFiles.NAMES) {
+      files.put(ConsoleFiles.DIRECTORY + name, ownFile(ConsoleFiles.DIRECTORY + name));
+    }
+  }
 
   @Override
   public boolean isPublic() {
@@ -72,7 +67,7 @@ public final class DocsResource implements Resource {
    * The console page, which shows the cluster. Its other files are served under {@link #PREFIX}.
    */
   static StaticFile console() {
-    return ownFile("console.html", HTML);
+    return ownFile(ConsoleFiles.DIRECTORY + "index.html");
   }
 
   /** Sends a page or one of its files, with the content security policy. */
@@ -83,17 +78,29 @@ public final class DocsResource implements Resource {
     file.send(exchange);
   }
 
-  private static StaticFile ownFile(String name, String contentType) {
-    return new StaticFile(contentType, () -> ClassPath.read(DocsResource.class, "docs/" + name));
+  private static StaticFile ownFile(String name) {
+    return new StaticFile(
+        contentType(name), () -> ClassPath.read(DocsResource.class, "docs/" + name));
   }
 
-  private static StaticFile swaggerFile(String name, String contentType) {
+  private static StaticFile swaggerFile(String name) {
     return new StaticFile(
-        contentType,
+        contentType(name),
         () ->
             ClassPath.read(
                 DocsResource.class,
                 "/META-INF/resources/webjars/" + SWAGGER_UI + "/" + version() + "/" + name));
+  }
+
+  private static String contentType(String name) {
+    return switch (name.substring(name.lastIndexOf('.') + 1)) {
+      case "html" -> "text/html; charset=utf-8";
+      case "js" -> "text/javascript; charset=utf-8";
+      case "css" -> "text/css; charset=utf-8";
+      case "svg" -> "image/svg+xml";
+      case "png" -> "image/png";
+      default -> throw new IllegalArgumentException("unknown type of file: " + name);
+    };
   }
 
   /** The version of the bundled Swagger UI: it is part of the path of its files. */

@@ -10,8 +10,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 
 /**
- * {@code /}: a text that lists the main pages. A browser gets the console instead: a read-only page
- * that shows the members, locks, keys and leases.
+ * {@code /}: a text that lists the main pages. A browser gets the console instead: a page for
+ * operators.
  */
 public final class RootResource implements Resource {
   /** The route. */
@@ -20,7 +20,7 @@ public final class RootResource implements Resource {
   private static final String TEXT =
       """
       This is a node of Lockstep, a coordination service.
-      /               in a browser: the members, locks, keys and leases
+      /               in a browser: the console
       /docs           the API documentation
       /openapi.json   the API as an OpenAPI document
       /v1/cluster     the members of the cluster and their state

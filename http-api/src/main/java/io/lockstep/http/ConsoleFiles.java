@@ -1,0 +1,46 @@
+package io.lockstep.http;
+
+import java.util.List;
+
+/** Lists the files that the console's page loads. The node serves no others. */
+final class ConsoleFiles {
+  /** The directory of the files, below {@link DocsResource#PREFIX} and in the class path. */
+  static final String DIRECTORY = "console/";
+
+  static final List<String> NAMES =
+      List.of(
+          "api.js",
+          "app.js",
+          "changes.js",
+          "charts.js",
+          "command.js",
+          "dialog.js",
+          "diff.js",
+          "edit.js",
+          "format.js",
+          "health.js",
+          "icon.svg",
+          "key.js",
+          "keys.js",
+          "leases.js",
+          "lib/hooks.js",
+          "lib/htm.js",
+          "lib/preact.js",
+          "lib/uplot.css",
+          "lib/uplot.js",
+          "live.js",
+          "lock.js",
+          "locks.js",
+          "metrics.js",
+          "names.js",
+          "overview.js",
+          "permissions.js",
+          "revert.js",
+          "route.js",
+          "style.css",
+          "ui.js",
+          "usage.js",
+          "value.js");
+
+  private ConsoleFiles() {}
+}

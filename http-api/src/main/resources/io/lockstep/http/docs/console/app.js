@@ -1,0 +1,135 @@
+// The frame of the console: navigation, sign-in, the header, and the view that the address names.
+import { token } from "./api.js";
+import { Changes } from "./changes.js";
+import { Health } from "./health.js";
+import { Keys } from "./keys.js";
+import { Leases } from "./leases.js";
+import { useEffect, useRef, useState } from "./lib/hooks.js";
+import { render } from "./lib/preact.js";
+import { Session, useLiveSession } from "./live.js";
+import { Lock } from "./lock.js";
+import { KINDS, Locks } from "./locks.js";
+import { visible } from "./names.js";
+import { Overview } from "./overview.js";
+import { link, useRoute } from "./route.js";
+import { Failure, html, Note } from "./ui.js";
+import { Usage } from "./usage.js";
+
+const NOTICE_MILLIS = 8000;
+
+const LocksOrLock = ({ route }) => html`<${route.name ? Lock : Locks} key=${route.view} route=${route} />`;
+
+/** The views. A user sees one if it may read some objects of the kind `on`. */
+const VIEWS = {
+  overview: { title: "Overview", View: Overview },
+  keys: { title: "Keys", View: Keys, on: "key" },
+  changes: { title: "Changes", View: Changes, on: "key" },
+  ...Object.fromEntries(Object.entries(KINDS).map(([view, { title, on }]) => [view, { title, on, View: LocksOrLock }])),
+  leases: { title: "Leases", View: Leases },
+  usage: { title: "Usage", View: Usage },
+};
+
+const mayOpen = (view, session) => Boolean(session.auth) && (!view.on || session.may.any(view.on, "read"));
+
+/** Loads the page again, so that no data of the previous user stays. */
+function switchUser(value) {
+  token.set(value);
+  location.reload();
+}
+
+function SignIn({ problem }) {
+  const field = useRef();
+  useEffect(() => field.current.focus(), []);
+  const submit = (event) => {
+    event.preventDefault();
+    if (location.hash === link("sign-in")) {
+      history.replaceState(null, "", link("overview"));
+    }
+    switchUser(field.current.value.trim());
+  };
+  return html`
+    <form class="card sign-in" onSubmit=${submit}>
+      <h1>Sign in</h1>
+      <p>Enter a token from <code>lockstep token create USER</code>. It stays in this tab.</p>
+      <label>Token <input ref=${field} type="password" autocomplete="off" required pattern="\\s*[!-~]+\\s*" /></label>
+      ${problem && token.get() && html`<${Failure} problem=${problem} />`}
+      <button class="primary">Sign in</button>
+    </form>`;
+}
+
+const Navigation = ({ session, route }) => html`
+  <div class="side">
+    <a class="brand" href=${link("overview")}><img src="/docs/console/icon.svg" alt="" />Lockstep <small>${session.node}</small></a>
+    <nav aria-label="Views">
+      ${Object.entries(VIEWS).filter(([, view]) => mayOpen(view, session)).map(([name, view]) =>
+        html`<a href=${link(name)} aria-current=${name === route.view ? "page" : undefined}>${view.title}</a>`)}
+    </nav>
+    <div class="account">
+      ${session.auth && html`<span id="user">${visible(session.auth.user)}</span>`}
+      ${token.get()
+        ? html`<button type="button" onClick=${() => switchUser("")}>Sign out</button>`
+        : session.auth && html`<a href=${link("sign-in")}>Sign in</a>`}
+      <a href="/docs">API</a>
+    </div>
+  </div>`;
+
+function Content({ session, route }) {
+  const view = Object.hasOwn(VIEWS, route.view) && VIEWS[route.view];
+  useEffect(() => {
+    document.title = `${view ? `${view.title} · ` : ""}Lockstep ${session.node ?? ""}`;
+  }, [view, session.node]);
+  if (session.problem?.status === 401 || route.view === "sign-in") {
+    return html`<${SignIn} problem=${session.problem} />`;
+  }
+  if (!session.auth) {
+    return null;
+  }
+  if (!view || !mayOpen(view, session)) {
+    return html`<${Note}>${view ? "Your user may not read these objects." : "The console has no such view."}<//>`;
+  }
+  return html`<${view.View} route=${route} />`;
+}
+
+/** The key "/" moves the focus to the filter of the view. */
+function focusFilter(event) {
+  const filter = document.querySelector("main input[type=search]");
+  if (event.key === "/" && filter && !event.target.closest("input, textarea, dialog")) {
+    event.preventDefault();
+    filter.focus();
+  }
+}
+
+function App() {
+  const route = useRoute();
+  const main = useRef();
+  const [dialog, openDialog] = useState(null);
+  const [notice, announce] = useState("");
+  const session = { ...useLiveSession(), openDialog, announce };
+  useEffect(() => {
+    const timer = setTimeout(() => announce(""), NOTICE_MILLIS);
+    return () => clearTimeout(timer);
+  }, [notice]);
+  useEffect(() => {
+    // A link that has vanished with its view would leave the focus at the start of the page.
+    if (session.auth && document.activeElement === document.body) {
+      main.current.focus({ preventScroll: true });
+    }
+  }, [route.view, route.name]);
+  useEffect(() => {
+    scrollTo(0, 0);
+  }, [route.view, route.name, route.query.after, route.query.key]);
+  return html`
+    <${Session.Provider} value=${session}>
+      <button type="button" class="skip" onClick=${() => main.current.focus()}>Skip to the content</button>
+      <${Navigation} session=${session} route=${route} />
+      <div class="page">
+        ${session.tick > 0 && session.problem?.status !== 401 && html`<${Health} session=${session} />`}
+        <main ref=${main} tabindex="-1"><${Content} session=${session} route=${route} /></main>
+      </div>
+      ${dialog}
+      <p id="notice" role="status">${notice}</p>
+    <//>`;
+}
+
+addEventListener("keydown", focusFilter);
+render(html`<${App} />`, document.getElementById("app"));

@@ -1,0 +1,117 @@
+// The timeline of the changes of keys, newest first.
+import { keyUrl, read } from "./api.js";
+import { command, CommandLine } from "./command.js";
+import { Action } from "./dialog.js";
+import { Diff } from "./diff.js";
+import { time } from "./format.js";
+import { useLive, useSession } from "./live.js";
+import { bytesOf, commonFolder, visible } from "./names.js";
+import { Revert } from "./revert.js";
+import { keyLink, link } from "./route.js";
+import { Badge, Card, Filter, html, Loaded, Name, Note, Pages, Tabs } from "./ui.js";
+
+const ROWS_MAX = 50;
+
+const PERIODS = { "15m": "15 min", "1h": "1 hour", "24h": "24 hours", all: "All" };
+
+/** Reads up to `limit` changes. `next` is absent if there are no older ones. */
+export async function readChanges(key, query, limit) {
+  const page = await read(keyUrl("/v1/changes/", key, { ...query, order: "newest", limit }));
+  const changes = page.changes.map((change) => ({
+    ...change,
+    key: bytesOf(change, "key"),
+    value: bytesOf(change, "value"),
+    previous: change.previous && bytesOf(change.previous, "value"),
+  }));
+  return { ...page, changes };
+}
+
+export const historyStart = (page) =>
+  `The history begins at revision ${page.oldest_revision}${page.oldest_time ? `, ${time(page.oldest_time)}` : ""}.`;
+
+export function What({ change }) {
+  const kinds = { put: change.version === 1 ? ["good", "created"] : ["accent", "changed"], delete: ["bad", "deleted"], expire: ["warn", "expired"] };
+  const [tone, text] = kinds[change.type];
+  return html`<${Badge} tone=${tone}>${text}<//>`;
+}
+
+const authorOf = (change) => (change.time ? visible(change.author ?? "the cluster") : "author not recorded");
+
+export const Author = ({ change }) => html`
+  <span class="author"><b>${authorOf(change)}</b> <small>${change.time && `${time(change.time)} · `}revision ${change.revision}</small></span>`;
+
+const mayRevert = (may, prefix) => may.prefix("key", "read", prefix) && may.prefix("key", "write", prefix);
+
+function Timeline({ changes, prefix }) {
+  const { may } = useSession();
+  const revisions = [...Map.groupBy(changes, (change) => change.revision)];
+  return html`
+    <ol class="timeline">
+      ${revisions.map(([revision, changes]) => {
+        const folder = commonFolder(changes.map((change) => change.key));
+        const scope = folder.length > prefix.length ? folder : prefix;
+        return html`
+          <li key=${revision}>
+            <div class="event">
+              <${Author} change=${changes[0]} />
+              ${revision > 1 && mayRevert(may, scope) && html`
+                <${Action} name="Undo from here: revision ${revision}" dialog=${() => html`<${Revert} prefix=${scope} to=${String(revision - 1)} />`}>Undo from here<//>`}
+            </div>
+            ${changes.map((change) => html`
+              <div class="event" key=${change.key}><${What} change=${change} /><${Name} name=${change.key} href=${keyLink(change.key)} /></div>
+              <${Diff} before=${change.previous} after=${change.value} />`)}
+          </li>`;
+      })}
+    </ol>`;
+}
+
+const Brief = ({ changes }) => html`
+  <ol class="brief">
+    ${changes.map((change) => html`
+      <li class="event" key="${change.revision} ${change.key}">
+        <${What} change=${change} /><${Name} name=${change.key} href=${keyLink(change.key)} />
+        <small>${authorOf(change)}${change.time && `, ${time(change.time)}`}</small>
+      </li>`)}
+  </ol>`;
+
+export function LatestChanges({ prefix, limit, withValues }) {
+  const live = useLive(() => readChanges(prefix, { prefix: true }, limit), [prefix], useSession().revision);
+  return html`
+    <${Card} title="Latest changes" aside=${html`<a href=${link("changes", prefix, { since: "all" })}>All changes</a>`}>
+      <${Loaded} live=${live}>${(page) =>
+        page.changes.length ? html`<${withValues ? Timeline : Brief} changes=${page.changes} prefix=${prefix} />` : html`<${Note}>No keys have changed.<//>`}
+      <//>
+    <//>`;
+}
+
+export function Changes({ route: { name: prefix, query } }) {
+  const { may, revision } = useSession();
+  const since = Object.hasOwn(PERIODS, query.since) ? query.since : "15m";
+  const period = since === "all" ? undefined : since;
+  // Changes also leave the period as time passes.
+  const version = `${revision} ${new Date().getMinutes()}`;
+  const live = useLive(
+    () => readChanges(prefix, { prefix: true, since_time: period, after: query.after }, ROWS_MAX),
+    [prefix, since, query.after],
+    version,
+  );
+  const periods = Object.entries(PERIODS).map(([value, text]) => [text, link("changes", prefix, { since: value }), value === since]);
+  const changes = live.data?.changes ?? [];
+  const scope = prefix || (changes.length > 0 && !live.data.next && !query.after ? commonFolder(changes.map((change) => change.key)) : "");
+  return html`
+    <div class="title">
+      <h1>Changes</h1>
+      <${Filter} name="Keys that start with" value=${prefix} linkTo=${(prefix) => link("changes", prefix, { since })} />
+      <${Tabs} name="Period" options=${periods} />
+      ${period && changes.length > 0 && mayRevert(may, scope) &&
+        html`<${Action} dialog=${() => html`<${Revert} prefix=${scope} to=${period} />`}>Undo the last ${PERIODS[since]}<//>`}
+    </div>
+    <section class="card">
+      <${Loaded} live=${live}>${(page) => html`
+        ${changes.length ? html`<${Timeline} changes=${changes} prefix=${prefix} />` : html`<${Note}>No keys have changed.<//>`}
+        ${!page.next && (!page.complete || !period) && html`<${Note}>${historyStart(page)}<//>`}
+        <${Pages} first=${query.after && link("changes", prefix, { since })} next=${page.next && link("changes", prefix, { since, after: page.next })} />`}
+      <//>
+    </section>
+    <${CommandLine} line=${command("changes", [], { prefix, since: period })} />`;
+}

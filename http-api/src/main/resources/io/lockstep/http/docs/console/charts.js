@@ -1,0 +1,105 @@
+// The charts of the overview. They show what this tab has seen of this node in the last minutes.
+import { request } from "./api.js";
+import { clock, number, size } from "./format.js";
+import { useEffect, useRef } from "./lib/hooks.js";
+import { useLive, useSession } from "./live.js";
+import { parseRequests, quantile } from "./metrics.js";
+import { Card, html } from "./ui.js";
+
+const SPAN_SECONDS_MIN = 60;
+const SPAN_SECONDS_MAX = 600;
+const HEIGHT = 120;
+const COLORS = ["--accent", "--second"];
+
+let samples = [];
+
+async function sample(usedBytes) {
+  const totals = parseRequests((await request("/metrics")).text);
+  const seconds = Date.now() / 1000;
+  const last = samples.at(-1);
+  // The counters begin at zero when the node restarts.
+  const rates = last && seconds > last.seconds && totals.requests >= last.totals.requests && {
+    requests: (totals.requests - last.totals.requests) / (seconds - last.seconds),
+    failed: (totals.failed - last.totals.failed) / (seconds - last.seconds),
+    median: quantile(0.5, last.totals, totals),
+    slow: quantile(0.99, last.totals, totals),
+  };
+  samples = [...samples.filter((old) => old.seconds > seconds - SPAN_SECONDS_MAX), { seconds, totals, usedBytes, ...rates }];
+  return samples;
+}
+
+const color = (name) => () => getComputedStyle(document.documentElement).getPropertyValue(name);
+
+function timeRange() {
+  const last = samples.at(-1)?.seconds ?? Date.now() / 1000;
+  return [Math.min(samples[0]?.seconds ?? last, last - SPAN_SECONDS_MIN), last];
+}
+
+function options(fields, format) {
+  const axis = { stroke: color("--muted"), font: "11px system-ui", ticks: { show: false } };
+  return {
+    width: 0,
+    height: HEIGHT,
+    padding: [8, 8, 0, 0],
+    legend: { show: false },
+    cursor: { show: false },
+    scales: {
+      x: { range: timeRange },
+      y: { range: (_, min, max) => [0, max > 0 ? max * 1.15 : 1] },
+    },
+    axes: [
+      { ...axis, size: 24, space: 80, grid: { show: false }, values: (_, ticks) => ticks.map((tick) => clock(new Date(tick * 1000))) },
+      { ...axis, size: 58, space: 28, grid: { stroke: color("--line"), width: 1 }, values: (_, ticks) => ticks.map(format) },
+    ],
+    series: [{}, ...fields.map((_, i) => ({
+      stroke: color(COLORS[i]),
+      fill: i === 0 ? color("--accent-soft") : undefined,
+      width: 1.5,
+      points: { show: false },
+    }))],
+  };
+}
+
+/** `series` maps each field of a sample to its name. The legend has the latest values. */
+function Chart({ title, points, series, format }) {
+  const element = useRef();
+  const plot = useRef();
+  const fields = Object.keys(series);
+  useEffect(() => {
+    plot.current = new uPlot(options(fields, format), [], element.current);
+    const resizes = new ResizeObserver(([{ contentRect }]) => plot.current.setSize({ width: contentRect.width, height: HEIGHT }));
+    resizes.observe(element.current);
+    return () => {
+      resizes.disconnect();
+      plot.current.destroy();
+    };
+  }, []);
+  useEffect(() => {
+    plot.current.setData(["seconds", ...fields].map((field) => points.map((point) => point[field] ?? null)));
+  }, [points]);
+  const latest = (field) => points.at(-1)?.[field] ?? null;
+  return html`
+    <${Card} title=${title}>
+      <p class="legend">
+        ${fields.map((field, i) =>
+          html`<span class="series-${i}"><b>${latest(field) === null ? "–" : format(latest(field))}</b> ${series[field]}</span>`)}
+      </p>
+      <div class="chart" ref=${element} aria-hidden="true" />
+    <//>`;
+}
+
+const rounded = (value) => number(Number(value.toPrecision(value < 100 ? 2 : 3)));
+
+export function Charts() {
+  const { cluster, node } = useSession();
+  const { used_bytes: used, quota_bytes: quota } = cluster.state;
+  const points = useLive(() => sample(used), []).data ?? samples;
+  return html`
+    <div class="columns">
+      <${Chart} title="Requests at ${node}" points=${points} series=${{ requests: "in all", failed: "failed" }}
+        format=${(value) => `${rounded(value)}/s`} />
+      <${Chart} title="Latency at ${node}" points=${points} series=${{ median: "median", slow: "99th percentile" }}
+        format=${(value) => `${rounded(value)} ms`} />
+      <${Chart} title="Quota" points=${points} series=${{ usedBytes: quota > 0 ? `of ${size(quota)} used` : "used" }} format=${size} />
+    </div>`;
+}

@@ -1,0 +1,45 @@
+// Writes numbers, sizes and times for people.
+
+export const number = (value) => value.toLocaleString("en-US");
+
+export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
+
+export const percent = (share) => (share > 0 && share < 0.01 ? "<1%" : `${Math.floor(share * 100)}%`);
+
+export function size(bytes) {
+  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  const value = bytes / 1024 ** power;
+  return `${Number(value.toFixed(value < 10 ? 1 : 0))} ${units[power]}`;
+}
+
+/** A duration with its two largest units, such as "3 min 20 s". */
+export function duration(millis) {
+  const seconds = Math.max(0, Math.floor(millis / 1000));
+  const parts = [
+    [Math.floor(seconds / 86400), "d"],
+    [Math.floor(seconds / 3600) % 24, "h"],
+    [Math.floor(seconds / 60) % 60, "min"],
+    [seconds % 60, "s"],
+  ];
+  const first = parts.findIndex(([value]) => value > 0);
+  const shown = first < 0 ? parts.slice(3) : parts.slice(first, first + 2).filter(([value]) => value > 0);
+  return shown.map((part) => part.join(" ")).join(" ");
+}
+
+const twoDigits = (value) => String(value).padStart(2, "0");
+
+export const day = (date) => `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())}`;
+
+export const clock = (date) => [date.getHours(), date.getMinutes(), date.getSeconds()].map(twoDigits).join(":");
+
+const ZONE = new Intl.DateTimeFormat("en-US", { timeZoneName: "short" });
+
+/** A time in the browser's time zone, with the name of that zone, and with its day unless it is today. */
+export function time(text) {
+  const date = new Date(text);
+  const zone = ZONE.formatToParts(date).find((part) => part.type === "timeZoneName").value;
+  return `${day(date) === day(new Date()) ? "" : `${day(date)} `}${clock(date)} ${zone}`;
+}
+
+export const list = (words) => new Intl.ListFormat("en-GB").format(words);

@@ -1,0 +1,103 @@
+// Says in words what is wrong with the cluster, and what follows from it.
+import { count, duration, list, percent } from "./format.js";
+import { html, sentence } from "./ui.js";
+
+const QUOTA_WARNING_SHARE = 0.9;
+
+/** The checks of /readyz that `availability` reports in its own words. */
+const OF_AVAILABILITY = ["leader", "confirmed"];
+
+const ids = (members) => list(members.map((member) => member.id));
+
+const age = ({ confirmedAt }) =>
+  Number.isNaN(confirmedAt) ? "this data is of unknown age" : `this data is ${duration(Date.now() - confirmedAt)} old`;
+
+function withoutLeader(session, down, spare) {
+  const { cluster, node, checks } = session;
+  if (cluster && spare < 0) {
+    return {
+      tone: "bad",
+      text: `${down}: writes are refused, and ${age(session)}`,
+      detail: `${node} cannot reach ${ids(cluster.members.filter((member) => !member.connected))}. ` +
+        "Start them, or repair the network. If they still run, they may serve clients without this node.",
+    };
+  }
+  return {
+    tone: "bad",
+    text: `${node} has no leader: writes are refused until one is elected, and ${age(session)}`,
+    detail: sentence(checks.find((check) => check.name === "leader").detail),
+  };
+}
+
+function availability(session) {
+  const { cluster, checks, hasLeader, node } = session;
+  const members = cluster?.members ?? [];
+  const lost = members.filter((member) => !member.connected);
+  const voters = members.filter((member) => member.voter);
+  const spare = voters.filter((member) => member.connected).length - (Math.floor(voters.length / 2) + 1);
+  const down = `${lost.length} of ${members.length} members ${lost.length === 1 ? "is" : "are"} down`;
+  if (!hasLeader) {
+    return withoutLeader(session, down, spare);
+  }
+  if (checks.some((check) => check.name === "confirmed" && !check.ok)) {
+    return { tone: "bad", text: `${node} is behind its leader: reads here may time out, and ${age(session)}` };
+  }
+  if (lost.length > 0) {
+    const margin = spare > 0 ? `it survives ${count(spare, "more failure")}` : "one more failure stops writes";
+    return {
+      tone: "warn",
+      text: `${down}: the cluster works, ${spare > 0 ? "and" : "but"} ${margin}`,
+      detail: `${node} cannot reach ${ids(lost)}.`,
+    };
+  }
+  const up = members.length === 1 ? "The only member is up" : `All ${members.length} members are up`;
+  return { tone: "good", text: cluster ? `${up}, and ${cluster.leader} leads` : `${node} is ready and has a leader` };
+}
+
+function space({ members, state }) {
+  const short = members.filter((member) => member.disk_short);
+  const share = state.quota_bytes > 0 ? state.used_bytes / state.quota_bytes : 0;
+  const quota = `The state uses ${percent(share)} of its quota`;
+  return [
+    short.length > 0 && { tone: "warn", text: `The disk of ${ids(short)} is nearly full: free some space` },
+    share >= 1 && { tone: "bad", text: `${quota}: writes that add data are refused` },
+    share >= QUOTA_WARNING_SHARE && share < 1 && { tone: "warn", text: `${quota}: at 100% writes that add data are refused` },
+  ].filter(Boolean);
+}
+
+/** The findings about the session, the worst first. */
+export function findings(session) {
+  const { problem, cluster, checks, node = "The node" } = session;
+  if (problem) {
+    const what = problem.status === 0 ? `${node} does not answer` : `${node} refuses to answer`;
+    return [{
+      tone: "bad",
+      text: checks ? `${what}: ${age(session)}` : what,
+      detail: problem.status === 0 ? "Open the console of another member." : sentence(problem.message),
+    }];
+  }
+  const all = [
+    availability(session),
+    ...checks
+      .filter((check) => !check.ok && !OF_AVAILABILITY.includes(check.name))
+      .map((check) => ({ tone: "bad", text: `${node} fails its ${check.name} check`, detail: sentence(check.detail) })),
+    ...(cluster ? space(cluster) : []),
+  ];
+  return ["bad", "warn", "good"].flatMap((tone) => all.filter((finding) => finding.tone === tone));
+}
+
+/** The header of each view. Screen readers announce a change of its first words, not each new age. */
+export function Health({ session }) {
+  const [first, ...others] = findings(session);
+  const warnings = session.cluster?.warnings ?? [];
+  return html`
+    <header id="health" class=${first.tone}>
+      <span class="unseen" role="status">${first.text.split(":")[0]}</span>
+      <p class="headline">
+        <strong>${first.text}</strong>
+        ${warnings.length > 0 && html`<a class="badge warn" href="#/overview">${count(warnings.length, "warning")}</a>`}
+      </p>
+      ${first.detail && html`<p>${first.detail}</p>`}
+      ${others.map((finding) => html`<p>${finding.text}. ${finding.detail}</p>`)}
+    </header>`;
+}

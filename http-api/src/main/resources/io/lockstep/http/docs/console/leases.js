@@ -1,0 +1,78 @@
+// Lists the leases, and shows what one lease holds.
+import { nameUrl, read, readIfExists, url } from "./api.js";
+import { command, CommandLine } from "./command.js";
+import { duration, number } from "./format.js";
+import { useLive, useSession } from "./live.js";
+import { timeLeft } from "./locks.js";
+import { elementOf, fromText, visible } from "./names.js";
+import { keyLink, link } from "./route.js";
+import { Badge, Card, Facts, Filter, html, Loaded, Name, Note, Pages, Table } from "./ui.js";
+
+const ROWS_MAX = 100;
+
+const linkIn = (view) => (name) => link(view, name);
+
+/** The lists of a lease, each with its title and the address of an element. */
+const ATTACHED = {
+  keys: ["Keys", keyLink],
+  locks: ["Locks", linkIn("locks")],
+  elections: ["Elections", linkIn("elections")],
+  semaphores: ["Semaphores", linkIn("semaphores")],
+  waiting_for: ["Waits for locks", linkIn("locks")],
+  candidacies: ["Candidate in elections", linkIn("elections")],
+  waiting_for_permits: ["Waits for permits", linkIn("semaphores")],
+};
+
+function labels(lease) {
+  const entries = Object.entries(lease.labels);
+  return entries.length > 0 && entries.map(([name, value]) => html`<${Badge}>${visible(`${name}=${value}`)}<//> `);
+}
+
+function Attached({ title, names, linkTo }) {
+  return names.length > 0 && html`
+    <${Card} title=${title} aside=${names.length > ROWS_MAX && `the first ${ROWS_MAX}`}>
+      <ul class="entries">
+        ${names.slice(0, ROWS_MAX).map(elementOf).map((name) => html`<li><${Name} name=${name} href=${linkTo(name)} /></li>`)}
+      </ul>
+    <//>`;
+}
+
+function Lease({ id }) {
+  const session = useSession();
+  const live = useLive(() => readIfExists(nameUrl("/v1/leases", id, { attached: true })), [id]);
+  const facts = (lease) => ({ "Time left": timeLeft(lease, session), TTL: duration(lease.ttl_ms), Keys: number(lease.key_count), Labels: labels(lease) });
+  return html`
+    <div class="title"><h1><a href=${link("leases")}>Leases</a> / <${Name} name=${id} /></h1></div>
+    <${Loaded} live=${live}>${(lease) => !lease ? html`<${Note}>This lease has ended, or never existed.<//>` : html`
+      <section class="card"><${Facts} of=${facts(lease)} /></section>
+      ${Object.entries(ATTACHED).map(([field, [title, linkTo]]) => html`<${Attached} title=${title} names=${lease[field]} linkTo=${linkTo} />`)}`}
+    <//>
+    <${CommandLine} line=${command("lease show", [id])} />`;
+}
+
+function LeaseList({ query: { label = "", after } }) {
+  const session = useSession();
+  const mine = !session.may.any("lease", "read");
+  const live = useLive(() => read(url("/v1/leases", { label, after, mine, limit: ROWS_MAX })), [label, after, mine]);
+  const columns = {
+    Lease: ({ id }) => html`<${Name} name=${fromText(id)} href=${link("leases", fromText(id))} />`,
+    "Time left": (lease) => timeLeft(lease, session),
+    TTL: (lease) => duration(lease.ttl_ms),
+    Keys: (lease) => number(lease.key_count),
+    Labels: labels,
+  };
+  return html`
+    <div class="title">
+      <h1>${mine ? "Your leases" : "Leases"}</h1>
+      <${Filter} name="A label, or label=value" value=${label} linkTo=${(label) => link("leases", "", { label })} />
+    </div>
+    <section class="card">
+      <${Loaded} live=${live}>${(page) => html`
+        <${Table} rows=${page.leases} id=${(lease) => lease.id} columns=${columns} empty="No leases are here." />
+        <${Pages} first=${after && link("leases", "", { label })} next=${page.more && link("leases", "", { label, after: fromText(page.next) })} />`}
+      <//>
+    </section>
+    <${CommandLine} line=${command("lease list", [], { label, mine })} />`;
+}
+
+export const Leases = ({ route }) => (route.name ? html`<${Lease} id=${route.name} />` : html`<${LeaseList} query=${route.query} />`);

@@ -1,0 +1,127 @@
+// One lock, election or semaphore: its holders, its queue and its last holders.
+import { change, nameUrl, read, readIfExists } from "./api.js";
+import { command } from "./command.js";
+import { Action, Confirm } from "./dialog.js";
+import { duration, number } from "./format.js";
+import { useState } from "./lib/hooks.js";
+import { useLive, useSession } from "./live.js";
+import { KINDS, ownerOf, timeLeft } from "./locks.js";
+import { bytesOf, fromText, label, visible } from "./names.js";
+import { link } from "./route.js";
+import { Badge, Card, html, Loaded, Name, Note, Table } from "./ui.js";
+import { Value } from "./value.js";
+
+const ROWS_MAX = 100;
+
+const userOf = (client) => visible(client.user ?? "");
+
+async function readLock(view, name) {
+  const [found, { history }] = await Promise.all([
+    readIfExists(nameUrl(`/v1/${view}`, name)),
+    read(nameUrl(`/v1/${view}`, name, { history: true })),
+  ]);
+  const lock = found ?? { state: "vacant" };
+  const holders = lock.holders ?? (lock.token === undefined ? [] : [lock]);
+  return {
+    ...lock,
+    holders,
+    holder_count: lock.holder_count ?? holders.length,
+    queue: lock.queue ?? lock.candidates ?? [],
+    history: history.toReversed(),
+  };
+}
+
+function Release({ name, holder, lock }) {
+  const [text, setText] = useState("");
+  const reason = fromText(text.trim());
+  const next = lock.queue.find((waiter) => !waiter.away);
+  const after = lock.holder_count > 1 ? "Holders with other tokens keep the lock." : next ? `${ownerOf(next)} gets the lock next.` : "The lock becomes free.";
+  return html`
+    <${Confirm} title="Release ${label(name)} by force?" verb="Release by force" danger ready=${reason !== ""}
+      line=${command("locks release", [name], { force: true, token: holder.token, reason: reason || "REASON" })}
+      run=${() => change("DELETE", nameUrl("/v1/locks", name, { force: true, token: holder.token, reason }))}
+      conflict="this holder no longer has the lock, so nothing was released" done="${ownerOf(holder)} has lost ${label(name)}.">
+      <p><b>${ownerOf(holder)}</b> loses the lock, but may continue its work until it notices. ${after}</p>
+      <p>Two clients can then work at the same time, unless the resource refuses the old token ${holder.token}.</p>
+      <label>Reason, for the history of the lock and the audit log
+        <input required maxlength="256" value=${text} onInput=${(event) => setText(event.target.value)} />
+      </label>
+    <//>`;
+}
+
+/** A table with the first rows of `total`. */
+const Clients = ({ title, rows, total = rows.length, ...table }) => html`
+  <${Card} title=${title} aside=${total > ROWS_MAX && `the first ${ROWS_MAX} of ${number(total)}`}>
+    <${Table} rows=${rows.slice(0, ROWS_MAX)} ...${table} />
+  <//>`;
+
+function Holders({ view, name, lock }) {
+  const session = useSession();
+  const mayForce = view === "locks" && session.may.name("lock", "admin", name);
+  const lease = ({ lease }) =>
+    html`<${Name} name=${fromText(lease)} href=${session.may.any("lease", "read") && link("leases", fromText(lease))} />`;
+  const columns = {
+    [KINDS[view].holder]: ownerOf,
+    User: userOf,
+    Permits: view === "semaphores" && ((holder) => holder.permits),
+    "Held for": (holder) => duration(holder.held_for_ms),
+    "Time left": (holder) => timeLeft(holder, session),
+    Token: (holder) => holder.token,
+    Lease: lease,
+    "": mayForce && ((holder) => html`
+      <${Action} danger dialog=${() => html`<${Release} name=${name} holder=${holder} lock=${lock} />`}>Release by force<//>`),
+  };
+  const empty = lock.opens_in_ms ? `Nobody. A lock delay keeps it closed for ${duration(lock.opens_in_ms)}.` : "Nobody.";
+  return html`
+    <${Clients} title=${view === "elections" ? "Leader" : "Holders"} rows=${lock.holders} total=${lock.holder_count}
+      id=${(holder) => holder.lease} columns=${columns} empty=${empty} />`;
+}
+
+function Queue({ view, lock }) {
+  const columns = {
+    Waiter: (waiter, i) => html`<small>${i + 1}.</small> ${ownerOf(waiter)} ${waiter.away && html`<${Badge}>disconnected<//>`}`,
+    User: userOf,
+    Mode: view === "locks" && ((waiter) => waiter.mode),
+    Priority: view === "elections" && ((waiter) => waiter.priority),
+    Permits: view === "semaphores" && ((waiter) => waiter.permits),
+    "Waiting for": (waiter) => duration(waiter.age_ms),
+    "Gives up in": (waiter) => duration(waiter.remaining_wait_ms),
+  };
+  return html`
+    <${Clients} title="Queue" rows=${lock.queue} total=${lock.queue_length} id=${(waiter) => waiter.ticket}
+      columns=${columns} empty="Nobody waits." />`;
+}
+
+function LastHolders({ lock }) {
+  const tones = { forced: "bad", expired: "warn" };
+  const columns = {
+    Holder: ownerOf,
+    User: userOf,
+    "Held for": (past) => duration(past.held_for_ms),
+    Ended: (past) => `${duration(past.ended_ms_ago)} ago`,
+    Token: (past) => past.token,
+    End: (past) => html`<${Badge} tone=${tones[past.end]}>${past.end}<//> ${visible(past.reason ?? "")}`,
+  };
+  return html`
+    <${Clients} title="Last holders" rows=${lock.history} id=${(past) => `${past.token} ${past.lease}`}
+      columns=${columns} empty="The node remembers no earlier holder." />`;
+}
+
+export function Lock({ route: { view, name } }) {
+  const allowed = useSession().may.name(KINDS[view].on, "read", name);
+  const live = useLive(async () => allowed && readLock(view, name), [view, name, allowed]);
+  const lock = live.data;
+  const value = lock && bytesOf(lock, "value");
+  return html`
+    <div class="title">
+      <h1><a href=${link(view)}>${KINDS[view].title}</a> / <${Name} name=${name} /></h1>
+      ${lock && html`<${Badge} tone=${lock.holders.length ? "accent" : ""}>${lock.mode === "shared" ? "shared" : lock.state}<//>`}
+      ${lock?.limit && html`<small>${number(lock.permits_held)} of ${number(lock.limit)} permits</small>`}
+    </div>
+    <${Loaded} live=${live}>${() => !lock ? html`<${Note}>Your user may not read this name.<//>` : html`
+      <${Holders} view=${view} name=${name} lock=${lock} />
+      ${value && html`<${Value} bytes=${value} />`}
+      <${Queue} view=${view} lock=${lock} />
+      <${LastHolders} lock=${lock} />`}
+    <//>`;
+}

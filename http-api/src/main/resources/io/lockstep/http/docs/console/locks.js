@@ -1,0 +1,100 @@
+// Lists the locks, elections or semaphores with the longest wait or hold.
+import { read, url } from "./api.js";
+import { command, CommandLine } from "./command.js";
+import { duration, number } from "./format.js";
+import { useLive, useSession } from "./live.js";
+import { bytesOf, visible } from "./names.js";
+import { link } from "./route.js";
+import { Badge, Card, Filter, html, Loaded, Name, Note, Table, Tabs } from "./ui.js";
+
+const ROWS_MAX = 100;
+
+/** A user with permissions on more prefixes chooses one of them. */
+const PREFIXES_MAX = 5;
+
+export const KINDS = {
+  locks: { title: "Locks", on: "lock", holder: "Holder" },
+  elections: { title: "Elections", on: "election", holder: "Leader" },
+  semaphores: { title: "Semaphores", on: "semaphore", holder: "Holder" },
+};
+
+const held = (lock) => lock.holders[0]?.held_ms ?? -1;
+const waited = (lock) => lock.longest_wait_ms ?? -1;
+
+const ORDERS = {
+  waited: (a, b) => waited(b) - waited(a) || held(b) - held(a),
+  held: (a, b) => held(b) - held(a),
+};
+
+/** The name of a holder or a waiter for people. */
+export const ownerOf = (client) => visible(client.owner) || (client.lease ? `lease ${visible(client.lease)}` : "no name");
+
+/** Without a leader, the node cannot know whether a lease was renewed. */
+export const timeLeft = (lease, session) => (session.hasLeader ? duration(lease.expires_in_ms) : "unknown");
+
+function useLocks(view, prefix, sort, limit) {
+  const { prefixes, names } = useSession().may.readable(KINDS[view].on, prefix);
+  const live = useLive(async () => {
+    const pages = await Promise.all(
+      prefixes.slice(0, PREFIXES_MAX).map((prefix) => read(url(`/v1/${view}`, { prefix, sort, limit }))));
+    const locks = pages.flatMap((page) => page.items).map((lock) => ({ ...lock, name: bytesOf(lock, "name") }));
+    return { locks: locks.sort(ORDERS[sort]).slice(0, limit), count: pages.reduce((sum, page) => sum + page.count, 0) };
+  }, [view, prefix, sort]);
+  return { live, names, otherPrefixes: prefixes.slice(PREFIXES_MAX) };
+}
+
+function holder(lock) {
+  if (lock.holders.length === 0) {
+    return html`<${Badge}>${lock.opens_in_ms ? `closed for ${duration(lock.opens_in_ms)}` : lock.state}<//>`;
+  }
+  return html`${ownerOf(lock.holders[0])} <small>${lock.holder_count > 1 && `and ${number(lock.holder_count - 1)} more`}</small>`;
+}
+
+function LockTable({ view, locks, brief }) {
+  const session = useSession();
+  const columns = {
+    Name: (lock) => html`<${Name} name=${lock.name} href=${link(view, lock.name)} />`,
+    [KINDS[view].holder]: holder,
+    User: !brief && ((lock) => visible(lock.holders[0]?.user ?? "")),
+    Permits: view === "semaphores" && ((lock) => `${number(lock.permits_held)} of ${number(lock.limit)}`),
+    "Held for": (lock) => held(lock) >= 0 && duration(held(lock)),
+    "Time left": !brief && ((lock) => lock.holders[0] && timeLeft(lock.holders[0], session)),
+    Waiters: !brief && ((lock) => lock.waiters > 0 && number(lock.waiters)),
+    "Longest wait": (lock) => lock.waiters > 0 && html`<${Badge} tone=${view === "elections" ? "" : "warn"}>${duration(waited(lock))}<//>`,
+  };
+  return html`<${Table} rows=${locks} id=${(lock) => lock.name} columns=${columns} empty="No ${view} are in use." />`;
+}
+
+export function LongestLocks() {
+  const { live } = useLocks("locks", "", "waited", 5);
+  return html`
+    <${Card} title="Longest waits and holds" aside=${html`<a href=${link("locks")}>All locks</a>`}>
+      <${Loaded} live=${live}>${({ locks }) => html`<${LockTable} view="locks" locks=${locks} brief />`}<//>
+    <//>`;
+}
+
+export function Locks({ route: { view, query } }) {
+  const prefix = query.prefix ?? "";
+  const sort = query.sort === "held" ? "held" : "waited";
+  const { live, names, otherPrefixes } = useLocks(view, prefix, sort, ROWS_MAX);
+  const order = (text, value) => [text, link(view, "", { prefix, sort: value }), sort === value];
+  const others = [
+    ...otherPrefixes.map((prefix) => [`${prefix}*`, link(view, "", { prefix, sort })]),
+    ...names.map((name) => [name, link(view, name)]),
+  ];
+  return html`
+    <div class="title">
+      <h1>${KINDS[view].title}</h1>
+      <${Filter} name="Names that start with" value=${prefix} linkTo=${(prefix) => link(view, "", { prefix, sort })} />
+      <${Tabs} name="Order" options=${[order("Longest wait", "waited"), order("Longest held", "held")]} />
+    </div>
+    <section class="card">
+      <${Loaded} live=${live}>${({ locks, count }) => html`
+        <${LockTable} view=${view} locks=${locks} />
+        ${count > locks.length && html`<${Note}>The first ${locks.length} of ${number(count)}. Enter the start of a name to find others.<//>`}`}
+      <//>
+      ${others.length > 0 && html`
+        <p class="note names">You may also read: ${others.map(([name, href]) => html`<${Name} name=${name} href=${href} /> `)}</p>`}
+    </section>
+    <${CommandLine} line=${command(view, [], { prefix })} />`;
+}

@@ -1,0 +1,98 @@
+// The first view: the members, the load, the longest waits and the latest changes.
+import { post } from "./api.js";
+import { LatestChanges } from "./changes.js";
+import { Charts } from "./charts.js";
+import { command } from "./command.js";
+import { Action, Confirm } from "./dialog.js";
+import { count, day, duration, number, size } from "./format.js";
+import { useSession } from "./live.js";
+import { LongestLocks } from "./locks.js";
+import { visible } from "./names.js";
+import { link } from "./route.js";
+import { Badge, Card, html, Note, sentence, Table } from "./ui.js";
+
+const CERTIFICATE_WARNING_DAYS = 30;
+const DAY_MILLIS = 86_400_000;
+
+const Transfer = ({ cluster, to }) => html`
+  <${Confirm} title="Make ${to.id} the leader?" verb="Transfer leadership" line=${command("transfer", [to.id])}
+    run=${() => post("/v1/cluster:transfer-leadership", { to: to.id })} done="${to.id} is the leader now.">
+    <p>${cluster.leader} stops leading. Writes wait until ${to.id} has caught up and is elected. Locks and leases stay valid.</p>
+    ${cluster.leader_zone && cluster.leader_zone !== to.zone &&
+      html`<p>The cluster prefers the zone <b>${cluster.leader_zone}</b>, so leadership will soon return there.</p>`}
+  <//>`;
+
+function certificate({ certificate_expires: expires }) {
+  if (!expires) {
+    return null;
+  }
+  const days = Math.floor((Date.parse(expires) - Date.now()) / DAY_MILLIS);
+  const date = day(new Date(expires));
+  if (days < 0) {
+    return html`<${Badge} tone="bad">expired on ${date}<//>`;
+  }
+  return days < CERTIFICATE_WARNING_DAYS ? html`<${Badge} tone="warn">expires in ${count(days, "day")}<//>` : `until ${date}`;
+}
+
+function state(member, hasLeader) {
+  if (!member.connected) {
+    const seen = member.report_age_ms !== undefined && `last seen ${duration(member.report_age_ms)} ago`;
+    return html`<${Badge} tone="bad">down<//> <small>${seen}</small>`;
+  }
+  if (!hasLeader) {
+    return html`<${Badge} tone="warn">no leader<//>`;
+  }
+  const role = member.voter ? "follower" : member.role;
+  return member.leader ? html`<${Badge} tone="accent">leader<//>` : html`<${Badge} tone="good">${role}<//>`;
+}
+
+function Members() {
+  const { cluster, may } = useSession();
+  const { members } = cluster;
+  const name = (member) =>
+    !member.self && /^https?:\/\//.test(member.client ?? "") ? html`<a href=${member.client}>${member.id}</a>` : member.id;
+  const disk = (member) => `${size(member.disk_free_bytes)} free`;
+  const columns = {
+    Member: (member) => html`<b>${name(member)}</b> <small>${member.self && "this node"}</small>`,
+    State: (member) => state(member, cluster.leader !== null),
+    Zone: (member) => member.zone && html`${visible(member.zone)} <small>${member.zone === cluster.leader_zone && "preferred"}</small>`,
+    Lag: (member) => cluster.leader && member.connected && member.lag !== undefined && `${number(member.lag)} ${member.lag === 1 ? "entry" : "entries"}`,
+    Version: (member) => member.version,
+    Disk: (member) =>
+      member.disk_free_bytes !== undefined && (member.disk_short ? html`<${Badge} tone="bad">${disk(member)}<//>` : disk(member)),
+    Certificate: certificate,
+    "": may.any("cluster", "write") && ((member) => member.voter && member.connected && !member.leader && html`
+      <${Action} name="Make leader: ${member.id}" dialog=${() => html`<${Transfer} cluster=${cluster} to=${member} />`}>Make leader<//>`),
+  };
+  const facts = `term ${cluster.term} · revision ${number(cluster.revision)} · level ${cluster.level}`;
+  return html`
+    <${Card} title="Members" aside=${facts}>
+      <${Table} rows=${members} id=${(member) => member.id} columns=${columns} />
+      ${cluster.warnings.map((warning) => html`<p class="warning">${sentence(warning)}</p>`)}
+    <//>`;
+}
+
+function Totals({ state }) {
+  const totals = [
+    ["Keys", state.keys, link("keys")],
+    ["Leases", state.leases, link("leases")],
+    ["Locks held", state.locks_held, link("locks", "", { sort: "held" })],
+    ["Waiters", state.lock_waiters, link("locks")],
+  ];
+  return html`
+    <div class="totals">
+      ${totals.map(([name, value, href]) => html`<a class="card" href=${href}>${name}<b>${number(value)}</b></a>`)}
+    </div>`;
+}
+
+export function Overview() {
+  const { cluster, may } = useSession();
+  return html`
+    <h1 class="unseen">Overview</h1>
+    ${cluster && html`<${Totals} state=${cluster.state} /><${Members} /><${Charts} />`}
+    <div class="columns wide">
+      ${may.any("lock", "read") && html`<${LongestLocks} />`}
+      ${may.any("key", "read") && html`<${LatestChanges} prefix="" limit=${5} />`}
+    </div>
+    ${!cluster && html`<${Note}>The console shows what your user may read. The members and the charts need the permission to read the cluster.<//>`}`;
+}

@@ -1,0 +1,103 @@
+// The parts that all views use. Preact sets each interpolated value as text, never as markup.
+import { percent } from "./format.js";
+import { useEffect, useRef, useState } from "./lib/hooks.js";
+import htm from "./lib/htm.js";
+import { h } from "./lib/preact.js";
+import { fromText, label, toText } from "./names.js";
+
+export const html = htm.bind(h);
+
+const TYPING_MILLIS = 250;
+
+export const Card = ({ title, aside, children }) => html`
+  <section class="card" aria-label=${title}>
+    <header><h2>${title}</h2>${aside && html`<div class="aside">${aside}</div>`}</header>
+    ${children}
+  </section>`;
+
+export const Note = ({ children }) => html`<p class="note">${children}</p>`;
+
+export const Badge = ({ tone = "", children }) => html`<span class="badge ${tone}">${children}</span>`;
+
+export const Name = ({ name, href }) =>
+  href ? html`<a class="name" href=${href}>${label(name)}</a>` : html`<span class="name">${label(name)}</span>`;
+
+export const sentence = (text) => `${text[0].toUpperCase()}${text.slice(1)}.`;
+
+export const Failure = ({ problem }) => html`<p class="problem" role="alert">${sentence(problem.message)}</p>`;
+
+/** Shows the result of useLive. The child is a function of the data. */
+export function Loaded({ live, children }) {
+  if (live.data !== undefined) {
+    return children(live.data);
+  }
+  return live.problem ? html`<${Failure} problem=${live.problem} />` : html`<p class="note loading">Loading…</p>`;
+}
+
+const isShown = (content) => Boolean(content) || content === 0;
+
+/** A table. `columns` maps each heading to the function that returns its cell. Empty columns are left out. */
+export function Table({ rows, id, columns, empty }) {
+  const shown = Object.entries(columns).filter(([, of]) => of && rows.some((row, i) => isShown(of(row, i))));
+  if (rows.length === 0) {
+    return html`<${Note}>${empty}<//>`;
+  }
+  const cell = (heading, content) =>
+    html`<td data-label=${heading}>${isShown(content) ? html`<div>${content}</div>` : null}</td>`;
+  return html`
+    <table>
+      <thead><tr>${shown.map(([heading]) => html`<th scope="col">${heading}</th>`)}</tr></thead>
+      <tbody>
+        ${rows.map((row, i) => html`<tr key=${id(row)}>${shown.map(([heading, of]) => cell(heading, of(row, i)))}</tr>`)}
+      </tbody>
+    </table>`;
+}
+
+/** Names with values. An entry without a value is left out. */
+export const Facts = ({ of }) => html`
+  <dl class="facts">
+    ${Object.entries(of).map(([name, value]) =>
+      isShown(value) ? html`<div><dt>${name}</dt><dd>${value}</dd></div>` : null)}
+  </dl>`;
+
+/** A choice between links. Each option is a text, an address, and whether it is the current one. */
+export const Tabs = ({ name, options }) => html`
+  <nav class="tabs" aria-label=${name}>
+    ${options.map(([text, href, current]) => html`<a href=${href} aria-current=${current ? "true" : undefined}>${text}</a>`)}
+  </nav>`;
+
+/** A bar for a share. It changes its colour near 100%, unless it is `neutral`. */
+export const Meter = ({ share, neutral }) => html`
+  <span class="meter ${neutral ? "" : share >= 1 ? "bad" : share >= 0.8 ? "warn" : ""}">
+    <span class="track"><span style=${{ width: `${Math.min(100, share * 100)}%` }} /></span>${percent(share)}
+  </span>`;
+
+/** A field for bytes. Calls `onChange` when the user pauses. */
+export function Field({ value, onChange, ...attributes }) {
+  const [typed, setTyped] = useState(null);
+  const timer = useRef();
+  const latest = useRef();
+  latest.current = onChange;
+  useEffect(() => () => clearTimeout(timer.current), []);
+  // The typed text stays until `value` changes from another cause, such as a link.
+  const text = typed && typed.values.includes(value) ? typed.text : (toText(value) ?? label(value));
+  useEffect(() => setTyped((last) => (last && fromText(last.text) === value ? null : last)), [value]);
+  const onInput = ({ target }) => {
+    const bytes = fromText(target.value);
+    setTyped({ text: target.value, values: [value, bytes] });
+    clearTimeout(timer.current);
+    timer.current = setTimeout(() => latest.current(bytes), TYPING_MILLIS);
+  };
+  return html`<input value=${text} onInput=${onInput} spellcheck=${false} autocomplete="off" ...${attributes} />`;
+}
+
+/** A field that narrows a list. It replaces the address by the one that `linkTo` returns. */
+export const Filter = ({ name, value, linkTo }) => html`
+  <${Field} type="search" placeholder=${name} aria-label=${name} value=${value}
+    onChange=${(bytes) => location.replace(linkTo(bytes))} />`;
+
+/** Links to the first and the next page of a list. */
+export const Pages = ({ first, next }) =>
+  first || next
+    ? html`<p class="pages">${first && html`<a href=${first}>First page</a>`}${next && html`<a href=${next}>Next page</a>`}</p>`
+    : null;

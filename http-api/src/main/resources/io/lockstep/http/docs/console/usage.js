@@ -1,0 +1,65 @@
+// Shows which prefixes and users take up the cluster, and how near each is to its quota.
+import { read, url } from "./api.js";
+import { command, CommandLine } from "./command.js";
+import { number, size } from "./format.js";
+import { useLive } from "./live.js";
+import { bytesOf, visible } from "./names.js";
+import { link } from "./route.js";
+import { Card, Facts, html, Loaded, Meter, Name, Table } from "./ui.js";
+
+const ROWS_MAX = 100;
+
+/** A column with the use of `field`, and with its limit if the row has one. */
+const used = (field, format = number) => (row) => {
+  const limit = row.quota?.[field];
+  return limit === undefined
+    ? format(row[field])
+    : html`${format(row[field])} <small>of ${format(limit)}</small> <${Meter} share=${limit ? row[field] / limit : 1} />`;
+};
+
+const Rows = ({ title, rows, ...table }) => html`
+  <${Card} title=${title} aside=${rows.length > ROWS_MAX && `the first ${ROWS_MAX}`}>
+    <${Table} rows=${rows.slice(0, ROWS_MAX)} ...${table} />
+  <//>`;
+
+function Prefixes({ usage }) {
+  const rows = usage.prefixes.map((row) => ({ ...row, prefix: bytesOf(row, "prefix") }));
+  const columns = {
+    Prefix: ({ prefix }) => html`<${Name} name=${prefix} href=${link("usage", prefix)} />`,
+    Size: used("bytes", size),
+    Keys: used("keys"),
+    "Share of the size": usage.bytes > 0 && ((row) => html`<${Meter} share=${row.bytes / usage.bytes} neutral />`),
+    "": ({ prefix }) => html`<a href=${link("keys", prefix)}>Open keys</a>`,
+  };
+  return html`<${Rows} title="Prefixes" rows=${rows} id=${(row) => row.prefix} columns=${columns} empty="No folders are here." />`;
+}
+
+function Users({ users }) {
+  const columns = {
+    User: (row) => html`<b>${visible(row.user)}</b>`,
+    Leases: used("leases"),
+    "Locks and waiters": used("locks"),
+    "Stored answers": used("stored_answers"),
+    "Watches at this node": used("watches"),
+    Requests: ({ quota }) => quota?.requests_per_second !== undefined && `at most ${number(quota.requests_per_second)}/s`,
+  };
+  return html`<${Rows} title="Users" rows=${users} id=${(row) => row.user} columns=${columns} empty="No user owns anything or has a quota." />`;
+}
+
+export function Usage({ route: { name: prefix } }) {
+  const live = useLive(() => read(url("/v1/usage", { prefix })), [prefix]);
+  const facts = (usage) => ({
+    "Quota of the cluster": usage.quota_bytes > 0 &&
+      html`${size(usage.used_bytes)} <small>of ${size(usage.quota_bytes)}</small> <${Meter} share=${usage.used_bytes / usage.quota_bytes} />`,
+    Keys: usage.keys !== undefined && number(usage.keys),
+    "Size of the keys": usage.bytes !== undefined && size(usage.bytes),
+  });
+  return html`
+    <div class="title"><h1>${prefix ? html`<a href=${link("usage")}>Usage</a> / <${Name} name=${prefix} />` : "Usage"}</h1></div>
+    <${Loaded} live=${live}>${(usage) => html`
+      ${Object.values(facts(usage)).some(Boolean) && html`<section class="card"><${Facts} of=${facts(usage)} /></section>`}
+      <${Prefixes} usage=${usage} />
+      ${!prefix && html`<${Users} users=${usage.users} />`}`}
+    <//>
+    <${CommandLine} line=${command("usage", prefix ? [prefix] : [])} />`;
+}
