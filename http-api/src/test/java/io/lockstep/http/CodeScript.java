@@ -87,6 +87,9 @@ final class CodeScript {
   private void counters() throws IOException {
     String add = "/v1/counters/count:add";
     expectSuccess("POST", add, "{\"delta\":1}");
+    expectProblem("out-of-bounds", "POST", add, "{\"delta\":-2,\"min\":0}");
+    expectProblem("bad-field", "POST", add, "{\"delta\":1,\"min\":1,\"max\":0}");
+    txn("out-of-bounds", "{\"add\":\"count\",\"delta\":1,\"max\":1}");
     expectProblem("key-exists", "POST", add, "{\"delta\":1}", "If-None-Match: *");
     expectProblem("key-missing", "POST", "/v1/counters/none:add", "{\"delta\":1}", "If-Match: *");
     expectProblem("stale-token", "POST", add, "{\"delta\":1}", "If-Lock: none;token=7");

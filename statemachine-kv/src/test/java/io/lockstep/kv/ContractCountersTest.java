@@ -5,7 +5,10 @@ import static io.lockstep.kv.TestMachine.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.lockstep.kv.command.Bounds;
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.ConditionFailed;
 import io.lockstep.kv.command.Failure.CounterOverflow;
 import io.lockstep.kv.command.Failure.KeyLengthInvalid;
@@ -15,7 +18,9 @@ import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.KeyCondition.Always;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockGuard;
+import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Result.Added;
+import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.watch.Event;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -87,5 +92,25 @@ class ContractCountersTest {
     Add guarded = new Add(b("k"), 1, new Always(), List.of(new LockGuard(b("l"), 3)), false);
     assertInstanceOf(StaleToken.class, cluster.apply(guarded));
     assertInstanceOf(KeyLengthInvalid.class, cluster.apply(add("", 1)));
+  }
+
+  @Test
+  void sumOutsideItsBoundsChangesNothing() {
+    TestMachine newest = TestMachine.newest();
+    Bounds seats = new Bounds(0, 2);
+    Add take = new Add(b("seats"), 1, new Always(), List.of(), false, seats);
+    assertEquals(new Failure.LevelTooLow(3), cluster.apply(take));
+    newest.apply(take);
+    newest.apply(take);
+    assertEquals(new Failure.OutOfBounds(2, 3, 2), newest.apply(take));
+
+    long revision = newest.revision();
+    List<Operation> steps =
+        List.of(new Operation.Add(b("other"), 1), new Operation.Add(b("seats"), -3, seats));
+    assertEquals(
+        new Failure.OperationRefused(true, 1, new Failure.OutOfBounds(2, -1, 0)),
+        newest.apply(new Command.Txn(new Transaction(List.of(), steps, null), List.of())));
+    assertEquals(revision, newest.revision());
+    assertEquals("2", newest.value("seats"));
   }
 }

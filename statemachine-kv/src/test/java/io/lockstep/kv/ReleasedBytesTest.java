@@ -77,6 +77,7 @@ class ReleasedBytesTest {
             "QuotaReached",
             "RequestSuperseded",
             "ReservedName",
+            "OutOfBounds",
             "SeparateLease",
             "RevertOutOfHistory",
             "RevertTooLarge",

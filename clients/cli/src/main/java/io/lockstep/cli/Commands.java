@@ -12,6 +12,7 @@ import io.lockstep.cli.check.CheckCommand;
 import io.lockstep.cli.common.BaseCommand;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.data.ChangesCommand;
+import io.lockstep.cli.data.AddCommand;
 import io.lockstep.cli.data.DeleteCommand;
 import io.lockstep.cli.data.ElectionsCommand;
 import io.lockstep.cli.data.ExportCommand;
@@ -61,6 +62,7 @@ final class Commands {
           group("kv", "Read and write keys."),
           command("kv get", GetCommand.class),
           command("kv put", PutCommand.class),
+          command("kv add", AddCommand.class),
           command("kv delete", DeleteCommand.class),
           command("kv list", ListCommand.class),
           command("kv history", HistoryCommand.class),

@@ -74,6 +74,15 @@ class KeyCommandsIT {
   }
 
   @Test
+  void addPrintsTheSumAndKeepsItsBounds() {
+    assertEquals("1\n", run("kv", "add", "kc-stock", "1", "--max", "1").ok());
+    assertEquals("0\n", run("kv", "add", "kc-stock", "-1", "--min", "0").ok());
+    String refusal = run("kv", "add", "kc-stock", "-1", "--min", "0").failed(1);
+    assertTrue(refusal.contains("below the minimum 0; the counter stays at 0"), refusal);
+    run("kv", "add", "kc-stock", "1", "--min", "2", "--max", "1").failed(2);
+  }
+
+  @Test
   void putAppliesItsOptionsAndGetReadsThePast() {
     String first =
         run("kv", "put", "kc-options", "-1", "--ttl", "1h", "-o", "json")

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
@@ -157,6 +158,15 @@ class KeyValuesIT {
     assertEquals(6, kv.add("kv/if", 5, Condition.ifRevision(revision)));
     assertRefused("revision-mismatch", () -> kv.delete("kv/if", Condition.ifRevision(revision)));
     assertEquals("6", kv.get("kv/if").orElseThrow().text());
+  }
+
+  @Test
+  void counterStaysWithinItsBounds() {
+    assertEquals(OptionalLong.of(2), kv.addWithin("kv/seats", 2, 0, 2));
+    assertEquals(OptionalLong.empty(), kv.addWithin("kv/seats", 1, 0, 2));
+    Transaction take = Transaction.of(Step.addWithin("kv/seats", -2, 0, Long.MAX_VALUE));
+    assertEquals(0, kv.txn(take).counter(0));
+    assertEquals("out-of-bounds", assertThrows(LockstepException.class, () -> kv.txn(take)).code());
   }
 
   @Test

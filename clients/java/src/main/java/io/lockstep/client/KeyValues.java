@@ -3,6 +3,7 @@ package io.lockstep.client;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -145,6 +146,12 @@ public interface KeyValues {
    * key that does not exist counts as 0.
    */
   long add(String key, long delta, Condition... conditions);
+
+  /**
+   * Adds to a counter if the sum is from {@code min} to {@code max}. Returns the sum, or nothing if
+   * it is outside these bounds. Needs a cluster at level 3.
+   */
+  OptionalLong addWithin(String key, long delta, long min, long max, Condition... conditions);
 
   /** Starts {@link #add(String, long, Condition...)}. */
   CompletableFuture<Long> addAsync(String key, long delta, Condition... conditions);

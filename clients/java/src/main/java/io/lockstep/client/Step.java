@@ -26,6 +26,14 @@ public interface Step {
     return TransactionPart.add(Bytes.of(key), delta);
   }
 
+  /**
+   * Adds to a counter. If the sum is not from {@code min} to {@code max}, the transaction changes
+   * nothing and throws {@code out-of-bounds}.
+   */
+  static Step addWithin(String key, long delta, long min, long max) {
+    return TransactionPart.addWithin(Bytes.of(key), delta, min, max);
+  }
+
   /** Reads a key for {@link TransactionResult#get}. */
   static Step get(Bytes key) {
     return TransactionPart.onKey("get", key);

@@ -14,6 +14,7 @@ import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.LockGuard;
@@ -59,13 +60,24 @@ public final class CountersResource implements Resource {
         body -> {
           JsonBody json = JsonBody.parse(body);
           long delta = json.integer("delta");
+          Bounds bounds = bounds(json);
           json.finish();
           mutations.submit(
               exchange,
-              new Command.Add(name, delta, condition, guards, returnCurrent),
+              new Command.Add(name, delta, condition, guards, returnCurrent, bounds),
               json,
               (x, applied, result) -> added(x, name, applied, result));
         });
+  }
+
+  /** Reads the optional fields {@code min} and {@code max}. */
+  static Bounds bounds(JsonBody json) {
+    Bounds bounds =
+        new Bounds(json.integer("min", Long.MIN_VALUE), json.integer("max", Long.MAX_VALUE));
+    if (bounds.min() > bounds.max()) {
+      throw json.refuse("min", "must not be greater than max");
+    }
+    return bounds;
   }
 
   private static void added(

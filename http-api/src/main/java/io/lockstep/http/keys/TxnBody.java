@@ -204,7 +204,7 @@ final class TxnBody {
       case "put" -> put(json, key);
       case "add" -> {
         Keys.require(key);
-        yield new Operation.Add(key, json.integer("delta"));
+        yield new Operation.Add(key, json.integer("delta"), CountersResource.bounds(json));
       }
       case "get" -> get(json, key);
       default -> delete(json, key);

@@ -146,6 +146,10 @@ public enum ProblemCode {
       409,
       "Not a number",
       "The value of a counter must be a decimal integer of 64 bits; this key's value is not."),
+  OUT_OF_BOUNDS(
+      409,
+      "Out of bounds",
+      "The sum is below min or above max. The counter is unchanged, and value shows it."),
   ALREADY_MEMBER(
       409, "Already a member", "A member already has this id, or uses this data directory."),
   CHANGE_IN_FLIGHT(

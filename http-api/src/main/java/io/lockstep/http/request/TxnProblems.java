@@ -18,6 +18,16 @@ final class TxnProblems {
                   ProblemCode.COUNTER_OVERFLOW,
                   "the sum does not fit into 64 bits; the counter is unchanged")
               .with("value", Long.toString(over.value()));
+      case Failure.OutOfBounds(long value, long sum, long bound) ->
+          Problem.of(
+                  ProblemCode.OUT_OF_BOUNDS,
+                  "the sum "
+                      + sum
+                      + (sum < bound ? " is below the minimum " : " is above the maximum ")
+                      + bound
+                      + "; the counter stays at "
+                      + value)
+              .with("value", Long.toString(value));
       case Failure.DuplicateKey twice -> ofDuplicate(twice.key());
       case Failure.ConditionsFalse not ->
           Problem.of(

@@ -1,5 +1,6 @@
 package io.lockstep.kv.apply;
 
+import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command.Add;
 import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeletePrefix;
@@ -12,6 +13,7 @@ import io.lockstep.kv.command.Failure.KeyNotFound;
 import io.lockstep.kv.command.Failure.MalformedCommand;
 import io.lockstep.kv.command.Failure.NoLeaseToKeep;
 import io.lockstep.kv.command.Failure.NotANumber;
+import io.lockstep.kv.command.Failure.OutOfBounds;
 import io.lockstep.kv.command.Failure.TooManyKeysInRange;
 import io.lockstep.kv.command.Failure.TooManyKeysOnLease;
 import io.lockstep.kv.command.Failure.ValueTooLarge;
@@ -133,7 +135,7 @@ final class KeyCommands {
     if (refusal == null) {
       refusal = conditionRefusal(add.condition(), previous, add.returnCurrent());
     }
-    return refusal == null ? add(draft, add.key(), add.delta(), previous) : refusal;
+    return refusal == null ? add(draft, add.key(), add.delta(), add.bounds(), previous) : refusal;
   }
 
   /**
@@ -141,7 +143,8 @@ final class KeyCommands {
    *
    * @param previous the counter's record; null if it does not exist
    */
-  static Result add(Draft draft, Bytes key, long delta, @Nullable KeyRecord previous) {
+  static Result add(
+      Draft draft, Bytes key, long delta, Bounds bounds, @Nullable KeyRecord previous) {
     Long before = previous == null ? Long.valueOf(0) : CounterValue.parse(previous.value());
     if (before == null) {
       return new NotANumber();
@@ -150,6 +153,9 @@ final class KeyCommands {
     if (((before ^ sum) & (delta ^ sum)) < 0) {
       // The sum overflowed: its sign differs from the signs of both numbers.
       return new CounterOverflow(before);
+    }
+    if (sum < bounds.min() || sum > bounds.max()) {
+      return new OutOfBounds(before, sum, sum < bounds.min() ? bounds.min() : bounds.max());
     }
     String contentType = previous == null ? CounterValue.CONTENT_TYPE : previous.contentType();
     LeaseBinding lease = previous == null ? new Detach() : new KeepLease();

@@ -1,5 +1,6 @@
 package io.lockstep.kv.apply;
 
+import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command.Txn;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.ConditionsFalse;
@@ -124,10 +125,10 @@ final class Transactions {
     return switch (operation) {
       case Operation.Put(Bytes key, Bytes value, String contentType, LeaseBinding lease) ->
           KeyCommands.put(draft, KeyCommands.plainPut(key, value, contentType, lease));
-      case Operation.Add(Bytes key, long delta) ->
+      case Operation.Add(Bytes key, long delta, Bounds bounds) ->
           KeyCommands.lengthInvalid(key)
               ? new KeyLengthInvalid(Limits.KEY_BYTES_MAX)
-              : KeyCommands.add(draft, key, delta, draft.keys.get(key));
+              : KeyCommands.add(draft, key, delta, bounds, draft.keys.get(key));
       case Operation.Get get -> get(get);
       case Operation.Delete(KeyRange range, long limit) -> delete(range, limit);
       case Operation.Find(KeyQuery query) -> find(query);

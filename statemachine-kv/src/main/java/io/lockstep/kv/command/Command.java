@@ -61,12 +61,28 @@ public sealed interface Command {
    * counts as 0. An existing key keeps its lease and content type.
    *
    * @param delta may be negative
+   * @param bounds the command fails if the sum is outside them
    */
   record Add(
-      Bytes key, long delta, KeyCondition condition, List<LockGuard> guards, boolean returnCurrent)
+      Bytes key,
+      long delta,
+      KeyCondition condition,
+      List<LockGuard> guards,
+      boolean returnCurrent,
+      Bounds bounds)
       implements Command, Guarded {
     public Add {
       guards = List.copyOf(guards);
+    }
+
+    /** Adds without bounds. */
+    public Add(
+        Bytes key,
+        long delta,
+        KeyCondition condition,
+        List<LockGuard> guards,
+        boolean returnCurrent) {
+      this(key, delta, condition, guards, returnCurrent, Bounds.NONE);
     }
   }
 

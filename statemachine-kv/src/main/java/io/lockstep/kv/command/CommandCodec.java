@@ -70,6 +70,7 @@ final class CommandCodec {
   private static final int RAISE_LEVEL = 58;
   private static final int CHANGE_ACCESS = 59;
   private static final int ETCD_COMPACT = 60;
+  private static final int ADD_BOUNDED = 102;
 
   private CommandCodec() {}
 
@@ -119,7 +120,7 @@ final class CommandCodec {
           AccessCodec.write(out.u8(CHANGE_ACCESS).varint(ifVersion), change);
       case RaiseLevel raise -> out.u8(RAISE_LEVEL).varint(raise.level());
       case RaiseRevision raise -> out.u8(RAISE_REVISION).varint(raise.revision());
-      case Add add -> writeAdd(out.u8(13), add);
+      case Add add -> writeAdd(out.u8(add.bounds().isNone() ? 13 : ADD_BOUNDED), add);
       case OfIds ids -> IdCommandCodec.write(out, ids);
       case OfLatchesAndPeriods latchesAndPeriods -> LatchOnceCodec.write(out, latchesAndPeriods);
       case Txn(Transaction transaction, List<LockGuard> guards) -> {
@@ -146,8 +147,7 @@ final class CommandCodec {
       case 11 -> new Compact(in.varint());
       case ETCD_COMPACT -> new EtcdCompact(in.varint());
       case 12 -> new SetLimits(LimitsCodec.read(in));
-      case 13 ->
-          new Add(in.bytes(), in.i64(), readCondition(in), GuardCodec.readList(in), in.bool());
+      case 13, ADD_BOUNDED -> readAdd(in, tag);
       case 15 -> readLabelledGrant(in);
       case 14 -> new Txn(TxnCodec.read(in), GuardCodec.readList(in));
       case LockCodec.RELEASE -> LockCodec.readRelease(in);
@@ -244,7 +244,17 @@ final class CommandCodec {
     out.bytes(add.key()).i64(add.delta());
     writeCondition(out, add.condition());
     GuardCodec.write(out, add.guards());
-    out.bool(add.returnCurrent());
+    add.bounds().write(out.bool(add.returnCurrent()));
+  }
+
+  private static Add readAdd(ByteReader in, int tag) {
+    return new Add(
+        in.bytes(),
+        in.i64(),
+        readCondition(in),
+        GuardCodec.readList(in),
+        in.bool(),
+        tag == ADD_BOUNDED ? Bounds.read(in) : Bounds.NONE);
   }
 
   private static Put readPut(ByteReader in) {

@@ -85,8 +85,10 @@ public record CommandTraits(int format, int level, RequestPriority priority, Gro
       case Put c when c.lease() instanceof OwnTtl -> row(2, FIRST, WRITE, GROWS);
       case Put _ -> row(1, FIRST, WRITE, GROWS);
       case Delete _, DeletePrefix _ -> row(1, FIRST, REMOVE, BOUNDED);
+      case Add c when !c.bounds().isNone() -> row(13, THIRD, WRITE, GROWS);
       case Add _ -> row(2, FIRST, WRITE, GROWS);
       case Command.Revert _ -> row(13, THIRD, WRITE, GROWS);
+      case Txn c when c.transaction().hasBounds() -> row(13, THIRD, WRITE, GROWS);
       case Txn c when c.transaction().onlyRemoves() ->
           row(TxnCodec.formatOf(c), FIRST, REMOVE, BOUNDED);
       case Txn c -> row(TxnCodec.formatOf(c), FIRST, WRITE, GROWS);

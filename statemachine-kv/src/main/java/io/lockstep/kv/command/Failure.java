@@ -189,6 +189,13 @@ public sealed interface Failure extends Result {
   /** The sum does not fit into 64 bits. The counter stays at {@code value}. */
   record CounterOverflow(long value) implements OfTransaction {}
 
+  /**
+   * The sum is outside the bounds of the addition. The counter stays at {@code value}.
+   *
+   * @param bound the bound that the sum would cross
+   */
+  record OutOfBounds(long value, long sum, long bound) implements OfTransaction {}
+
   /** A branch of the transaction writes this key more than once. */
   record DuplicateKey(Bytes key) implements OfTransaction {}
 

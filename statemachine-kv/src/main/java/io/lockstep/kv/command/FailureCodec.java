@@ -29,6 +29,7 @@ import io.lockstep.kv.command.Failure.NoLeaseToKeep;
 import io.lockstep.kv.command.Failure.NotANumber;
 import io.lockstep.kv.command.Failure.NotHolder;
 import io.lockstep.kv.command.Failure.OperationRefused;
+import io.lockstep.kv.command.Failure.OutOfBounds;
 import io.lockstep.kv.command.Failure.PermitsDiffer;
 import io.lockstep.kv.command.Failure.QueueFull;
 import io.lockstep.kv.command.Failure.QuotaExceeded;
@@ -92,6 +93,8 @@ final class FailureCodec {
       case LimitsContradict(Limit lower) -> out.u8(59).u8(lower.code());
       case NotANumber() -> out.u8(52);
       case CounterOverflow(long value) -> out.u8(53).i64(value);
+      case OutOfBounds(long value, long sum, long bound) ->
+          out.u8(101).i64(value).i64(sum).i64(bound);
       case DuplicateKey(Bytes key) -> out.u8(54).bytes(key);
       case ConditionsFalse(int condition) -> out.u8(55).varint(condition);
       case OperationRefused(boolean then, int operation, Failure cause) -> {
@@ -194,6 +197,7 @@ final class FailureCodec {
       case 81 -> new ModeConflict(FieldCodec.lockMode(in));
       case 52 -> new NotANumber();
       case 53 -> new CounterOverflow(in.i64());
+      case 101 -> new OutOfBounds(in.i64(), in.i64(), in.i64());
       case 54 -> new DuplicateKey(in.bytes());
       case 55 -> new ConditionsFalse(readPosition(in));
       case 56 -> new OperationRefused(in.bool(), readPosition(in), read(in.u8(), in, depth + 1));

@@ -13,7 +13,12 @@ public sealed interface Operation {
    *
    * @param delta may be negative
    */
-  record Add(Bytes key, long delta) implements Operation {}
+  record Add(Bytes key, long delta, Bounds bounds) implements Operation {
+    /** Adds without bounds. */
+    public Add(Bytes key, long delta) {
+      this(key, delta, Bounds.NONE);
+    }
+  }
 
   /**
    * Reads keys, in key order.

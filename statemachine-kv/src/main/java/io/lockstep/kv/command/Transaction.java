@@ -57,6 +57,15 @@ public record Transaction(
         && operations().anyMatch(Transaction::deletes);
   }
 
+  /** Whether an addition in this transaction, or in a nested one, has bounds. */
+  boolean hasBounds() {
+    return operations()
+        .anyMatch(
+            step ->
+                step instanceof Operation.Add add && !add.bounds().isNone()
+                    || step instanceof Operation.Nested(Transaction inner) && inner.hasBounds());
+  }
+
   /** The operations of both branches. */
   Stream<Operation> operations() {
     return otherwise == null ? then.stream() : Stream.concat(then.stream(), otherwise.stream());

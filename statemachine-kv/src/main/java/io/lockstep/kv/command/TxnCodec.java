@@ -125,7 +125,8 @@ final class TxnCodec {
           out.u8(0).bytes(key).bytes(value).text(contentType);
           CommandCodec.write(out, lease);
         }
-        case Operation.Add(Bytes key, long delta) -> out.u8(1).bytes(key).i64(delta);
+        case Operation.Add(Bytes key, long delta, Bounds bounds) ->
+            bounds.write(out.u8(bounds.isNone() ? 1 : 7).bytes(key).i64(delta));
         case Operation.Get(KeyRange range, int limit, boolean keysOnly) -> {
           write(out.u8(2), range);
           out.varint(limit).bool(keysOnly);
@@ -178,6 +179,7 @@ final class TxnCodec {
       case 4 -> new Operation.Nested(transaction(depth + 1));
       case 5 -> new Operation.Find(KeyQueryCodec.read(in));
       case 6 -> new Operation.Rewrite(in.bytes(), content(), CommandCodec.readBinding(in));
+      case 7 -> new Operation.Add(in.bytes(), in.i64(), Bounds.read(in));
       default -> throw new Malformed("unknown operation " + tag);
     };
   }

@@ -205,6 +205,7 @@ class ResultCodecTest {
           new NoLeaseToKeep(),
           new NotANumber(),
           new CounterOverflow(Long.MIN_VALUE),
+          new Failure.OutOfBounds(0, -1, 0),
           new DuplicateKey(NAME),
           new ConditionsFalse(255),
           new OperationRefused(true, 3, new OperationRefused(false, 0, new NotANumber())),

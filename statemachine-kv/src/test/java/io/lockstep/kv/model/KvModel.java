@@ -1,6 +1,7 @@
 package io.lockstep.kv.model;
 
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
 import io.lockstep.kv.command.Command.AnnounceAddress;
@@ -30,16 +31,20 @@ import io.lockstep.kv.command.Failure.MalformedCommand;
 import io.lockstep.kv.command.Failure.QuotaExceeded;
 import io.lockstep.kv.command.Limit;
 import io.lockstep.kv.command.Limits;
+import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Done;
+import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,7 +131,7 @@ public final class KvModel {
   }
 
   private Result execute(Command command) {
-    if (guards.isLevelTooLow(command)) {
+    if (level < 3 && hasBounds(command) || guards.isLevelTooLow(command)) {
       return new LevelTooLow(3);
     }
     return switch (command) {
@@ -180,6 +185,20 @@ public final class KvModel {
         yield new Done();
       }
     };
+  }
+
+  private static boolean hasBounds(Command command) {
+    return command instanceof Add add && !add.bounds().equals(Bounds.NONE)
+        || command instanceof Txn txn && hasBounds(txn.transaction());
+  }
+
+  private static boolean hasBounds(Transaction txn) {
+    List<Operation> otherwise = txn.otherwise() == null ? List.of() : txn.otherwise();
+    return Stream.concat(txn.then().stream(), otherwise.stream())
+        .anyMatch(
+            step ->
+                step instanceof Operation.Add add && !add.bounds().equals(Bounds.NONE)
+                    || step instanceof Operation.Nested(Transaction inner) && hasBounds(inner));
   }
 
   private Result raiseLevel(int to) {

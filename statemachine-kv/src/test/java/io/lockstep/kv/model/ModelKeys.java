@@ -137,6 +137,12 @@ public final class ModelKeys {
     if (!fits(sum)) {
       return new CounterOverflow(Long.parseLong(text));
     }
+    if (sum.longValue() < add.bounds().min()) {
+      return new Failure.OutOfBounds(Long.parseLong(text), sum.longValue(), add.bounds().min());
+    }
+    if (sum.longValue() > add.bounds().max()) {
+      return new Failure.OutOfBounds(Long.parseLong(text), sum.longValue(), add.bounds().max());
+    }
     String type = before == null ? "text/plain; charset=utf-8" : before.contentType();
     Bytes value = Bytes.utf8(sum.toString());
     Result result =

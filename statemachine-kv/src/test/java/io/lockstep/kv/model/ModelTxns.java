@@ -120,7 +120,8 @@ final class ModelTxns {
                   List.of(),
                   false));
       case Operation.Add add ->
-          model.keys.add(new Add(add.key(), add.delta(), new Always(), List.of(), false));
+          model.keys.add(
+              new Add(add.key(), add.delta(), new Always(), List.of(), false, add.bounds()));
       case Operation.Get get -> get(get);
       case Operation.Delete delete -> delete(delete);
       case Operation.Find find -> find(find.query());

@@ -1,6 +1,7 @@
 package io.lockstep.kv.random;
 
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
 import io.lockstep.kv.command.Command.Compact;
@@ -173,7 +174,7 @@ public final class CommandGenerator {
       return put();
     }
     if (kind < 19) {
-      return new Add(counter(), delta(), condition(), guards(), random.nextBoolean());
+      return new Add(counter(), delta(), condition(), guards(), random.nextBoolean(), bounds());
     }
     if (kind < 26) {
       return new Txn(txns.next(0), guards());
@@ -294,6 +295,10 @@ public final class CommandGenerator {
     return random.nextInt(3) == 0 ? key() : Bytes.utf8("c/counter-" + random.nextInt(3));
   }
 
+  private Bounds bounds() {
+    return allGuards && requestCount % 3 == 0 ? new Bounds(0, requestCount % 20) : Bounds.NONE;
+  }
+
   private long delta() {
     return switch (random.nextInt(6)) {
       case 0 -> Long.MAX_VALUE - random.nextInt(3);
@@ -389,6 +394,11 @@ public final class CommandGenerator {
     @Override
     public Bytes value() {
       return CommandGenerator.this.value();
+    }
+
+    @Override
+    public Bounds bounds() {
+      return CommandGenerator.this.bounds();
     }
 
     @Override

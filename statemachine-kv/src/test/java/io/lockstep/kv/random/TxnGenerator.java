@@ -1,5 +1,6 @@
 package io.lockstep.kv.random;
 
+import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.KeyQuery;
 import io.lockstep.kv.command.KeyRange;
@@ -38,6 +39,8 @@ final class TxnGenerator {
 
     long delta();
 
+    Bounds bounds();
+
     long revision();
 
     LeaseId lease();
@@ -73,7 +76,7 @@ final class TxnGenerator {
       return names.put();
     }
     if (kind < 9) {
-      return new Operation.Add(names.key(), names.delta());
+      return new Operation.Add(names.key(), names.delta(), names.bounds());
     }
     if (kind < 12) {
       return new Operation.Get(range(), random.nextInt(5), random.nextBoolean());

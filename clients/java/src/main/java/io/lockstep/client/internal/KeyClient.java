@@ -16,6 +16,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends the requests for keys, counters and transactions. */
@@ -122,6 +123,17 @@ final class KeyClient implements KeyValues {
   }
 
   @Override
+  public OptionalLong addWithin(
+      String key, long delta, long min, long max, Condition... conditions) {
+    Request request = addition(key, KeyJson.withBounds(Json.object(), delta, min, max), conditions);
+    return new Operation<>(
+            request,
+            "out-of-bounds",
+            response -> isSuccess(response) ? OptionalLong.of(sum(response)) : OptionalLong.empty())
+        .call(api);
+  }
+
+  @Override
   public CompletableFuture<Long> addAsync(String key, long delta, Condition... conditions) {
     return addOperation(key, delta, conditions).callAsync(api);
   }
@@ -187,12 +199,17 @@ final class KeyClient implements KeyValues {
   }
 
   private static Operation<Long> addOperation(String key, long delta, Condition[] conditions) {
-    Request request =
-        Request.post("/v1/counters/" + Request.escape(key) + ":add")
-            .body(Json.object().put("delta", Long.toString(delta)));
-    return new Operation<>(
-        RequestOption.addAll(request, conditions),
-        response -> Long.parseLong(response.json().text("value")));
+    Json body = Json.object().put("delta", Long.toString(delta));
+    return new Operation<>(addition(key, body, conditions), KeyClient::sum);
+  }
+
+  private static Request addition(String key, Json body, Condition[] conditions) {
+    Request request = Request.post("/v1/counters/" + Request.escape(key) + ":add").body(body);
+    return RequestOption.addAll(request, conditions);
+  }
+
+  private static long sum(Response response) {
+    return Long.parseLong(response.json().text("value"));
   }
 
   private static Operation<Boolean> touchOperation(Bytes key) {

@@ -96,4 +96,11 @@ public final class KeyJson {
   static Json withValue(Json json, Bytes value) {
     return json.put("value_base64", value.toArray());
   }
+
+  /** Adds the fields of an addition with bounds. They are text, to be exact beyond 2^53. */
+  static Json withBounds(Json json, long delta, long min, long max) {
+    return json.put("delta", Long.toString(delta))
+        .put("min", Long.toString(min))
+        .put("max", Long.toString(max));
+  }
 }

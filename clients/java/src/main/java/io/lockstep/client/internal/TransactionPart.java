@@ -38,6 +38,11 @@ public final class TransactionPart implements Comparison, Step {
     return new TransactionPart(KeyJson.withName("add", key).put("delta", Long.toString(delta)));
   }
 
+  /** Returns a step that adds to a counter within bounds. */
+  public static Step addWithin(Bytes key, long delta, long min, long max) {
+    return new TransactionPart(KeyJson.withBounds(KeyJson.withName("add", key), delta, min, max));
+  }
+
   /** Returns a step that reads or deletes a key. */
   public static Step onKey(String verb, Bytes key) {
     return new TransactionPart(KeyJson.withName(verb, key));
