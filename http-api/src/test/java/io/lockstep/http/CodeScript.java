@@ -39,6 +39,7 @@ final class CodeScript {
     conflictingRequests();
     forgottenGrants();
     movedEnds();
+    leaderZone();
     sharedUnderOneToken();
     permitsUnderOneToken();
     watches();
@@ -93,6 +94,16 @@ final class CodeScript {
     expectProblem("key-exists", "POST", add, "{\"delta\":1}", "If-None-Match: *");
     expectProblem("key-missing", "POST", "/v1/counters/none:add", "{\"delta\":1}", "If-Match: *");
     expectProblem("stale-token", "POST", add, "{\"delta\":1}", "If-Lock: none;token=7");
+  }
+
+  private void leaderZone() throws IOException {
+    String path = "/v1/cluster:configure";
+    expectProblem("bad-field", "POST", path, "{\"leader_zone\":\"two words\"}");
+    expectProblem("bad-field", "POST", path, "{\"leader_zone\":\"a\",\"lease_reads\":false}");
+    expectSuccess("POST", path, "{\"leader_zone\":\" EU-1 \"}");
+    assertEquals(
+        "eu-1", expectSuccess("GET", "/v1/cluster", "").json().get("leader_zone").asText());
+    expectSuccess("POST", path, "{\"leader_zone\":\"\"}");
   }
 
   private void movedEnds() throws IOException {

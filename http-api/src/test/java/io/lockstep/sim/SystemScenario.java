@@ -33,7 +33,7 @@ public final class SystemScenario implements Scenario {
     return SimRun.<AppliedResult>of(
             settings.plan().has(Fault.OVERLOAD) ? settings.withDefaultOptions() : settings,
             bug,
-            node -> new SystemService(node, planted, settings, witness),
+            node -> new SystemService(node, planted, settings, witness, ""),
             cluster -> new SystemWorkload(cluster, witness, planted, tally),
             echo)
         .run();

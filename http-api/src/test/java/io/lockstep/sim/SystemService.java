@@ -51,6 +51,7 @@ final class SystemService implements SimService<AppliedResult> {
   private final @Nullable SystemBug bug;
   private final CoordinatorOptions options;
   private final WorldClock world;
+  private final HostInfo host;
   private int publishes;
   private @Nullable WatchHub hub;
   private @Nullable Coordinator coordinator;
@@ -58,7 +59,12 @@ final class SystemService implements SimService<AppliedResult> {
   private boolean ended;
 
   SystemService(
-      SimNode<AppliedResult> node, @Nullable SystemBug bug, RunSettings settings, Witness witness) {
+      SimNode<AppliedResult> node,
+      @Nullable SystemBug bug,
+      RunSettings settings,
+      Witness witness,
+      String zone) {
+    host = new HostInfo("", () -> -1, () -> null, zone);
     long seed = settings.seed();
     this.bug = bug;
     rules = SystemBug.rules(bug);
@@ -136,7 +142,7 @@ final class SystemService implements SimService<AppliedResult> {
                 QUOTA_BYTES,
                 List::of,
                 () -> null,
-                HostInfo.NONE,
+                host,
                 SystemBug.idRules(bug)),
             options);
     coordinator.start();

@@ -5,6 +5,7 @@ import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.GrantReference.ByLease;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockGuard;
@@ -27,7 +28,9 @@ import io.lockstep.raft.sim.check.WatchCompleteness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +61,7 @@ final class Witness {
   private final List<AppliedResult> results = new ArrayList<>();
   private final Map<LeaseId, Long> deadlines = new TreeMap<>();
   private final Map<LeaseId, Long> expiredAt = new TreeMap<>();
+  private final Set<LeaseId> releasing = new TreeSet<>();
   private final Map<String, TicketId> tickets = new TreeMap<>();
   private final Map<String, List<Long>> effects = new TreeMap<>();
   private final List<WatchCompleteness.Frame> changes = new ArrayList<>();
@@ -186,9 +190,17 @@ final class Witness {
               before != null && before >= stamp,
               "an ended lease is not renewed",
               alive.lease() + " until " + before + " at " + stamp);
-          deadlines.put(alive.lease(), stamp + alive.ttlMillis());
+          long ttl =
+              command instanceof Command.RenewWithTtl renew ? renew.ttlMillis() : alive.ttlMillis();
+          if (!releasing.contains(alive.lease())) {
+            deadlines.put(alive.lease(), stamp + ttl);
+          }
         }
       }
+    } else if (applied.result() instanceof Result.LockReleased
+        && command instanceof Command.ReleaseAfter(_, ByLease(LeaseId lease), long delayMillis)) {
+      releasing.add(lease);
+      deadlines.computeIfPresent(lease, (_, before) -> Math.min(before, stamp + delayMillis));
     }
   }
 
@@ -226,7 +238,9 @@ final class Witness {
           event + " in " + number);
       switch (event) {
         case Event.OfKey key -> {
-          if (key.current() != null && key.change() == Event.KeyChange.PUT) {
+          if (key.current() != null
+              && key.change() == Event.KeyChange.PUT
+              && !key.current().key().equals(BookingClient.COUNTER)) {
             effects
                 .computeIfAbsent(key.current().value().utf8(), v -> new ArrayList<>(1))
                 .add(number);

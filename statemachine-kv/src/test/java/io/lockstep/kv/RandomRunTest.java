@@ -20,12 +20,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class RandomRunTest {
   private static final long FIRST_SEED = Long.getLong("kv.seed", 1);
-  private static final long SEEDS = Long.getLong("kv.seeds", 56);
+  private static final long SEEDS = Long.getLong("kv.seeds", 72);
 
   /** Fewer seeds are enough, because {@link Profile#EVERYTHING} includes these requests. */
-  private static final long SEEDS_OF_OTHER_PROFILES = (SEEDS + 3) / 4;
+  private static final long SEEDS_OF_OTHER_PROFILES = (SEEDS + 4) / 5;
 
-  private static final int LEAST_SEEDS_FOR_COVERAGE = 50;
+  private static final int LEAST_SEEDS_FOR_COVERAGE = 70;
   private static final int LEAST_OF_EACH_RESULT = 10;
 
   @Test
@@ -37,7 +37,9 @@ class RandomRunTest {
       assertTrue(resultCounts.getOrDefault("PolledLockQueued", 0) >= LEAST_OF_EACH_RESULT, "polls");
       assertTrue(
           resultCounts.getOrDefault("PolledLockGranted", 0) >= LEAST_OF_EACH_RESULT, "polls");
-      assertTrue(resultCounts.getOrDefault("LostGrant", 0) >= LEAST_OF_EACH_RESULT, "lost grants");
+      assertTrue(
+          resultCounts.getOrDefault("LostGrant", 0) >= LEAST_OF_EACH_RESULT,
+          () -> "lost grants: " + resultCounts);
       assertTrue(resultCounts.getOrDefault("TogetherLockQueued", 0) >= 100, "several locks");
       assertTrue(resultCounts.getOrDefault("TogetherLockGranted", 0) >= 100, "several locks");
       assertTrue(
@@ -77,7 +79,7 @@ class RandomRunTest {
           subtype == Failure.AmbiguousToken.class
               ? 1
               : subtype == Failure.TooManyAccessNames.class ? 0 : LEAST_OF_EACH_RESULT;
-      assertTrue(count >= least, () -> subtype.getSimpleName() + " was returned only " + count);
+      assertTrue(count >= least, () -> subtype.getSimpleName() + " was too rare: " + resultCounts);
     }
   }
 

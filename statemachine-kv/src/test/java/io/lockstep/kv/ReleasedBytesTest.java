@@ -52,6 +52,7 @@ class ReleasedBytesTest {
             "RaiseRevision",
             "ReleaseAfter",
             "RenewWithTtl",
+            "SetLeaderZone",
             "Revert",
             "SetQuota"),
         typesOfLaterReleases("requests.txt", Command.class));

@@ -11,8 +11,8 @@ import io.lockstep.cli.admin.UserCommands;
 import io.lockstep.cli.check.CheckCommand;
 import io.lockstep.cli.common.BaseCommand;
 import io.lockstep.cli.common.Durations;
-import io.lockstep.cli.data.ChangesCommand;
 import io.lockstep.cli.data.AddCommand;
+import io.lockstep.cli.data.ChangesCommand;
 import io.lockstep.cli.data.DeleteCommand;
 import io.lockstep.cli.data.ElectionsCommand;
 import io.lockstep.cli.data.ExportCommand;
@@ -93,6 +93,7 @@ final class Commands {
           command("member remove", MemberCommands.Remove.class),
           command("member promote", MemberCommands.Promote.class),
           command("transfer", MemberCommands.Transfer.class),
+          command("leader-zone", MemberCommands.LeaderZone.class),
           command("upgrade", MemberCommands.Upgrade.class),
           group("backup", "Save, check and read backups."),
           command("backup save", BackupCommands.Save.class),

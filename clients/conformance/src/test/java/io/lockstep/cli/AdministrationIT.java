@@ -88,6 +88,17 @@ class AdministrationIT {
   }
 
   @Test
+  void statusShowsAPreferredZoneAndWarnsIfNoVoterIsInIt() throws Exception {
+    run("leader-zone").failed(2);
+    assertHas(run("leader-zone", "two words").failed(2), "63 letters");
+    assertHas(run("leader-zone", "Moon").ok(), "zone moon");
+    Await.until("status shows the zone", () -> run("status").out().contains("in zone moon"));
+    assertHas(run("status").ok(), "Warning: No voter is known to be in the zone moon");
+    run("leader-zone", "--none").ok();
+    Await.until("status shows no zone", () -> !run("status").out().contains("moon"));
+  }
+
+  @Test
   void upgradeKeepsTheNewestLevel() {
     long level = run("upgrade", "-o", "json").json().number("level");
     assertEquals(level, run("status", "-o", "json").json().number("level_possible"));

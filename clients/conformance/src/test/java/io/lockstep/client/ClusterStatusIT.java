@@ -30,4 +30,13 @@ class ClusterStatusIT {
     assertEquals(Optional.of(node.endpoint()), member.endpoint());
     assertTrue(member.isConnected() && member.version().isPresent() && member.lag().isPresent());
   }
+
+  @Test
+  void statusHasThePreferredZoneUntilItIsRemoved(Lockstep ls) {
+    ls.setLeaderZone("east");
+    assertEquals(Optional.of("east"), ls.status().leaderZone());
+    assertEquals(Optional.empty(), ls.status().members().getFirst().zone());
+    ls.setLeaderZone("");
+    assertEquals(Optional.empty(), ls.status().leaderZone());
+  }
 }

@@ -20,6 +20,9 @@ public interface ClusterStatus {
     /** Returns whether the reporting node has a connection to the member. */
     boolean isConnected();
 
+    /** Returns the zone of the member, if it has reported one. */
+    Optional<String> zone();
+
     /** Returns the version of the member's program, if it has reported one. */
     Optional<String> version();
 
@@ -32,6 +35,9 @@ public interface ClusterStatus {
 
   /** Returns the name of the leader, if the node knows one. */
   Optional<String> leader();
+
+  /** Returns the zone that is preferred for the leader, if there is one. */
+  Optional<String> leaderZone();
 
   /** Returns the revision that the node has reached. */
   long revision();

@@ -88,6 +88,12 @@ public interface Lockstep extends AutoCloseable {
   ClientStatistics statistics();
 
   /**
+   * Prefers a zone for the cluster's leader. The empty name removes the preference. The call does
+   * not wait for the leadership to move. It needs level 3 and the permission {@code cluster admin}.
+   */
+  void setLeaderZone(String zone);
+
+  /**
    * Closes the connections and ends all waits. Close your grants and leases first: the client does
    * not release open ones, because their work may still run. It reports them as lost, and they
    * expire after their ttl.

@@ -46,6 +46,8 @@ public final class AuditChanges {
       begin(json, "revert").field("revision", revert.toRevision()).end();
     } else if (command instanceof Command.RaiseRevision(long revision)) {
       begin(json, "raise_revision").field("revision", revision).end();
+    } else if (command instanceof Command.SetLeaderZone(String zone)) {
+      begin(json, "configure").field("leader_zone", zone).end();
     } else if (command instanceof Command.RaiseLevel(int level)) {
       begin(json, "raise_level").field("level", level).end();
     }

@@ -143,7 +143,11 @@ public final class ClusterResource implements Resource {
         .field("lease_reads", status.membership().leaseReads())
         .field("lease_ms", status.membership().leaseMillis());
     writeLevel(json, view.level());
-    writeWarnings(json, status);
+    String leaderZone = view.members().leaderZone();
+    if (!leaderZone.isEmpty()) {
+      json.field("leader_zone", leaderZone);
+    }
+    writeWarnings(json, status, leaderZone);
     MemberFields.write(
         json,
         directory,
@@ -166,18 +170,21 @@ public final class ClusterResource implements Resource {
     json.endArray();
   }
 
-  private void writeWarnings(JsonWriter json, RaftStatus status) {
+  private void writeWarnings(JsonWriter json, RaftStatus status, String leaderZone) {
+    SortedMap<NodeId, String> zones = new TreeMap<>();
     SortedMap<NodeId, MemberReport> reports = new TreeMap<>();
     for (NodeId member : status.membership().members()) {
       MemberReports.Known known = coordinator.reports().of(member);
       if (known != null) {
         reports.put(member, known.report());
+        zones.put(member, known.report().zone());
       }
     }
     Instant now = Instant.ofEpochMilli(coordinator.wallMillis());
     json.name("warnings").beginArray();
     warnings.forEach(json::value);
     CertificateWarnings.of(reports, now).forEach(json::value);
+    ZoneWarnings.of(status.membership().voters(), zones, leaderZone).forEach(json::value);
     json.endArray();
   }
 

@@ -4,12 +4,15 @@ import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.service.Coordinator;
-import io.lockstep.raft.ChangeOutcome;
+import io.lockstep.kv.command.Command.SetLeaderZone;
+import io.lockstep.kv.command.Zones;
+import io.lockstep.raft.Membership;
 import io.lockstep.raft.MembershipChange;
 
 /** {@code POST /v1/cluster:configure}: changes settings that all members share. */
@@ -18,9 +21,11 @@ public final class ClusterSettingsResource implements Resource {
   public static final String PATH = "/v1/cluster:configure";
 
   private final Coordinator coordinator;
+  private final Mutations mutations;
   private final ClusterDirectory directory;
 
   public ClusterSettingsResource(Coordinator coordinator, ClusterDirectory directory) {
+    this.mutations = new Mutations(coordinator);
     this.coordinator = coordinator;
     this.directory = directory;
   }
@@ -40,28 +45,57 @@ public final class ClusterSettingsResource implements Resource {
         body -> {
           JsonBody json = JsonBody.parse(body);
           Boolean leaseReads = json.flag("lease_reads");
+          String zone = json.text("leader_zone");
           json.finish();
-          if (leaseReads == null) {
-            throw JsonBody.missing("lease_reads");
+          if (zone != null && leaseReads != null) {
+            throw JsonBody.bad("leader_zone", "cannot be combined with field 'lease_reads'");
           }
-          MemberChangeRequests.submit(
-              coordinator,
-              exchange,
-              new MembershipChange.LeaseReads(leaseReads),
-              done -> answer(exchange, done));
+          if (zone != null) {
+            setLeaderZone(exchange, json, zone);
+          } else if (leaseReads == null) {
+            throw JsonBody.bad("lease_reads", "or field 'leader_zone' is required");
+          } else {
+            MemberChangeRequests.submit(
+                coordinator,
+                exchange,
+                new MembershipChange.LeaseReads(leaseReads),
+                done ->
+                    answer(
+                        exchange,
+                        done.index(),
+                        done.membership(),
+                        coordinator.view().members().leaderZone()));
+          }
         });
   }
 
-  private void answer(Exchange exchange, ChangeOutcome.Done done) {
+  private void setLeaderZone(Exchange exchange, JsonBody json, String text) {
+    String zone;
+    try {
+      zone = Zones.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw json.refuse("leader_zone", "must have " + Zones.RULE);
+    }
+    mutations.submit(
+        exchange,
+        new SetLeaderZone(zone),
+        json,
+        (x, applied, result) ->
+            answer(x, applied.index(), coordinator.status().membership(), zone));
+  }
+
+  private void answer(Exchange exchange, long index, Membership membership, String leaderZone) {
     JsonWriter json =
         exchange
             .json()
             .begin()
-            .field("index", done.index())
-            .field("lease_reads", done.membership().leaseReads())
-            .field("lease_ms", done.membership().leaseMillis());
-    MemberFields.write(
-        json, directory, done.membership(), coordinator.view().members(), member -> {});
+            .field("index", index)
+            .field("lease_reads", membership.leaseReads())
+            .field("lease_ms", membership.leaseMillis());
+    if (!leaderZone.isEmpty()) {
+      json.field("leader_zone", leaderZone);
+    }
+    MemberFields.write(json, directory, membership, coordinator.view().members(), member -> {});
     exchange.answer(200, coordinator.view().revision(), json.end());
   }
 }

@@ -21,6 +21,9 @@ final class ReportFields {
     if (!report.version().isEmpty()) {
       json.field("version", report.version());
     }
+    if (!report.zone().isEmpty()) {
+      json.field("zone", report.zone());
+    }
     json.field("level_max", report.levelMax())
         .field("first_index", report.firstIndex())
         .field("last_index", report.lastIndex())

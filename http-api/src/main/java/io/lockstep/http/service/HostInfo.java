@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of the program; empty if the program was not packaged as a jar
  * @param diskFreeBytes the free space on the disk of the data directory; negative if unknown
  * @param tls the certificate in use; null without TLS
+ * @param zone the zone of the machine; empty if it has none
  */
 public record HostInfo(
-    String version, LongSupplier diskFreeBytes, Supplier<@Nullable TlsIdentity> tls) {
-  /** An instance with no version, unknown disk space and no TLS. */
-  public static final HostInfo NONE = new HostInfo("", () -> -1, () -> null);
+    String version, LongSupplier diskFreeBytes, Supplier<@Nullable TlsIdentity> tls, String zone) {
+  /** An instance with no version, unknown disk space, no TLS and no zone. */
+  public static final HostInfo NONE = new HostInfo("", () -> -1, () -> null, "");
 }

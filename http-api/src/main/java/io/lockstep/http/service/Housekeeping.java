@@ -5,6 +5,7 @@ import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.watch.RevisionClock;
+import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every node sends its {@link MemberReport} and announces its addresses and public key. A leader
  * also sets the level and quota of a new cluster, compacts the history, removes the waiters of
- * ended processes, and detects when its commits stall.
+ * ended processes, detects when its commits stall, and returns the leadership to the preferred
+ * zone.
  */
 final class Housekeeping {
   /**
@@ -43,6 +45,7 @@ final class Housekeeping {
   private final DisconnectReports disconnectReports;
   private final MemberReports memberReports;
   private final CompactionSchedule compactions;
+  private final LeaderPlacement placement;
   private boolean commandInFlight;
   private final CommitProgress progress;
 
@@ -69,6 +72,7 @@ final class Housekeeping {
     this.progress = new CommitProgress(options.stallMillisMax());
     this.leaderSinceNanos = parts.clock().nanoTime();
     this.compactions = new CompactionSchedule(leaderSinceNanos);
+    this.placement = new LeaderPlacement(parts.self(), this::reportIfConnected);
   }
 
   /** Schedules the next run, which schedules the one after it, until this node shuts down. */
@@ -93,6 +97,7 @@ final class Housekeeping {
     }
     KvView view = parts.views().get();
     compactions.recordQuota(view);
+    placeLeader(status, view, now);
     boolean upToDate =
         status.firstIndexOfTerm() > 0 && view.appliedIndex() >= status.firstIndexOfTerm();
     if (status.isLeader() && upToDate && !commandInFlight) {
@@ -102,6 +107,20 @@ final class Housekeeping {
       announcer.announceChanges(status, view, now);
     }
     scheduleNextRun();
+  }
+
+  private void placeLeader(RaftStatus status, KvView view, long now) {
+    NodeId target =
+        placement.due(
+            view.members().leaderZone(), status.leader(), status.membership().voters(), now);
+    if (target != null) {
+      parts.raft().transferLeadership(target);
+    }
+  }
+
+  private MemberReports.@Nullable Known reportIfConnected(NodeId member) {
+    boolean connected = member.equals(parts.self()) || parts.transport().connected(member);
+    return connected ? memberReports.of(member) : null;
   }
 
   private void submitDue(KvView view, long now) {

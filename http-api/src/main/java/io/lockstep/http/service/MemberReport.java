@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *     without TLS
  * @param authorities the names of the CAs that it trusts
  * @param certificate null without TLS, and if its version of Lockstep does not report this
+ * @param zone empty if it has none, and if its version of Lockstep does not report this
  */
 public record MemberReport(
     int levelMax,
@@ -42,7 +43,8 @@ public record MemberReport(
     long stalenessMillis,
     long certificateExpiresSeconds,
     List<String> authorities,
-    @Nullable Certificate certificate) {
+    @Nullable Certificate certificate,
+    String zone) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
@@ -124,7 +126,8 @@ public record MemberReport(
             : TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNanos - status.confirmedAtNanos())),
         tls == null ? -1 : tls.expires().getEpochSecond(),
         tls == null ? List.of() : namesOf(tls),
-        tls == null ? null : Certificate.of(tls));
+        tls == null ? null : Certificate.of(tls),
+        host.zone());
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -156,7 +159,7 @@ public record MemberReport(
     if (certificate != null) {
       certificate.write(out);
     }
-    return out.toBytes();
+    return out.text(zone).toBytes();
   }
 
   static MemberReport decode(Bytes bytes) {
@@ -172,7 +175,8 @@ public record MemberReport(
         in.i64(),
         in.i64(),
         texts(in),
-        in.remaining() > 0 && in.bool() ? Certificate.read(in) : null);
+        in.remaining() > 0 && in.bool() ? Certificate.read(in) : null,
+        in.remaining() > 0 ? in.text() : "");
   }
 
   private static List<String> texts(ByteReader in) {

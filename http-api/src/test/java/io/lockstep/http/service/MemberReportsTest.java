@@ -59,7 +59,8 @@ class MemberReportsTest {
         stalenessMillis,
         1_900_000_000,
         List.of("CN=prod CA 1"),
-        own);
+        own,
+        "");
   }
 
   private void arrive(MemberReport report) {

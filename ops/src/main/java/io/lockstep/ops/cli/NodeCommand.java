@@ -1,5 +1,6 @@
 package io.lockstep.ops.cli;
 
+import io.lockstep.kv.command.Zones;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
 import io.lockstep.ops.config.DataFolder;
@@ -186,6 +187,13 @@ public final class NodeCommand implements Callable<Integer> {
   private String tlsClients = "";
 
   @Option(
+      names = "--zone",
+      defaultValue = "",
+      paramLabel = "NAME",
+      description = "The zone of this machine, such as its data center or rack (default: none).")
+  private String zone = "";
+
+  @Option(
       names = "--audit",
       defaultValue = "",
       paramLabel = "FILE",
@@ -314,7 +322,8 @@ public final class NodeCommand implements Callable<Integer> {
           jwtIssuer.isBlank()
               ? null
               : new TokenIssuer(
-                  jwtIssuer.strip(), jwtAudience.strip(), jwtKeys.strip(), jwtClaim.strip()));
+                  jwtIssuer.strip(), jwtAudience.strip(), jwtKeys.strip(), jwtClaim.strip()),
+          parse("--zone", zone, Zones::parse));
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(
           Objects.requireNonNull(spec).commandLine(), wrong.getMessage(), wrong);

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param audit the file of the audit log; null for none
  * @param issuer the external issuer of user tokens; null for none
  * @param tls the certificates; null for a node without TLS, whose peers are on the same machine
+ * @param zone the zone of the machine; empty for none
  */
 public record NodeConfig(
     NodeId id,
@@ -61,7 +62,8 @@ public record NodeConfig(
     @Nullable ClusterId abandoned,
     @Nullable TlsFolders tls,
     @Nullable Path audit,
-    @Nullable TokenIssuer issuer) {
+    @Nullable TokenIssuer issuer,
+    String zone) {
 
   private static final int FOUNDERS_MAX = 7;
   private static final int SEGMENT_MEBIBYTES_MIN = 12;
@@ -94,7 +96,8 @@ public record NodeConfig(
         null,
         tls,
         null,
-        null);
+        null,
+        "");
   }
 
   /**

@@ -19,14 +19,16 @@ final class HostMonitor {
   private static final long PERIOD_MILLIS = 5_000;
 
   private final Path data;
+  private final String zone;
   private volatile long diskFreeBytes = -1;
 
-  private HostMonitor(Path data) {
+  private HostMonitor(Path data, String zone) {
+    this.zone = zone;
     this.data = data;
   }
 
-  static HostMonitor watch(Vertx vertx, Path data, NodeMetrics metrics) {
-    HostMonitor host = new HostMonitor(data);
+  static HostMonitor watch(Vertx vertx, Path data, String zone, NodeMetrics metrics) {
+    HostMonitor host = new HostMonitor(data, zone);
     metrics.gauge(
         "lockstep.disk.free.bytes",
         "Free space on the disk of the data directory",
@@ -54,6 +56,6 @@ final class HostMonitor {
   /** Returns the host information that this node reports to the other members. */
   HostInfo facts(Supplier<@Nullable TlsIdentity> tls) {
     String version = HostMonitor.class.getPackage().getImplementationVersion();
-    return new HostInfo(Objects.requireNonNullElse(version, ""), this::diskFreeBytes, tls);
+    return new HostInfo(Objects.requireNonNullElse(version, ""), this::diskFreeBytes, tls, zone);
   }
 }

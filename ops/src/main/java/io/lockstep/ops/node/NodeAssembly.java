@@ -146,7 +146,7 @@ final class NodeAssembly {
     // gets its listener through a reference. It publishes nothing before the reference is set.
     SigningKeys keys = NodeStorage.read(() -> SigningKeys.open(directory.secret(), config.id()));
     NodeMetrics metrics = metrics(directory, threads);
-    HostMonitor host = HostMonitor.watch(vertx, config.data(), metrics);
+    HostMonitor host = HostMonitor.watch(vertx, config.data(), config.zone(), metrics);
     AtomicReference<Runnable> published = new AtomicReference<>(() -> {});
     KvStateMachine machine = new KvStateMachine(() -> published.get().run());
     RaftNode<AppliedResult> raft =

@@ -43,7 +43,8 @@ class NodeConfigTest {
         null,
         tls,
         null,
-        null);
+        null,
+        "");
   }
 
   private static NodeConfig config(String id, String cluster, int segmentMebibytes) {

@@ -188,6 +188,7 @@ class ReleasedDataTest {
         null,
         null,
         null,
-        null);
+        null,
+        "");
   }
 }

@@ -31,6 +31,7 @@ import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
+import io.lockstep.kv.command.Command.SetLeaderZone;
 import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
@@ -162,6 +163,7 @@ public final class EntryApplier {
           LatchOnceCommands.execute(draft, latchesAndPeriods);
       case AnnounceAddress announce -> MemberCommands.announce(draft, announce);
       case PublishKey publish -> MemberCommands.publish(draft, publish);
+      case SetLeaderZone set -> MemberCommands.setLeaderZone(draft, set.zone());
       case Proclaim proclaim -> ElectionCommands.proclaim(draft, proclaim);
       case Transfer transfer -> ElectionCommands.transfer(draft, transfer);
       case ServerAlive alive -> {
@@ -178,15 +180,7 @@ public final class EntryApplier {
         draft.raiseRevision(raise.revision());
         yield new Done();
       }
-      case SetLimits set -> {
-        Limits changed = draft.limits.with(set.changes());
-        Limit contradiction = changed.contradiction();
-        if (contradiction != null) {
-          yield new LimitsContradict(contradiction);
-        }
-        draft.limits = changed;
-        yield new LimitsSet(changed);
-      }
+      case SetLimits set -> setLimits(draft, set);
       case Command.SetQuota set -> QuotaCommands.set(draft, set.quota());
       case ChangeAccess change -> AccessCommands.change(draft, change);
       case FirstQuota first -> {
@@ -197,6 +191,16 @@ public final class EntryApplier {
       }
       case RaiseLevel raise -> raiseLevel(draft, raise.level());
     };
+  }
+
+  private static Result setLimits(Draft draft, SetLimits set) {
+    Limits changed = draft.limits.with(set.changes());
+    Limit contradiction = changed.contradiction();
+    if (contradiction != null) {
+      return new LimitsContradict(contradiction);
+    }
+    draft.limits = changed;
+    return new LimitsSet(changed);
   }
 
   private static Result raiseLevel(Draft draft, int level) {

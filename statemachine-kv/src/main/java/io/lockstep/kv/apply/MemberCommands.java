@@ -33,7 +33,8 @@ final class MemberCommands {
     // The table lists no members before the first membership change: derive them from the change.
     MemberTable before =
         known.members().isEmpty()
-            ? new MemberTable(MemberTable.before(next), known.addresses(), known.keys())
+            ? new MemberTable(
+                MemberTable.before(next), known.addresses(), known.keys(), known.leaderZone())
             : known;
     MemberTable after = before.with(next, replacedKeyExpiryMillis(draft));
     draft.members = after;
@@ -96,6 +97,11 @@ final class MemberCommands {
    */
   private static long replacedKeyExpiryMillis(Draft draft) {
     return draft.now + Limits.LEASE_TTL_MILLIS_HIGHEST + CLOCK_LAG_MILLIS_MAX;
+  }
+
+  static Result setLeaderZone(Draft draft, String zone) {
+    draft.members = draft.members.withLeaderZone(zone);
+    return new Done();
   }
 
   /** Removes the expired public keys. All grants signed with them have ended. */

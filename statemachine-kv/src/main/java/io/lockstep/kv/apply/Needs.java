@@ -38,6 +38,7 @@ import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
+import io.lockstep.kv.command.Command.SetLeaderZone;
 import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Command.Transfer;
@@ -163,7 +164,7 @@ public final class Needs {
       case LockForce force -> lock(Verb.ADMIN, force.name());
       case OfIds ids -> ids(ids);
       case OfLatchesAndPeriods latchOrPeriod -> latchOrPeriod(latchOrPeriod);
-      case Compact _, EtcdCompact _, SetLimits _, RaiseLevel _, RaiseRevision _ ->
+      case Compact _, EtcdCompact _, SetLimits _, RaiseLevel _, RaiseRevision _, SetLeaderZone _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
       case Command.SetQuota _ -> out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
       case ChangeAccess _ -> out.accept(Need.on(ObjectKind.USER, Verb.ADMIN));

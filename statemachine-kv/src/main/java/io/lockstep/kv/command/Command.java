@@ -283,6 +283,13 @@ public sealed interface Command {
    */
   record PublishKey(NodeId member, Bytes key) implements Command {}
 
+  /**
+   * Sets the zone in which the leader should be.
+   *
+   * @param zone a name from {@link Zones#parse}; empty for no preference
+   */
+  record SetLeaderZone(String zone) implements Command {}
+
   /** Commands for sequences, fences and worker ids. */
   sealed interface OfIds extends Command {}
 

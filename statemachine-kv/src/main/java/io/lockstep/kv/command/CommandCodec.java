@@ -28,6 +28,7 @@ import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
+import io.lockstep.kv.command.Command.SetLeaderZone;
 import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
@@ -71,6 +72,7 @@ final class CommandCodec {
   private static final int CHANGE_ACCESS = 59;
   private static final int ETCD_COMPACT = 60;
   private static final int ADD_BOUNDED = 102;
+  private static final int SET_LEADER_ZONE = 103;
 
   private CommandCodec() {}
 
@@ -111,6 +113,7 @@ final class CommandCodec {
           out.u8(ANNOUNCE).text(member.text()).text(url);
       case PublishKey(NodeId member, Bytes publicKey) ->
           out.u8(PUBLISH).text(member.text()).bytes(publicKey);
+      case SetLeaderZone(String zone) -> out.u8(SET_LEADER_ZONE).text(zone);
       case Compact compact -> out.u8(11).varint(compact.revision());
       case EtcdCompact compact -> out.u8(ETCD_COMPACT).varint(compact.revision());
       case SetLimits set -> writeSetLimits(out, set);
@@ -166,6 +169,7 @@ final class CommandCodec {
       case LockCodec.FORCE -> LockCodec.readForce(in);
       case 48 -> new NamedLeaseGrant(FieldCodec.millis(in), in.i64());
       case ANNOUNCE -> new AnnounceAddress(Fields.node(in), Fields.address(in));
+      case SET_LEADER_ZONE -> new SetLeaderZone(Zones.read(in));
       case PUBLISH -> readPublish(in);
       case SET_LIMITS -> new SetLimits(LimitsCodec.readChanges(in));
       case RENEW_GUARDED -> readGuardedRenew(in);

@@ -47,6 +47,7 @@ import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
+import io.lockstep.kv.command.Command.SetLeaderZone;
 import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Command.Transfer;
@@ -121,7 +122,7 @@ public record CommandTraits(int format, int level, RequestPriority priority, Gro
       case ServerGone _, FirstQuota _ -> row(8, FIRST, SERVICE, BOUNDED);
       case AnnounceAddress _ -> row(4, FIRST, SERVICE, BOUNDED);
       case PublishKey _ -> row(5, FIRST, SERVICE, BOUNDED);
-      case RaiseRevision _ -> row(13, THIRD, SERVICE, BOUNDED);
+      case RaiseRevision _, SetLeaderZone _ -> row(13, THIRD, SERVICE, BOUNDED);
       case ChangeAccess _ -> row(12, SECOND, SERVICE, GROWS);
       // The only format that is newer than its level allows. A node proposes this command only
       // after all members have reported that they support the new level.

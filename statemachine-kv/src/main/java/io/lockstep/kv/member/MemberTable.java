@@ -19,12 +19,16 @@ import org.jspecify.annotations.Nullable;
  * @param addresses sorted by id; has no entry for a member whose URL is unknown
  * @param keys the public keys of the members, and of removed members whose signed grants may still
  *     be valid
+ * @param leaderZone the zone in which the leader should be; empty for no preference
  */
 public record MemberTable(
-    List<MemberEntry> members, List<ClientAddress> addresses, PublicKeyTable keys) {
+    List<MemberEntry> members,
+    List<ClientAddress> addresses,
+    PublicKeyTable keys,
+    String leaderZone) {
   /** Nothing is known about the members. */
   public static final MemberTable EMPTY =
-      new MemberTable(List.of(), List.of(), PublicKeyTable.EMPTY);
+      new MemberTable(List.of(), List.of(), PublicKeyTable.EMPTY, "");
 
   /** The maximum number of members, even during a joint configuration. */
   public static final int MEMBERS_MAX = 2 * Membership.VOTERS_MAX + Membership.LEARNERS_MAX;
@@ -70,7 +74,7 @@ public record MemberTable(
     List<ClientAddress> all = new ArrayList<>(addresses);
     all.removeIf(known -> known.id().equals(id));
     all.add(new ClientAddress(id, url));
-    return new MemberTable(members, all, keys);
+    return new MemberTable(members, all, keys, leaderZone);
   }
 
   /**
@@ -89,12 +93,17 @@ public record MemberTable(
    * @param untilMillis the cluster time at which the member's previous key expires
    */
   public MemberTable withKey(NodeId id, Bytes key, long nowMillis, long untilMillis) {
-    return new MemberTable(members, addresses, keys.with(id, key, nowMillis, untilMillis));
+    return new MemberTable(
+        members, addresses, keys.with(id, key, nowMillis, untilMillis), leaderZone);
+  }
+
+  public MemberTable withLeaderZone(String zone) {
+    return new MemberTable(members, addresses, keys, zone);
   }
 
   /** Returns this table without the public keys that have expired at {@code nowMillis}. */
   public MemberTable withoutExpiredKeys(long nowMillis) {
-    return new MemberTable(members, addresses, keys.withoutExpired(nowMillis));
+    return new MemberTable(members, addresses, keys.withoutExpired(nowMillis), leaderZone);
   }
 
   /**
@@ -118,7 +127,10 @@ public record MemberTable(
       }
     }
     return new MemberTable(
-        newMembers, newAddresses, keys.afterChange(membership::isMember, keysUntilMillis));
+        newMembers,
+        newAddresses,
+        keys.afterChange(membership::isMember, keysUntilMillis),
+        leaderZone);
   }
 
   /**
@@ -149,6 +161,9 @@ public record MemberTable(
       digest.add(address.id().text()).add(address.url());
     }
     keys.addTo(digest);
+    if (!leaderZone.isEmpty()) {
+      digest.add(leaderZone);
+    }
     return digest.value();
   }
 }

@@ -55,7 +55,7 @@ public final class MemberTableCodec {
       addresses.add(new ClientAddress(last, Fields.address(item)));
       item.end();
     }
-    return new MemberTable(members, addresses, PublicKeyTable.EMPTY);
+    return new MemberTable(members, addresses, PublicKeyTable.EMPTY, "");
   }
 
   private static long readCount(ItemReader in) throws IOException {

@@ -61,7 +61,8 @@ import org.jspecify.annotations.Nullable;
  *       this state does not contain.
  *   <li>The history is compacted. So a watch from any old revision reports a gap, even if this
  *       state does not contain that revision.
- *   <li>The members and their public keys are removed, because they belong to the old cluster.
+ *   <li>The members, their public keys and the zone of the leader are removed, because they belong
+ *       to the old cluster.
  *   <li>Keys, latches, finished periods, limits, users, roles, the level and stored answers stay.
  *       The stored answers remain valid, because their requests took effect in this state. A
  *       retried acquire request gets the current status of its grant.

@@ -5,6 +5,7 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LimitsCodec;
+import io.lockstep.kv.command.Zones;
 import io.lockstep.kv.key.KeySpaceCodec;
 import io.lockstep.kv.member.MemberTable;
 import io.lockstep.kv.member.MemberTableCodec;
@@ -139,7 +140,14 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               Level.THIRD,
               PastUsersSection::write,
               PastUsersSection::read),
-          new Section(17, "quotas", 1, Level.THIRD, QuotasSection::write, QuotasSection::read));
+          new Section(17, "quotas", 1, Level.THIRD, QuotasSection::write, QuotasSection::read),
+          new Section(
+              18,
+              "zone of the leader",
+              1,
+              Level.THIRD,
+              Section::writeLeaderZone,
+              Section::readLeaderZone));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {
@@ -168,9 +176,20 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
     item.end();
   }
 
+  private static void writeLeaderZone(State state, ItemWriter out) throws IOException {
+    out.begin().text(state.members().leaderZone());
+    out.end();
+  }
+
+  private static void readLeaderZone(ItemReader in, StateBuilder state) throws IOException {
+    ByteReader item = in.next();
+    state.members = state.members.withLeaderZone(Zones.read(item));
+    item.end();
+  }
+
   private static void readPublicKeys(ItemReader in, StateBuilder state) throws IOException {
     MemberTable members = state.members;
     state.members =
-        new MemberTable(members.members(), members.addresses(), PublicKeyTableCodec.read(in));
+        new MemberTable(members.members(), members.addresses(), PublicKeyTableCodec.read(in), "");
   }
 }

@@ -157,6 +157,8 @@ public final class KvModel {
       case OfLatchesAndPeriods ofGates -> latchesAndPeriods.execute(ofGates);
       case AnnounceAddress announce -> members.announce(announce);
       case PublishKey publish -> members.publish(publish);
+      case Command.SetLeaderZone set ->
+          level < 3 ? new LevelTooLow(3) : members.setLeaderZone(set.zone());
       case Proclaim proclaim -> elections.proclaim(proclaim);
       case Transfer transfer -> elections.transfer(transfer);
       case ServerAlive alive -> {

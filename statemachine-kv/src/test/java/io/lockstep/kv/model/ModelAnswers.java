@@ -229,7 +229,7 @@ public final class ModelAnswers {
       case Command.AnnounceAddress _, Command.PublishKey _, Command.FirstQuota _ -> true;
       case Command.RaiseLevel _, Command.RaiseRevision _, Command.EtcdCompact _ -> true;
       case Command.SetQuota _ -> true;
-      case Command.ServerGone _ -> true;
+      case Command.ServerGone _, Command.SetLeaderZone _ -> true;
       default -> false;
     };
   }

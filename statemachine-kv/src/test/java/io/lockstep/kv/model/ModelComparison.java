@@ -123,6 +123,7 @@ public final class ModelComparison {
   }
 
   private void compareMembers() {
+    assertEquals(model.members.leaderZone, view.members().leaderZone());
     assertEquals(model.members.roles.size(), view.members().members().size(), "members");
     model.members.roles.forEach((id, role) -> assertEquals(role, view.members().role(id)));
     assertEquals(model.members.addresses.size(), view.members().addresses().size(), "addresses");

@@ -27,6 +27,8 @@ public final class ModelMembers {
    */
   public final TreeMap<NodeId, TreeMap<Bytes, Long>> keys = new TreeMap<>();
 
+  public String leaderZone = "";
+
   private final KvModel model;
 
   ModelMembers(KvModel model) {
@@ -92,6 +94,11 @@ public final class ModelMembers {
         addEvent(MemberChange.ADDRESS, id, roles.getOrDefault(id, MemberRole.VOTER), command.url());
       }
     }
+    return new Done();
+  }
+
+  Result setLeaderZone(String zone) {
+    leaderZone = zone;
     return new Done();
   }
 

@@ -234,7 +234,12 @@ public final class CommandGenerator {
           switch (random.nextInt(9)) {
             case 0, 1 -> new SetLimits(Limits.DEFAULT);
             case 2, 3, 4 -> new SetLimits(Profile.narrow(random));
-            case 5 -> new FirstQuota(random.nextInt(400_000, 4_000_000));
+            case 5 -> {
+              int bytes = random.nextInt(400_000, 4_000_000);
+              yield allGuards && bytes % 3 == 0
+                  ? new Command.SetLeaderZone("z".repeat(bytes % 4))
+                  : new FirstQuota(bytes);
+            }
             default -> new SetLimits(someLimits());
           };
     };
@@ -256,7 +261,10 @@ public final class CommandGenerator {
   private Command revert() {
     long preview = random.nextInt(4) == 0 ? revisions.any() : revisions.all().getLast();
     long back = random.nextBoolean() ? 0 : random.nextInt(100);
-    return new Command.Revert(prefix(), Math.max(0, revisions.any() - back), preview);
+    Bytes some = prefix();
+    // A revert of all keys often exceeds a lowered limit.
+    Bytes prefix = requestCount % 2 == 0 ? Bytes.EMPTY : some;
+    return new Command.Revert(prefix, Math.max(0, revisions.any() - back), preview);
   }
 
   private Put put() {

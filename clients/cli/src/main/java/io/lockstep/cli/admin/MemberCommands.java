@@ -1,5 +1,6 @@
 package io.lockstep.cli.admin;
 
+import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.client.internal.Json;
 import io.lockstep.client.internal.Request.Retry;
@@ -62,6 +63,38 @@ public final class MemberCommands {
       Retry retry = id == null ? Retry.AT_MOST_ONCE : Retry.REPEATABLE;
       Json result = post("/v1/cluster:transfer-leadership", Json.object().put("to", id), retry);
       output().result(result, result.text("leader") + " is the leader.");
+      return ExitStatus.OK;
+    }
+  }
+
+  /** {@code leader-zone}. */
+  @Command(
+      description = {
+        "Prefer a zone for the leader.",
+        "The leadership moves to a voter of that zone when the voter has caught up."
+      })
+  public static final class LeaderZone extends AdminCommand {
+    @Parameters(paramLabel = "ZONE", arity = "0..1", description = "The --zone of some voters.")
+    @Nullable String zone;
+
+    @Option(names = "--none", description = "Remove the preference.")
+    boolean none;
+
+    @Override
+    protected int run() {
+      if (none == (zone != null)) {
+        throw CommandException.usage("give either a zone or --none");
+      }
+      Json body = Json.object().put("leader_zone", zone == null ? "" : required(zone));
+      Json result = post("/v1/cluster:configure", body, Retry.REPEATABLE);
+      output()
+          .result(
+              result,
+              none
+                  ? "No zone is preferred for the leader."
+                  : "The zone "
+                      + result.text("leader_zone")
+                      + " is preferred for the leader. 'lockstep status' shows the zones.");
       return ExitStatus.OK;
     }
   }

@@ -47,7 +47,14 @@ public final class StatusCommand extends AdminCommand {
                 + cluster.text("node")
                 + " sees it");
     output()
-        .line("Leader   " + cluster.text("leader", "none") + " in term " + cluster.number("term"));
+        .line(
+            "Leader   "
+                + cluster.text("leader", "none")
+                + " in term "
+                + cluster.number("term")
+                + (cluster.has("leader_zone")
+                    ? ", preferred in zone " + cluster.text("leader_zone")
+                    : ""));
     output()
         .line(
             "State    "
@@ -67,6 +74,7 @@ public final class StatusCommand extends AdminCommand {
             "MEMBER",
             "ROLE",
             "CONNECTED",
+            "ZONE",
             "LAG",
             "VERSION",
             "DISK FREE",
@@ -79,6 +87,7 @@ public final class StatusCommand extends AdminCommand {
           member.text("id"),
           member.flag("leader") ? "leader" : member.text("role"),
           connected ? "yes" : "no",
+          member.text("zone", ""),
           connected && member.has("lag") ? member.number("lag") : null,
           member.text("version", ""),
           member.has("disk_free_bytes") ? Text.size(member.number("disk_free_bytes")) : null,

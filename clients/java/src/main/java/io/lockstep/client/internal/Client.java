@@ -117,6 +117,12 @@ public final class Client implements Lockstep {
   }
 
   @Override
+  public void setLeaderZone(String zone) {
+    Json body = Json.object().put("leader_zone", zone);
+    api.call(Request.post("/v1/cluster:configure").body(body).retry(Request.Retry.REPEATABLE));
+  }
+
+  @Override
   public void close() {
     watches.close();
     grants.close();

@@ -18,6 +18,11 @@ record StatusResponse(Json json) implements ClusterStatus {
   }
 
   @Override
+  public Optional<String> leaderZone() {
+    return optional(json, "leader_zone");
+  }
+
+  @Override
   public long revision() {
     return json.number("revision");
   }
@@ -60,6 +65,11 @@ record StatusResponse(Json json) implements ClusterStatus {
     @Override
     public boolean isConnected() {
       return json.flag("connected");
+    }
+
+    @Override
+    public Optional<String> zone() {
+      return optional(json, "zone");
     }
 
     @Override
