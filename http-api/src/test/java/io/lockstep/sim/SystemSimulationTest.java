@@ -33,6 +33,7 @@ class SystemSimulationTest {
       assertTrue(scenario.tally().of(offer) > 0, "never used with success: " + offer);
     }
     assertTrue(scenario.tally().reverts.sum() > 0, "never applied: a revert");
+    assertTrue(scenario.tally().quotaRefusals.sum() > 0, "never refused by a quota");
     assertTrue(scenario.tally().leaseReads() > SEEDS, "reads by lease: " + scenario.tally());
     for (long seed = 1; seed <= Math.min(REPEATED_SEEDS, SEEDS); seed++) {
       RunReport again = scenario.run(seed);

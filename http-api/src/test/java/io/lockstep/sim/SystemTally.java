@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** Counts events in many runs, which may be concurrent. */
 final class SystemTally {
   final LongAdder reverts = new LongAdder();
+  final LongAdder quotaRefusals = new LongAdder();
   private final Map<Offer, LongAdder> uses = new EnumMap<>(Offer.class);
   private final LongAdder leaseReads = new LongAdder();
 

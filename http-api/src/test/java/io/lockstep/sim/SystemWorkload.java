@@ -130,6 +130,10 @@ final class SystemWorkload implements Workload<AppliedResult> {
   public void start() {
     clients.forEach(SystemClient::pause);
     idClients.forEach(IdClient::pause);
+    // Most runs have no quota, because the state machine then takes a shorter path.
+    if (cluster.settings().seed() % 4 == 0) {
+      new QuotaClient(this, FLOOD_CLIENT - 1).pause();
+    }
     watchers.forEach(SystemWatcher::start);
     guests.start();
   }

@@ -4,6 +4,7 @@ import io.lockstep.cli.admin.AuthCommands;
 import io.lockstep.cli.admin.BackupCommands;
 import io.lockstep.cli.admin.MemberAddCommand;
 import io.lockstep.cli.admin.MemberCommands;
+import io.lockstep.cli.admin.QuotaCommands;
 import io.lockstep.cli.admin.RoleCommands;
 import io.lockstep.cli.admin.StatusCommand;
 import io.lockstep.cli.admin.TokenCommands;
@@ -117,6 +118,11 @@ final class Commands {
           group("auth", "Show and set the mode of permissions."),
           command("auth status", AuthCommands.Status.class),
           command("auth mode", AuthCommands.SetMode.class),
+          command("usage", QuotaCommands.Usage.class),
+          group("quota", "Limit key prefixes and users."),
+          command("quota list", QuotaCommands.ListAll.class),
+          command("quota set", QuotaCommands.Put.class),
+          command("quota remove", QuotaCommands.Remove.class),
 
           // The command line itself
           command("completion", CompletionCommand.class),

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.client.Bytes;
 import io.lockstep.client.internal.Json;
 import io.lockstep.conformance.Await;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.raft.peer.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -96,6 +99,38 @@ class AdministrationIT {
     assertHas(run("status").ok(), "Warning: No voter is known to be in the zone moon");
     run("leader-zone", "--none").ok();
     Await.until("status shows no zone", () -> !run("status").out().contains("moon"));
+  }
+
+  @Test
+  void quotaRefusesATeamAndShowsInUsageAndMetrics() throws Exception {
+    run("kv", "put", "team a/one", "x".repeat(5_000)).ok();
+    assertHas(run("usage").ok(), "\nteam a/ +1 +5.\\d KiB +\\d+%\n");
+    run("quota", "set", "--prefix=team a/", "--keys=1", "--bytes=1048576").ok();
+    atSocket("user", "put", "team", "--roles=root").ok();
+    atSocket("quota", "set", "--user=team", "--locks=5", "--requests-per-second=100").ok();
+    run("quota", "set", "--user=team", "--keys=5").failed(2);
+
+    assertHas(run("kv", "put", "team a/two", "x").failed(1), "allows 1 keys.*lockstep usage");
+    String quotas = run("quota", "list").ok();
+    assertHas(quotas, "team a/ +1 of 1 \\(100%\\) +5.\\d KiB of 1.0 MiB");
+    assertHas(quotas, "\nteam +0 +0 of 5 \\(0%\\) +0 +0 +100/s");
+    StringBuilder metrics = new StringBuilder();
+    for (Object endpoint : cluster.endpoints()) {
+      try (InputStream page = URI.create(endpoint + "/metrics").toURL().openStream()) {
+        metrics.append(Bytes.of(page.readAllBytes()).text());
+      }
+    }
+    for (String name : List.of("limit", "used", "refusals_total")) {
+      assertHas(
+          metrics.toString(),
+          "lockstep_quota_" + name + ".kind=.prefix.,limit=.keys.,name=.team a/.. 1.0");
+    }
+
+    run("quota", "remove", "--prefix=team a/").ok();
+    assertHas(run("quota", "remove", "--prefix=team a/").failed(1), "name-not-found");
+    atSocket("user", "delete", "team").ok();
+    run("kv", "delete", "team a/one").ok();
+    assertHas(run("quota", "list").ok(), "no quotas");
   }
 
   @Test

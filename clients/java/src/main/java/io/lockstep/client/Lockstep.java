@@ -87,6 +87,9 @@ public interface Lockstep extends AutoCloseable {
   /** Returns this client's counts of calls and grants, for metrics. It sends no request. */
   ClientStatistics statistics();
 
+  /** Returns the quotas of prefixes and users, and their usage. */
+  Quotas quotas();
+
   /**
    * Prefers a zone for the cluster's leader. The empty name removes the preference. The call does
    * not wait for the leadership to move. It needs level 3 and the permission {@code cluster admin}.

@@ -58,6 +58,7 @@ public final class Failures {
   private static int status(LockstepException failure) {
     return switch (failure.code()) {
       case "unreachable", "bad-response" -> ExitStatus.UNREACHABLE;
+      case "prefix-quota-exceeded", "user-quota-exceeded" -> ExitStatus.REFUSED;
       case "grant-lost", "grant-in-doubt", "stale-token" -> ExitStatus.LOST;
       default ->
           switch (failure.status()) {
@@ -76,6 +77,8 @@ public final class Failures {
       case "certificate-required" -> "Give the folder of 'lockstep certs user' with --certs";
       case "https-required" -> "Begin the endpoints with https://, and give --certs";
       case "forbidden" -> "An administrator can add the permission with 'lockstep role put'";
+      case "prefix-quota-exceeded", "user-quota-exceeded", "rate-limited" ->
+          "'lockstep usage' shows the quotas";
       case "level-too-low" -> "Raise the level with 'lockstep upgrade'";
       case "no-leader", "not-confirmed", "quorum-would-be-lost", "member-not-found" ->
           "'lockstep status' shows the members";

@@ -32,6 +32,7 @@ final class Call {
   /** A retry with a key gets these statuses only as the stored response to the first attempt. */
   private static final Set<Integer> STORED_REFUSALS = Set.of(404, 409, 410, 412, 423);
 
+  private static final String RATE_LIMITED = "rate-limited";
   private static final String UNTRUSTED = "the client does not trust its certificate";
 
   @FunctionalInterface
@@ -123,7 +124,7 @@ final class Call {
     int first = api.currentEndpoint();
     for (int attempts = 1; ; attempts++) {
       String endpoint = endpoints.get((first + attempts - 1) % endpoints.size());
-      T result = attempt(endpoint, end - clock.nanos(), reader);
+      T result = attemptWithinRate(endpoint, end, reader);
       if (result != null) {
         return result;
       }
@@ -144,6 +145,28 @@ final class Call {
       if (end - clock.nanos() <= 0) {
         throw failure();
       }
+    }
+  }
+
+  /**
+   * Makes an attempt, and repeats it at the same node while the user is over its rate limit. Each
+   * node counts its own requests, so a change of nodes would evade the limit.
+   */
+  private <T> @Nullable T attemptWithinRate(String endpoint, long end, Reader<T> reader)
+      throws InterruptedException {
+    for (int refusals = 0; ; refusals++) {
+      ProblemException earlier = lastProblem;
+      T result = attempt(endpoint, end - clock.nanos(), reader);
+      ProblemException problem = lastProblem;
+      if (problem == null || problem.equals(earlier) || !problem.code().equals(RATE_LIMITED)) {
+        return result;
+      }
+      long spread = ThreadLocalRandom.current().nextLong(10L << Math.min(refusals, 6));
+      long pause = (problem.problem().number("retry_after_ms", 0) + spread) * MILLISECOND;
+      if (end - clock.nanos() <= pause) {
+        throw failure();
+      }
+      api.pause(Duration.ofNanos(pause));
     }
   }
 
@@ -204,6 +227,7 @@ final class Call {
   static boolean isTemporary(LockstepException error) {
     return error.code().equals("unreachable")
         || error.code().equals("answers-full")
+        || error.code().equals(RATE_LIMITED)
         || error.code().equals("too-many-connections")
         || error.status() == 408
         || (error.status() >= 502 && error.status() <= 504);

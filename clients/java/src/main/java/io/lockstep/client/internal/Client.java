@@ -13,6 +13,7 @@ import io.lockstep.client.LockBuilder;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.Once;
 import io.lockstep.client.PrefixCache;
+import io.lockstep.client.Quotas;
 import io.lockstep.client.SemaphoreBuilder;
 import io.lockstep.client.Watch;
 import java.time.Duration;
@@ -99,6 +100,11 @@ public final class Client implements Lockstep {
   @Override
   public Ids ids() {
     return new IdClient(api, leases);
+  }
+
+  @Override
+  public Quotas quotas() {
+    return new QuotaClient(api);
   }
 
   @Override

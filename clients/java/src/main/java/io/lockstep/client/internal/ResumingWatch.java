@@ -49,6 +49,7 @@ public final class ResumingWatch implements AutoCloseable {
   private @Nullable String cluster;
   private @Nullable String epoch;
   private @Nullable String resetReason;
+  private @Nullable Long overQuotaSince;
   private Json stateItems = Json.array();
 
   private ResumingWatch(Api api, Target target) {
@@ -105,17 +106,32 @@ public final class ResumingWatch implements AutoCloseable {
   private void reconnect() throws InterruptedException {
     try {
       connect(true);
+      overQuotaSince = null;
     } catch (LockstepException e) {
       boolean temporary =
           e.code().equals("unreachable")
               || e.status() >= 500
               || e.status() == 408
               || e.status() == 429;
-      if (!temporary) {
+      if (!temporary || staysOverQuota(e)) {
         throw e;
       }
       pauseBriefly();
     }
+  }
+
+  /**
+   * Whether the user's limit on watches has refused this one for a whole timeout. A shorter refusal
+   * is normal, because the node may still count the previous connection.
+   */
+  private boolean staysOverQuota(LockstepException refusal) {
+    if (!refusal.code().equals("user-quota-exceeded")) {
+      return false;
+    }
+    long now = api.settings().clock().nanos();
+    long since = overQuotaSince == null ? now : overQuotaSince;
+    overQuotaSince = since;
+    return now - since >= api.settings().timeout().toNanos();
   }
 
   private void connect(boolean demandCluster) throws InterruptedException {

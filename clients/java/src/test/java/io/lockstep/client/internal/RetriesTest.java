@@ -83,6 +83,26 @@ class RetriesTest {
   }
 
   @Test
+  void rateLimitIsRetriedAtTheSameNodeUntilTheTimeout() {
+    Reply limited = Reply.problem(429, "rate-limited", "not_applied");
+    first.script = _ -> first.seen.size() == 2 ? Reply.ok("{}") : after(20, limited);
+
+    api.call(write());
+    assertEquals(first.seen.getFirst().key(), first.seen.getLast().key());
+    assertEquals("rate-limited", failure(write()).code());
+    assertEquals(5, first.seen.size());
+    assertEquals(List.of(), second.seen);
+  }
+
+  @Test
+  void refusalByAQuotaIsNotRetried() {
+    first.script = _ -> Reply.problem(429, "prefix-quota-exceeded", "not_applied");
+
+    assertEquals("prefix-quota-exceeded", failure(write()).code());
+    assertEquals(1, first.seen.size() + second.seen.size());
+  }
+
+  @Test
   void concurrentWritesUseDifferentSessions() {
     CountDownLatch arrived = new CountDownLatch(2);
     first.script =

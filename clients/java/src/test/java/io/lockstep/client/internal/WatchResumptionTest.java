@@ -72,6 +72,21 @@ class WatchResumptionTest {
   }
 
   @Test
+  void watchEndsIfItsQuotaRefusesItForAWholeTimeout() throws Exception {
+    stream("");
+    Watch watch = client.watch("k").open();
+    node.script =
+        _ -> {
+          now.addAndGet(Duration.ofMinutes(2).toNanos());
+          return Reply.problem(429, "user-quota-exceeded", "not_applied");
+        };
+    // The watch may already wait for a reply of the earlier script.
+    replies.add(Reply.problem(429, "user-quota-exceeded", "not_applied"));
+
+    assertEquals("user-quota-exceeded", assertThrows(LockstepException.class, watch::take).code());
+  }
+
+  @Test
   void changeBeforeTheRevisionOfTheHeaderLeavesNoGap() throws Exception {
     stream(change(4));
     stream(change(5));

@@ -1,0 +1,159 @@
+package io.lockstep.cli.admin;
+
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.Request;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands for the quotas of prefixes and users, and for their usage. */
+public final class QuotaCommands {
+  private QuotaCommands() {}
+
+  /** The options that name a prefix or a user. */
+  abstract static class OfSubject extends AdminCommand {
+    @Option(
+        names = "--prefix",
+        paramLabel = "PREFIX",
+        description = "The start of the keys, such as team-a/.")
+    @Nullable String prefix;
+
+    @Option(names = "--user", paramLabel = "USER", description = "The name of the user.")
+    @Nullable String user;
+
+    final String target() {
+      if (prefix != null && user == null) {
+        return path("/v1/quotas/prefixes", prefix);
+      }
+      if (user != null && prefix == null) {
+        return path("/v1/quotas/users", user);
+      }
+      throw CommandException.usage("give either --prefix or --user");
+    }
+
+    final String subject() {
+      return prefix == null ? "the user " + user : "the prefix " + prefix;
+    }
+  }
+
+  /** {@code quota set}. */
+  @Command(
+      description = "Replace the quota of a key prefix or a user.",
+      footer = {
+        "",
+        "A limit that you leave out does not apply.",
+        "",
+        "Examples:",
+        "  lockstep quota set --prefix team-a/ --keys 100000 --bytes 64MiB",
+        "  lockstep quota set --user team-a --leases 1000 --requests-per-second 500"
+      })
+  public static final class Put extends OfSubject {
+    @Option(names = "--keys", paramLabel = "N", description = "Prefix: the number of keys.")
+    @Nullable Long keys;
+
+    @Option(
+        names = "--bytes",
+        paramLabel = "SIZE",
+        description = "Prefix: the size of keys and values, such as 64MiB.")
+    @Nullable String bytes;
+
+    @Option(
+        names = "--leases",
+        paramLabel = "N",
+        description = "User: leases, also those of locks and of keys with a TTL.")
+    @Nullable Long leases;
+
+    @Option(
+        names = "--locks",
+        paramLabel = "N",
+        description = "User: locks, elections and semaphores, held or waited for.")
+    @Nullable Long locks;
+
+    @Option(
+        names = "--stored-answers",
+        paramLabel = "N",
+        description = "User: stored responses for retries.")
+    @Nullable Long storedAnswers;
+
+    @Option(names = "--watches", paramLabel = "N", description = "User: open watches on each node.")
+    @Nullable Long watches;
+
+    @Option(
+        names = "--requests-per-second",
+        paramLabel = "N",
+        description = "User: requests to each node.")
+    @Nullable Long requestsPerSecond;
+
+    @Override
+    protected int run() {
+      String target = target();
+      boolean hasPrefixLimit = keys != null || bytes != null;
+      boolean hasUserLimit =
+          Stream.of(leases, locks, storedAnswers, watches, requestsPerSecond)
+              .anyMatch(Objects::nonNull);
+      if (prefix != null && (hasUserLimit || !hasPrefixLimit)) {
+        throw CommandException.usage("a prefix takes --keys or --bytes, and no other limit");
+      }
+      if (user != null && (hasPrefixLimit || !hasUserLimit)) {
+        throw CommandException.usage(
+            "a user takes --leases, --locks, --stored-answers, --watches or"
+                + " --requests-per-second, and no other limit");
+      }
+      Json limits =
+          Json.object()
+              .put("keys", keys)
+              .put(
+                  "bytes",
+                  bytes != null && bytes.matches("[0-9]{1,18}") ? Long.valueOf(bytes) : bytes)
+              .put("leases", leases)
+              .put("locks", locks)
+              .put("stored_answers", storedAnswers)
+              .put("watches", watches)
+              .put("requests_per_second", requestsPerSecond);
+      output().result(put(target, limits), "Set the quota of " + subject() + ".");
+      return ExitStatus.OK;
+    }
+  }
+
+  /** {@code quota remove}. */
+  @Command(description = "Remove the quota of a key prefix or a user.")
+  public static final class Remove extends OfSubject {
+    @Override
+    protected int run() {
+      output().result(delete(target()), "Removed the quota of " + subject() + ".");
+      return ExitStatus.OK;
+    }
+  }
+
+  /** {@code quota list}. */
+  @Command(description = "List the quotas with their usage.")
+  public static final class ListAll extends AdminCommand {
+    @Override
+    protected int run() {
+      UsageTables.print(output(), get("/v1/quotas"), "There are no quotas that you may see.");
+      return ExitStatus.OK;
+    }
+  }
+
+  /** {@code usage}. */
+  @Command(description = "Show the largest key prefixes and users, and their quotas.")
+  public static final class Usage extends AdminCommand {
+    @Parameters(
+        paramLabel = "PREFIX",
+        arity = "0..1",
+        description = "The folder to look into. Default: all keys.")
+    String prefix = "";
+
+    @Override
+    protected int run() {
+      Json usage = get("/v1/usage?prefix=" + Request.escape(prefix));
+      UsageTables.print(output(), usage, "There are no folders of keys that you may see.");
+      return ExitStatus.OK;
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.lockstep.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.lockstep.junit.LockstepExtension;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(LockstepExtension.class)
+@Timeout(120)
+class QuotasIT {
+  @Test
+  void quotaOfAPrefixRefusesAPutUntilItIsRemoved(Lockstep ls) {
+    Map<Quotas.Limit, Long> oneKey = Map.of(Quotas.Limit.KEYS, 1L);
+    ls.quotas().setForPrefix("quota/team/", oneKey);
+    ls.kv().put("quota/team/a", "1");
+
+    LockstepException refusal =
+        assertThrows(LockstepException.class, () -> ls.kv().put("quota/team/b", "1"));
+    assertEquals("prefix-quota-exceeded", refusal.code());
+    assertEquals(Outcome.NOT_APPLIED, refusal.outcome());
+    Quotas.Usage usage = ls.quotas().usage("quota/").prefixes().getFirst();
+    assertEquals(oneKey, usage.quota());
+    assertEquals(1, usage.used().get(Quotas.Limit.KEYS));
+    assertEquals(List.of(usage), ls.quotas().list().prefixes());
+
+    ls.quotas().removeForPrefix("quota/team/");
+    ls.quotas().removeForUser("nobody");
+    ls.kv().put("quota/team/b", "1");
+    assertEquals(
+        "name-not-found",
+        assertThrows(
+                LockstepException.class,
+                () -> ls.quotas().setForUser("nobody", Map.of(Quotas.Limit.LOCKS, 1L)))
+            .code());
+  }
+}
