@@ -51,12 +51,13 @@ class NodeTestCase(TestCase):
 
 
 class ScriptedNode(http.server.ThreadingHTTPServer):
-    """Sends the given pairs of status and body, and repeats the last. It closes each connection."""
+    """Sends the given pairs of status and body, and repeats the last."""
 
-    def __init__(self, test, *responses):
+    def __init__(self, test, *responses, keep_alive=False):
         super().__init__(("127.0.0.1", 0), _Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.responses = list(responses)
+        self.keep_alive = keep_alive
         self.requests = []
         self.disconnected = threading.Event()
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
@@ -81,7 +82,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.send_header("Content-Length", str(len(content)))
         self.end_headers()
         self.wfile.write(content)
-        self.close_connection = True
+        self.close_connection = not self.server.keep_alive
 
     def __getattr__(self, name):
         if name.startswith("do_"):

@@ -1,13 +1,19 @@
 """Responses that a healthy node does not send."""
 
+import dataclasses
 import socket
 
 import lockstep
+from lockstep._settings import read_settings
 from support import BOUND, ScriptedNode, TestCase
 
 BUSY = (423, {"code": "lock-held", "outcome": "not_applied"})
 NO_LEADER = (503, {"code": "no-leader", "outcome": "not_applied"})
 WRITTEN = (200, {"revision": 7})
+
+
+def too_many(code, **fields):
+    return 429, {"code": code, "outcome": "not_applied", **fields}
 
 
 class FailuresTest(TestCase):
@@ -50,9 +56,31 @@ class FailuresTest(TestCase):
         self.assertEqual((2, 0), (len(first.requests), len(second.requests)))
 
     def test_refusal_with_429_is_not_retried(self):
-        node = ScriptedNode(self, (429, {"code": "pool-exhausted"}), WRITTEN)
-        with self.assert_code("pool-exhausted"):
-            self.connect(node.url).ids.worker_id("a", bits=1)
+        for code in ("pool-exhausted", "prefix-quota-exceeded", "user-quota-exceeded"):
+            node = ScriptedNode(self, too_many(code), WRITTEN)
+            with self.subTest(code), self.assert_code(code):
+                self.connect(node.url).kv.put("a", "1")
+
+    def test_rate_limit_is_retried_at_the_same_node_until_the_timeout(self):
+        short, long = (too_many("rate-limited", retry_after_ms=ms) for ms in (1, 3_600_000))
+        first = ScriptedNode(self, short, WRITTEN, long, keep_alive=True)
+        second = ScriptedNode(self, WRITTEN)
+        ls = self.connect([first.url, second.url])
+        self.assertEqual(7, ls.kv.put("a", "1"))
+        self.assertEqual(*(request.headers["Idempotency-Key"] for request in first.requests))
+        with self.assert_code("rate-limited", lockstep.UnavailableError) as raised:
+            ls.kv.put("a", "2")
+        self.assertEqual("not_applied", raised.exception.outcome)
+        self.assertEqual((3, 0), (len(first.requests), len(second.requests)))
+
+    def test_watch_ends_if_its_quota_refuses_it_for_a_whole_timeout(self):
+        node = ScriptedNode(self, (200, ""), too_many("user-quota-exceeded"))
+        settings = read_settings({}, node.url, None, None, 3 * BOUND, None)
+        settings = dataclasses.replace(settings, clock=lambda: 2 * BOUND * len(node.requests))
+        with lockstep.Client(settings) as ls, ls.watch("a", initial=True) as watch:
+            with self.assert_code("user-quota-exceeded"):
+                next(watch)
+            self.assertEqual(4, len(node.requests))
 
     def test_token_is_sent_as_bearer(self):
         node = ScriptedNode(self, WRITTEN)

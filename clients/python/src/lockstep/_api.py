@@ -23,6 +23,7 @@ _ATTEMPT_MIN = 0.1
 _MINUTE = 60.0
 # A retry with a key gets these statuses only as the stored response to the first attempt.
 _STORED_REFUSALS = (404, 409, 410, 412, 423)
+_RATE_LIMITED = "rate-limited"
 _UNTRUSTED = "the client does not trust its certificate"
 
 
@@ -101,7 +102,7 @@ class _Call:
         first, attempts = self._api.current, 0
         while True:
             endpoint = endpoints[(first + attempts) % len(endpoints)]
-            result = self._attempt(endpoint, end - clock(), read)
+            result = self._attempt_within_rate(endpoint, end, read)
             if result is not None:
                 return result
             self._api.fail_over(endpoint)
@@ -113,6 +114,27 @@ class _Call:
                 self._pause(min(random.uniform(backoff / 2, backoff), end - clock()))
             if clock() >= end:
                 raise self._unavailable()
+
+    def _attempt_within_rate(
+        self, endpoint: Endpoint, end: float, read: Callable[[Connection, HTTPResponse, float], T]
+    ) -> T | None:
+        """Repeats an attempt at the same node while the user is over its rate limit.
+
+        Each node counts its own requests, so a change of nodes would evade the limit.
+        """
+        refusals = 0
+        while True:
+            earlier = self._last_problem
+            result = self._attempt(endpoint, end - self._api.clock(), read)
+            last = self._last_problem
+            if last is None or last is earlier or last.code != _RATE_LIMITED:
+                return result
+            spread = random.uniform(0, 0.01 * 2 ** min(refusals, 6))
+            pause = last.problem.get("retry_after_ms", 0) / 1000 + spread
+            if self._api.clock() + pause >= end:
+                raise self._unavailable()
+            self._pause(pause)
+            refusals += 1
 
     def _attempt(
         self, endpoint: Endpoint, left: float, read: Callable[[Connection, HTTPResponse, float], T]
@@ -157,7 +179,7 @@ class _Call:
 
     def _refused(self, endpoint: Endpoint, problem: LockstepError) -> None:
         """Raises the problem, unless another attempt may succeed."""
-        overloaded = problem.code in ("answers-full", "too-many-connections")
+        overloaded = problem.code in ("answers-full", "too-many-connections", _RATE_LIMITED)
         if overloaded or problem.status in (408, 502, 503, 504):
             self._last_problem = problem
             self._failures[endpoint.url] = problem.code

@@ -71,6 +71,7 @@ class Watch:
         self._cluster: Json = {}
         self._items: list[KeyValue] = []
         self._stream: Stream | None = None
+        self._over_quota_since: float | None = None
         self._closed = False
         self._reading = threading.Lock()
         self._reset = self._connect()
@@ -134,8 +135,17 @@ class Watch:
         except LockstepError as error:
             if error.status < 500 and error.status != 429:
                 raise
+            if error.code == "user-quota-exceeded" and self._stays_over_quota():
+                raise
         _pause()
         return None
+
+    def _stays_over_quota(self) -> bool:
+        """A short refusal is normal, because the node may still count the previous connection."""
+        now = self._api.clock()
+        if self._over_quota_since is None:
+            self._over_quota_since = now
+        return now - self._over_quota_since >= self._api.settings.timeout
 
     def _connect(self, demand_cluster: bool = True) -> Reset | None:
         query = {**self._query, "initial": self._needs_state or None, "from": self._from}
@@ -153,7 +163,7 @@ class Watch:
                 return self._connect(demand_cluster=False)
             raise
         self._stream.connection.stream(_SILENCE_MAX)
-        self._items = []
+        self._items, self._over_quota_since = [], None
         header = self._stream.response.getheader
         if self._from is None or not self._cluster.get("cluster"):
             self._cluster = {
