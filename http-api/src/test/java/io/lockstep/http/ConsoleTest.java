@@ -12,11 +12,13 @@ import io.lockstep.http.fixture.ConsolePage;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
+import io.lockstep.http.fixture.TestCertificates;
 import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.http.service.HostInfo;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
@@ -24,9 +26,14 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.spi.LogStore.Room;
+import io.lockstep.raft.tls.CertificateAuthority;
+import io.lockstep.raft.tls.TlsIdentity;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
@@ -131,6 +138,29 @@ class ConsoleTest {
     page.awaitText("dialog", "stops leading", "lockstep transfer " + target + endpoints());
     page.confirm("Transfer leadership");
     page.awaitText("#health", target + " leads");
+  }
+
+  @Test
+  void overviewWarnsOfCertificateDiskAndQuota() throws IOException {
+    CertificateAuthority brief = TestCertificates.PROD.authority().validFor(Duration.ofHours(84));
+    TlsIdentity tls = TestCertificates.load(brief.node("n1", "localhost"));
+    HostInfo host = new HostInfo("1.2.3", () -> 5 << 20, () -> tls, "eu-1");
+    try (HttpTestNode own = HttpTestNode.lone(OPTIONS, Vertx.vertx(), host)) {
+      use(own);
+      post("/v1/cluster:configure", "{'leader_zone':'eu-1'}");
+      for (String key : List.of("a", "b", "c")) {
+        post("/v1/txn", "{'then':[{'put':'%s','value':'%s'}]}".formatted(key, "x".repeat(400_000)));
+      }
+      long used = http.get("/v1/cluster").json().at("/state/used_bytes").asLong();
+      post("/v1/cluster/limits", "{'quota_bytes':" + used * 100 / 95 + "}");
+      open("");
+      page.awaitText("[aria-label=Members]", "eu-1 preferred", "1.2.3", "5 MiB free", "in 3 days");
+      page.awaitMatch("#health", "uses 9.% of its quota: at 100% .* 1 warning");
+      node.log.room(Room.RESERVE);
+      // The node notices the full disk at this write to its log.
+      post("/v1/cluster/limits", "{'quota_bytes':'1MiB'}");
+      page.awaitText("#health", "its quota: writes that add", "The disk of n1 is nearly full");
+    }
   }
 
   @Test
@@ -394,7 +424,7 @@ class ConsoleTest {
           "2 of 3 members are down: writes are refused, and this data is \\d+ (s|min).* old");
 
       open("keys/known/?key=known/a");
-      page.awaitText("main", "Changed by anonymous", "created");
+      page.awaitText("main", "Changed by anonymous", "created", "kv history known/a --stale");
       page.awaitAll("main button:disabled", "New key", "Revert folder", "Edit", "Delete");
       page.go("locks/kept");
       page.awaitText("[aria-label=Holders]", "cron", "unknown");

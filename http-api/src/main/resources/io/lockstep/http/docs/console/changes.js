@@ -85,7 +85,7 @@ export function LatestChanges({ prefix, limit, withValues }) {
 }
 
 export function Changes({ route: { name: prefix, query } }) {
-  const { may, revision } = useSession();
+  const { may, revision, hasLeader } = useSession();
   const since = Object.hasOwn(PERIODS, query.since) ? query.since : "15m";
   const period = since === "all" ? undefined : since;
   // Changes also leave the period as time passes.
@@ -113,5 +113,5 @@ export function Changes({ route: { name: prefix, query } }) {
         <${Pages} first=${query.after && link("changes", prefix, { since })} next=${page.next && link("changes", prefix, { since, after: page.next })} />`}
       <//>
     </section>
-    <${CommandLine} line=${command("changes", [], { prefix, since: period })} />`;
+    <${CommandLine} line=${command("changes", [], { prefix, since: period, stale: !hasLeader })} />`;
 }

@@ -2,7 +2,8 @@
 import { count, duration, list, percent } from "./format.js";
 import { html, sentence } from "./ui.js";
 
-const QUOTA_WARNING_SHARE = 0.9;
+/** The same share as that of the alert. */
+const QUOTA_WARNING_SHARE = 0.8;
 
 /** The checks of /readyz that `availability` reports in its own words. */
 const OF_AVAILABILITY = ["leader", "confirmed"];

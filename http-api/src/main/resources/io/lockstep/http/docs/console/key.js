@@ -74,7 +74,7 @@ function Summary({ name, current }) {
 }
 
 export function Key({ name }) {
-  const { may, revision } = useSession();
+  const { may, revision, hasLeader } = useSession();
   const allowed = may.name("key", "read", name);
   const live = useLive(async () => (allowed ? readKey(name) : null), [name, allowed], revision);
   if (!allowed) {
@@ -85,6 +85,6 @@ export function Key({ name }) {
       <${Summary} name=${name} current=${current} />
       ${current && html`<${Value} bytes=${current.value} />`}
       <${History} name=${name} current=${current} />
-      <${CommandLine} line=${keyCommand("kv history", [name])} />`}
+      <${CommandLine} line=${keyCommand("kv history", [name], { stale: !hasLeader })} />`}
     <//>`;
 }

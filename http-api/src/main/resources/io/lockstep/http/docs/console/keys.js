@@ -47,7 +47,7 @@ function Entries({ page, prefix, query }) {
 }
 
 export function Keys({ route: { name: prefix, query } }) {
-  const { may, revision } = useSession();
+  const { may, revision, hasLeader } = useSession();
   const folder = folderOf(prefix);
   const live = useLive(() => readFolder(may, prefix, query.after), [prefix, query.after], revision);
   const mayWrite = may.prefix("key", "write", prefix);
@@ -68,7 +68,7 @@ export function Keys({ route: { name: prefix, query } }) {
       <div class="stack">
         ${query.key ? html`<${Key} key=${query.key} name=${query.key} />` : html`
           <${LatestChanges} prefix=${prefix} limit=${10} withValues />
-          <${CommandLine} line=${command("kv list", prefix ? [prefix] : [])} />`}
+          <${CommandLine} line=${command("kv list", prefix ? [prefix] : [], { stale: !hasLeader })} />`}
       </div>
     </div>`;
 }

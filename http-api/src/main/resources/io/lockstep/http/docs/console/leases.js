@@ -47,7 +47,7 @@ function Lease({ id }) {
       <section class="card"><${Facts} of=${facts(lease)} /></section>
       ${Object.entries(ATTACHED).map(([field, [title, linkTo]]) => html`<${Attached} title=${title} names=${lease[field]} linkTo=${linkTo} />`)}`}
     <//>
-    <${CommandLine} line=${command("lease show", [id])} />`;
+    <${CommandLine} line=${command("lease show", [id], { stale: !session.hasLeader })} />`;
 }
 
 function LeaseList({ query: { label = "", after } }) {
@@ -72,7 +72,7 @@ function LeaseList({ query: { label = "", after } }) {
         <${Pages} first=${after && link("leases", "", { label })} next=${page.more && link("leases", "", { label, after: fromText(page.next) })} />`}
       <//>
     </section>
-    <${CommandLine} line=${command("lease list", [], { label, mine })} />`;
+    <${CommandLine} line=${command("lease list", [], { label, mine, stale: !session.hasLeader })} />`;
 }
 
 export const Leases = ({ route }) => (route.name ? html`<${Lease} id=${route.name} />` : html`<${LeaseList} query=${route.query} />`);

@@ -74,6 +74,7 @@ export function LongestLocks() {
 }
 
 export function Locks({ route: { view, query } }) {
+  const { hasLeader } = useSession();
   const prefix = query.prefix ?? "";
   const sort = query.sort === "held" ? "held" : "waited";
   const { live, names, otherPrefixes } = useLocks(view, prefix, sort, ROWS_MAX);
@@ -96,5 +97,5 @@ export function Locks({ route: { view, query } }) {
       ${others.length > 0 && html`
         <p class="note names">You may also read: ${others.map(([name, href]) => html`<${Name} name=${name} href=${href} /> `)}</p>`}
     </section>
-    <${CommandLine} line=${command(view, [], { prefix })} />`;
+    <${CommandLine} line=${command(view, [], { prefix, stale: !hasLeader })} />`;
 }

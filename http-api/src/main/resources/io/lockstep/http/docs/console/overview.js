@@ -11,7 +11,8 @@ import { visible } from "./names.js";
 import { link } from "./route.js";
 import { Badge, Card, html, Note, sentence, Table } from "./ui.js";
 
-const CERTIFICATE_WARNING_DAYS = 30;
+/** The same period as that of the alert and of `lockstep status`. */
+const CERTIFICATE_WARNING_DAYS = 14;
 const DAY_MILLIS = 86_400_000;
 
 const Transfer = ({ cluster, to }) => html`
@@ -19,7 +20,7 @@ const Transfer = ({ cluster, to }) => html`
     run=${() => post("/v1/cluster:transfer-leadership", { to: to.id })} done="${to.id} is the leader now.">
     <p>${cluster.leader} stops leading. Writes wait until ${to.id} has caught up and is elected. Locks and leases stay valid.</p>
     ${cluster.leader_zone && cluster.leader_zone !== to.zone &&
-      html`<p>The cluster prefers the zone <b>${cluster.leader_zone}</b>, so leadership will soon return there.</p>`}
+      html`<p>The cluster prefers the zone <b>${cluster.leader_zone}</b>, so leadership will soon return there. <code>lockstep leader-zone --none</code> removes the preference.</p>`}
   <//>`;
 
 function certificate({ certificate_expires: expires }) {
