@@ -53,6 +53,10 @@ final class RevertScript {
     assertEquals("undo/a", late.get("key").asText());
     request(400, "GET", "/v1/revert/undo/", "");
     request(422, "POST", "/v1/revert/", body(good, seen));
+    JsonNode future = request(422, "GET", "/v1/revert/undo/?to_revision=" + (seen + 1_000), "");
+    assertEquals("not-allowed", future.get("code").asText());
+    request(422, "POST", "/v1/revert/undo/", body(seen + 1_000, seen));
+    request(422, "POST", "/v1/revert/undo/", body(good, seen + 1_000));
     exceedQuota();
   }
 

@@ -80,6 +80,28 @@ class ContractQuotasTest {
   }
 
   @Test
+  void revertMayNotTakeAPrefixAboveItsQuotaButMayShrinkIt() {
+    QuotaSubject app = QuotaSubject.prefix(b("app/"));
+    cluster.apply(put("app/a", "1"));
+    long one = cluster.revision();
+    cluster.apply(put("app/b", "1"));
+    cluster.apply(put("app/c", "1"));
+    long three = cluster.revision();
+    cluster.apply(TestMachine.delete("app/c"));
+    cluster.apply(put("app/a", "2"));
+    cluster.apply(Result.Done.class, quota(app, QuotaLimit.KEYS, 0));
+    long two = cluster.revision();
+
+    assertEquals(
+        new Failure.QuotaReached(app, QuotaLimit.KEYS, 0, 2),
+        cluster.apply(new Command.Revert(b("app/"), three, two)));
+    assertEquals(two, cluster.revision());
+    assertEquals("2", cluster.value("app/a"));
+    assertEquals(
+        new Result.Reverted(0, 1, 1, 0), cluster.apply(new Command.Revert(b("app/"), one, two)));
+  }
+
+  @Test
   void removedUserLosesItsQuota() {
     cluster.apply(quota(ANN, QuotaLimit.LOCKS, 1));
     users.change(new AccessChange.RemoveUser("ann"));

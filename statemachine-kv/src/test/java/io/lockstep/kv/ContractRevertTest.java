@@ -7,11 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.command.AccessChange;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Revert;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limit;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Reverted;
 import io.lockstep.kv.key.KeyDifferences;
@@ -85,6 +90,35 @@ class ContractRevertTest {
   }
 
   @Test
+  void keyReturnsToALeaseOnlyIfTheClientMayAttachIt() {
+    LeaseUsers users = new LeaseUsers(cluster);
+    users.role(
+        "app",
+        new Permission(ObjectKind.KEY, KeyRange.prefix(b("app/")), true, true, false),
+        LeaseUsers.write(ObjectKind.LEASE, ""));
+    users.user("ann", List.of("app"));
+    users.user("bob", List.of("app"));
+    users.change(new AccessChange.SetMode(AuthMode.ENFORCE));
+    Command grant = new Command.LeaseGrant(60_000, 1);
+    LeaseId lease = users.apply("ann", Result.LeaseGranted.class, grant).lease();
+    users.apply("ann", Result.KeyPut.class, put("app/a", "1", lease));
+    long good = cluster.revision();
+
+    users.apply("ann", Result.KeyPut.class, put("app/a", "2", lease));
+    assertEquals(
+        new Reverted(0, 1, 0, 0),
+        users.apply("bob", new Revert(b("app/"), good, cluster.revision())));
+
+    users.apply("ann", Result.KeysDeleted.class, delete("app/a"));
+    Command revert = new Revert(b("app/"), good, cluster.revision());
+    assertEquals(
+        users.apply("bob", Failure.Forbidden.class, put("app/a", "1", lease)),
+        users.apply("bob", revert));
+    assertNull(cluster.value("app/a"));
+    assertEquals(new Reverted(1, 0, 0, 0), users.apply("ann", revert));
+  }
+
+  @Test
   void refusedRevertChangesNothing() {
     long good = write(put("app/a", "1"), put("app/b", "a long value"));
     long bad = write(put("app/a", "2"), put("app/b", "2"), put("app/c", "2"));
@@ -92,10 +126,10 @@ class ContractRevertTest {
     assertEquals(new Failure.ValueTooLarge(4), revertTo(good));
     cluster.setLimit(Limit.KEYS_OF_RANGE_DELETE_MAX, 2);
     assertEquals(new Failure.RevertTooLarge(2), revertTo(good));
-    assertEquals(new Failure.RevertOutOfHistory(1, bad), revertTo(bad + 1));
+    assertEquals(new Failure.RevertOutOfHistory(bad + 1, 1, bad), revertTo(bad + 1));
     cluster.setLimit(Limit.HISTORY_REVISIONS_MIN, 0);
     cluster.apply(new Command.Compact(good));
-    assertEquals(new Failure.RevertOutOfHistory(good + 1, bad), revertTo(good));
+    assertEquals(new Failure.RevertOutOfHistory(good, good + 1, bad), revertTo(good));
 
     assertEquals(bad, cluster.revision());
     assertEquals("2", cluster.value("app/a"));

@@ -33,7 +33,9 @@ final class RevertPreview {
     if (!view.readable(toRevision)) {
       throw new ProblemException(
           Problems.of(
-              new Failure.RevertOutOfHistory(view.compactedRevision() + 1, view.revision()), null));
+              new Failure.RevertOutOfHistory(
+                  toRevision, view.compactedRevision() + 1, view.revision()),
+              null));
     }
     this.exchange = exchange;
     this.revision = view.revision();

@@ -23,11 +23,15 @@ final class RevertProblems {
                   ProblemCode.REVERT_TOO_LARGE,
                   "one revert covers at most "
                       + keysMax
-                      + " written keys and "
+                      + (keysMax == 1 ? " written key and " : " written keys and ")
                       + (Command.Revert.BYTES_MAX >> 20)
                       + " MiB of earlier values: revert longer prefixes, one after the other")
               .with("limit", keysMax);
-      case Failure.RevertOutOfHistory(long oldest, long present) ->
+      case Failure.RevertOutOfHistory(long revision, _, long present) when revision > present ->
+          Problem.of(
+              ProblemCode.NOT_ALLOWED,
+              "revision " + revision + " does not exist yet; the current one is " + present);
+      case Failure.RevertOutOfHistory(_, long oldest, long present) ->
           Problem.of(
                   ProblemCode.COMPACTED,
                   "the history has only the revisions "

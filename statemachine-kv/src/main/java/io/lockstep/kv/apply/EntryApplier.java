@@ -119,7 +119,7 @@ public final class EntryApplier {
   /** Executes a request, and undoes it if it takes a prefix or its user above a quota. */
   private static Result executeWithinQuotas(Draft draft, Request request) {
     State before = QuotaCommands.applyTo(draft, request.command()) ? draft.state() : null;
-    Result result = execute(draft, request.command());
+    Result result = execute(draft, request);
     LeaseOwners.record(draft, request, result);
     Failure refusal = before == null ? null : QuotaCommands.refusal(draft, before, request);
     if (before == null || refusal == null) {
@@ -139,14 +139,14 @@ public final class EntryApplier {
         .missing(request.command());
   }
 
-  private static Result execute(Draft draft, Command command) {
-    return switch (command) {
+  private static Result execute(Draft draft, Request request) {
+    return switch (request.command()) {
       case Put put -> KeyCommands.put(draft, put);
       case Delete delete -> KeyCommands.delete(draft, delete);
       case DeletePrefix delete -> KeyCommands.deletePrefix(draft, delete);
       case Add add -> KeyCommands.add(draft, add);
       case Txn txn -> Transactions.run(draft, txn);
-      case Command.Revert revert -> RevertCommands.revert(draft, revert);
+      case Command.Revert revert -> RevertCommands.revert(draft, revert, request.principal());
       case LeaseGrant grant -> LeaseCommands.grant(draft, grant);
       case NamedLeaseGrant grant -> LeaseCommands.grant(draft, grant);
       case Renew renew -> LeaseCommands.renew(draft, renew);

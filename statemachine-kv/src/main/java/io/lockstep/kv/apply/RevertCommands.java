@@ -1,5 +1,7 @@
 package io.lockstep.kv.apply;
 
+import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.Revert;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.KeysChanged;
@@ -7,6 +9,7 @@ import io.lockstep.kv.command.Failure.RevertOutOfHistory;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.key.KeyDifferences;
 import io.lockstep.kv.key.KeyDifferences.Difference;
@@ -17,16 +20,19 @@ import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.watch.Event.KeyChange;
 import io.lockstep.kv.watch.EventLog;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Returns the keys under a prefix to an earlier revision: all of them, or none. */
 final class RevertCommands {
   private RevertCommands() {}
 
-  static Result revert(Draft draft, Revert revert) {
+  static Result revert(Draft draft, Revert revert, String principal) {
     EventLog log = draft.log();
-    if (!log.contains(revert.toRevision()) || !log.contains(revert.previewRevision())) {
-      return new RevertOutOfHistory(log.compacted() + 1, draft.revision());
+    for (long revision : List.of(revert.toRevision(), revert.previewRevision())) {
+      if (!log.contains(revision)) {
+        return new RevertOutOfHistory(revision, log.compacted() + 1, draft.revision());
+      }
     }
     Failure refusal = changedSincePreview(draft, revert);
     if (refusal != null) {
@@ -41,6 +47,9 @@ final class RevertCommands {
             draft.limits.keysOfRangeDeleteMax());
     plan.advance(Long.MAX_VALUE);
     refusal = plan.refusal();
+    if (refusal == null) {
+      refusal = forbiddenLease(draft, plan, principal);
+    }
     if (refusal != null) {
       return refusal;
     }
@@ -71,6 +80,25 @@ final class RevertCommands {
     return lease != null && lease.kind() != LeaseKind.OF_KEY;
   }
 
+  /**
+   * A key returns to a lease only if the client may attach it with a put. Only the plan tells which
+   * leases these are, so {@link Needs} cannot name them.
+   */
+  private static @Nullable Failure forbiddenLease(Draft draft, RevertPlan plan, String principal) {
+    if (draft.access.table().mode() != AuthMode.ENFORCE) {
+      return null;
+    }
+    Authorization client = Authorization.of(draft.state(), principal, draft.now);
+    for (Change change : plan.changes()) {
+      KeyRecord target = change.target();
+      Need missing = target != null && change.attaches() ? client.missing(putOf(target)) : null;
+      if (missing != null) {
+        return new Failure.Forbidden(missing);
+      }
+    }
+    return null;
+  }
+
   /** Deletes first, to make room for the puts. */
   private static @Nullable Failure execute(Draft draft, RevertPlan plan) {
     for (Change change : plan.changes()) {
@@ -83,18 +111,17 @@ final class RevertCommands {
       KeyRecord target = change.target();
       if (change.action() != Action.SKIP
           && target != null
-          && restore(draft, target) instanceof Failure failure) {
+          && KeyCommands.put(draft, putOf(target)) instanceof Failure failure) {
         return failure;
       }
     }
     return null;
   }
 
-  private static Result restore(Draft draft, KeyRecord target) {
+  private static Put putOf(KeyRecord target) {
     LeaseId lease = target.meta().lease();
     LeaseBinding binding =
         lease == null ? new LeaseBinding.Detach() : new LeaseBinding.Attach(lease);
-    return KeyCommands.put(
-        draft, KeyCommands.plainPut(target.key(), target.value(), target.contentType(), binding));
+    return KeyCommands.plainPut(target.key(), target.value(), target.contentType(), binding);
   }
 }

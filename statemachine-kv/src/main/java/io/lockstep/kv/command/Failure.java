@@ -37,8 +37,8 @@ public sealed interface Failure extends Result {
   /** The revert exceeds {@code keysMax} written keys, or {@link Command.Revert#BYTES_MAX}. */
   record RevertTooLarge(long keysMax) implements OfRevert {}
 
-  /** The revert names a revision before {@code oldest} or after {@code present}. */
-  record RevertOutOfHistory(long oldest, long present) implements OfRevert {}
+  /** The revert names {@code revision}, which is before {@code oldest} or after {@code present}. */
+  record RevertOutOfHistory(long revision, long oldest, long present) implements OfRevert {}
 
   /**
    * There is no lease with this id, and none is known to have existed. A lease with a client-chosen

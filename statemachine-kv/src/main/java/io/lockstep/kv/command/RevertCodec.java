@@ -42,8 +42,8 @@ final class RevertCodec {
     switch (failure) {
       case KeysChanged(Bytes key) -> out.u8(KEYS_CHANGED).bytes(key);
       case RevertTooLarge(long keysMax) -> out.u8(TOO_LARGE).varint(keysMax);
-      case RevertOutOfHistory(long oldest, long present) ->
-          out.u8(OUT_OF_HISTORY).varint(oldest).varint(present);
+      case RevertOutOfHistory(long revision, long oldest, long present) ->
+          out.u8(OUT_OF_HISTORY).varint(revision).varint(oldest).varint(present);
     }
   }
 
@@ -51,7 +51,7 @@ final class RevertCodec {
     return switch (tag) {
       case KEYS_CHANGED -> new KeysChanged(in.bytes());
       case TOO_LARGE -> new RevertTooLarge(in.varint());
-      case OUT_OF_HISTORY -> new RevertOutOfHistory(in.varint(), in.varint());
+      case OUT_OF_HISTORY -> new RevertOutOfHistory(in.varint(), in.varint(), in.varint());
       default -> throw new Malformed("unknown result " + tag);
     };
   }

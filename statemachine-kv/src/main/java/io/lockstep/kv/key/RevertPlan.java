@@ -34,7 +34,13 @@ public final class RevertPlan {
    * @param current null if the key does not exist
    */
   public record Change(
-      Action action, Bytes key, @Nullable KeyRecord target, @Nullable KeyRecord current) {}
+      Action action, Bytes key, @Nullable KeyRecord target, @Nullable KeyRecord current) {
+    /** Whether the change attaches the key to a lease that it does not have now. */
+    public boolean attaches() {
+      LeaseId lease = target == null || action == Action.SKIP ? null : target.meta().lease();
+      return lease != null && (current == null || !lease.equals(current.meta().lease()));
+    }
+  }
 
   private final KeyDifferences differences;
   private final Predicate<LeaseId> acceptsKeys;

@@ -240,7 +240,7 @@ class ResultCodecTest {
           new TooManyKeysInRange(20_000, 10_000),
           new Failure.KeysChanged(Bytes.utf8("k")),
           new Failure.RevertTooLarge(10_000),
-          new Failure.RevertOutOfHistory(3, 9),
+          new Failure.RevertOutOfHistory(2, 3, 9),
           new QueueFull(10_000),
           new AnswersFull(200_000),
           new Failure.QuotaReached(QuotaSubject.user("ann"), QuotaLimit.LOCKS, 10, 12),

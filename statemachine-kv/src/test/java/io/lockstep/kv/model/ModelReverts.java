@@ -1,5 +1,6 @@
 package io.lockstep.kv.model;
 
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.Revert;
 import io.lockstep.kv.command.Failure;
@@ -7,6 +8,7 @@ import io.lockstep.kv.command.KeyCondition.Always;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.watch.Event.KeyChange;
 import io.lockstep.raft.bytes.Bytes;
@@ -29,9 +31,10 @@ final class ModelReverts {
     if (model.level < 3) {
       return new Failure.LevelTooLow(3);
     }
-    if (Math.min(revert.toRevision(), revert.previewRevision()) <= model.history.compacted
-        || Math.max(revert.toRevision(), revert.previewRevision()) > model.revision()) {
-      return new Failure.RevertOutOfHistory(model.history.compacted + 1, model.revision());
+    for (long named : List.of(revert.toRevision(), revert.previewRevision())) {
+      if (named <= model.history.compacted || named > model.revision()) {
+        return new Failure.RevertOutOfHistory(named, model.history.compacted + 1, model.revision());
+      }
     }
     List<Bytes> changed = writtenSince(revert.previewRevision(), revert.prefix());
     if (!changed.isEmpty()) {
@@ -78,6 +81,11 @@ final class ModelReverts {
       } else if (!sameLease
           || !old.value().equals(now.value())
           || !old.contentType().equals(now.contentType())) {
+        boolean judged = !sameLease && model.access.mode == AuthMode.ENFORCE;
+        Need missing = judged ? model.access.missing(model.clock.principal, putOf(old)) : null;
+        if (missing != null) {
+          return new Failure.Forbidden(missing);
+        }
         created += now == null ? 1 : 0;
         puts.add(putOf(old));
       }
