@@ -41,6 +41,15 @@ class ContractTest {
 
   private static final HttpOptions DEFAULT = HttpOptions.listen("127.0.0.1", 0);
 
+  /** Bodies for the operations that need level 3 only for some of their fields, by path. */
+  private static final Map<String, String> FIELDS_OF_THIRD_LEVEL =
+      Map.of(
+          "/v1/locks/{name}:renew", "{\"token\":1,\"ttl\":\"1m\"}",
+          "/v1/locks/{name}:release", "{\"token\":1,\"after\":\"1m\"}",
+          "/v1/counters/{name}:add", "{\"delta\":1,\"max\":1}",
+          "/v1/txn", "{\"then\":[{\"add\":\"a\",\"delta\":1,\"max\":1}]}",
+          "/v1/cluster:configure", "{\"leader_zone\":\"a\"}");
+
   private final Contract contract = new Contract();
 
   @Test
@@ -164,7 +173,14 @@ class ContractTest {
           operationsWithStatus(409).stream()
               .filter(operation -> hasCode(operation, 409, "level-too-low"))
               .toList();
-      requestAll(node.client(), 409, ofNextLevel);
+      for (Operation operation : ofNextLevel) {
+        String body = FIELDS_OF_THIRD_LEVEL.get(operation.path());
+        if (body == null) {
+          requestAll(node.client(), 409, List.of(operation));
+        } else {
+          refused(node.client(), operation, 409, contract.description.example(operation), body);
+        }
+      }
     }
   }
 

@@ -95,7 +95,7 @@ class QuotasTest {
 
     JsonNode refusal = call(429, "PUT", "/v1/kv/full/b", "1", team).json();
     assertEquals(
-        "the request would exceed the quota of the prefix 'full/', which allows 1 keys (1 in use):"
+        "the request would exceed the quota of the prefix 'full/', which allows 1 key (1 in use):"
             + " delete keys under the prefix, or ask an administrator to raise the quota",
         refusal.get("detail").asText());
     assertFalse(refusal.get("retryable").asBoolean());
@@ -185,7 +185,7 @@ class QuotasTest {
               .build();
       WatchResponse empty = WatchResponse.getDefaultInstance();
       assertFalse(stream.send(create).next(empty).getCanceled());
-      assertTrue(stream.send(create).next(empty).getCancelReason().contains("allows 1 watches"));
+      assertTrue(stream.send(create).next(empty).getCancelReason().contains("allows 1 watch ("));
       stream
           .send(
               WatchRequest.newBuilder()
@@ -225,6 +225,7 @@ class QuotasTest {
     call(200, "POST", "/v1/locks/f:renew", "{'token':" + token + "}", team);
     call(200, "POST", "/v1/locks/f:release", "{'token':" + token + "}", team);
     call(200, "DELETE", "/v1/kv/fast/a", "", team);
+    call(200, "POST", "/v1/txn", "{'then':[{'delete':'fast/a'}]}", team);
     call(200, "POST", "/v3/kv/deleterange", "{'key':'" + base64("fast/a") + "'}", team);
     LONE.node().clock.advance(500);
     call(404, "GET", "/v1/kv/fast/a", "", team);

@@ -110,7 +110,7 @@ class AdministrationIT {
     atSocket("quota", "set", "--user=team", "--locks=5", "--requests-per-second=100").ok();
     run("quota", "set", "--user=team", "--keys=5").failed(2);
 
-    assertHas(run("kv", "put", "team a/two", "x").failed(1), "allows 1 keys.*lockstep usage");
+    assertHas(run("kv", "put", "team a/two", "x").failed(1), "allows 1 key .*lockstep usage");
     String quotas = run("quota", "list").ok();
     assertHas(quotas, "team a/ +1 of 1 \\(100%\\) +5.\\d KiB of 1.0 MiB");
     assertHas(quotas, "\nteam +0 +0 of 5 \\(0%\\) +0 +0 +100/s");

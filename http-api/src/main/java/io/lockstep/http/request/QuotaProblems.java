@@ -35,7 +35,7 @@ public final class QuotaProblems {
                 subject.kind().text(),
                 quoted(name),
                 reached.max(),
-                limit.text().replace('_', ' '),
+                reached.max() == 1 ? singular(limit) : limit.text().replace('_', ' '),
                 isRate ? "" : " (" + reached.used() + " in use)",
                 remedy(limit));
     ProblemCode code =
@@ -55,6 +55,18 @@ public final class QuotaProblems {
         name.codePointCount(0, name.length()) <= QUOTED_CHARACTERS_MAX
             ? name
             : name.substring(0, name.offsetByCodePoints(0, QUOTED_CHARACTERS_MAX)) + "...");
+  }
+
+  private static String singular(QuotaLimit limit) {
+    return switch (limit) {
+      case KEYS -> "key";
+      case BYTES -> "byte";
+      case LEASES -> "lease";
+      case LOCKS -> "lock";
+      case STORED_ANSWERS -> "stored answer";
+      case WATCHES -> "watch";
+      case REQUESTS_PER_SECOND -> "request per second";
+    };
   }
 
   private static String remedy(QuotaLimit limit) {

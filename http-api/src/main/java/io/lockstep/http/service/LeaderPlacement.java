@@ -7,6 +7,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when a leader outside the preferred zone transfers its leadership into that zone. Owned
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * too, because any of them may be the next leader.
  */
 final class LeaderPlacement {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderPlacement.class);
+
   private static final long WAIT_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
   /** Also the time for which the zone must keep the leadership until its losses are forgotten. */
@@ -97,7 +101,9 @@ final class LeaderPlacement {
     }
     readySinceNanos.clear();
     // A voter can look ready and still be unable to lead, so the attempts take turns.
-    return due.get(attempts++ % due.size());
+    NodeId target = due.get(attempts++ % due.size());
+    LOG.info("{} transfers its leadership to {} in the preferred zone {}", self, target, zone);
+    return target;
   }
 
   private boolean isReady(NodeId voter) {

@@ -2,6 +2,10 @@ package io.lockstep.http.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.lockstep.http.service.MemberReports.Known;
 import io.lockstep.raft.NodeId;
 import java.util.List;
@@ -9,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class LeaderPlacementTest {
   private static final NodeId SELF = new NodeId("n1");
@@ -55,6 +60,24 @@ class LeaderPlacementTest {
     assertEquals(NEVER, lead(SELF, 1_000));
     zone = "home";
     assertEquals("n2 after 10", lead(SELF, 1_000));
+  }
+
+  @Test
+  void transferIsLogged() {
+    Logger logger = (Logger) LoggerFactory.getLogger(LeaderPlacement.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.setLevel(Level.INFO);
+    logger.addAppender(log);
+    try {
+      lead(SELF, 1_000);
+    } finally {
+      logger.detachAppender(log);
+      logger.setLevel(null);
+    }
+    assertEquals(
+        List.of("n1 transfers its leadership to n2 in the preferred zone home"),
+        log.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
   }
 
   @Test
