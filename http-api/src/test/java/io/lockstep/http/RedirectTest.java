@@ -60,6 +60,17 @@ class RedirectTest {
   }
 
   @Test
+  void unexpectedBodyIsRefusedWithoutWaitingForIt() throws IOException {
+    for (String method : new String[] {"GET", "DELETE"}) {
+      try (RawHttpClient.Connection connection = follower.connect()) {
+        connection.write(
+            method + " /v1/kv/a?redirect HTTP/1.1\r\nHost: localhost\r\nContent-Length: 7\r\n\r\n");
+        assertEquals("unexpected-body", connection.answer(false).json().get("code").asText());
+      }
+    }
+  }
+
+  @Test
   void leaderDoesNotRedirect() throws IOException {
     assertEquals(201, leader.put("/v1/kv/leads?redirect=1", "x").status());
     assertEquals("x", leader.get("/v1/kv/leads?raw&redirect=1").text());

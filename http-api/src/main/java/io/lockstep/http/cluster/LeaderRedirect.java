@@ -96,7 +96,10 @@ public final class LeaderRedirect {
     // All attempts with an idempotency key must have the same query, so remove the parameter.
     exchange.retarget(target);
     String leader = requested && !local ? leaderUrl() : "";
-    if (leader.isEmpty() || DOT_SEGMENTS.matcher(target.path()).find()) {
+    // The resource refuses such a body at once. A redirect would wait for it.
+    boolean unexpectedBody =
+        exchange.hasBody() && (exchange.isRead() || exchange.method().equals("DELETE"));
+    if (leader.isEmpty() || unexpectedBody || DOT_SEGMENTS.matcher(target.path()).find()) {
       return false;
     }
     exchange.route(REDIRECT);

@@ -286,9 +286,14 @@ public final class Exchange {
 
   /** Throws if the request has a body. */
   public void refuseBody() {
-    if (channel.bodyLength() != 0) {
+    if (hasBody()) {
       throw new ProblemException(ProblemCode.UNEXPECTED_BODY, method() + " takes no body here");
     }
+  }
+
+  /** Whether the headers announce a body. */
+  public boolean hasBody() {
+    return channel.bodyLength() != 0;
   }
 
   /** Clears and returns the loop's shared writer. Send its text before calling this again. */
