@@ -25,11 +25,19 @@ class PythonClientIT {
 
   @TempDir Path folder;
 
+  /** The page's examples list prefixes, so they need a node without the keys of other tests. */
   @Test
-  void testsPass(LockstepNode node) throws Exception {
-    List<String> variables = List.of("LOCKSTEP_TEST_ENDPOINT=" + node.endpoint());
-    try (Program tests =
-        Python.start(folder, variables, "-m", "unittest", "discover", "-s", CLIENT + "/tests")) {
+  void testsPass() throws Exception {
+    try (LockstepNode node = LockstepNode.start();
+        Program tests =
+            Python.start(
+                folder,
+                List.of("LOCKSTEP_TEST_ENDPOINT=" + node.endpoint()),
+                "-m",
+                "unittest",
+                "discover",
+                "-s",
+                CLIENT + "/tests")) {
       tests.ok();
       assertTrue(Pattern.compile("Ran [1-9]").matcher(tests.log()).find(), tests.log());
     }
