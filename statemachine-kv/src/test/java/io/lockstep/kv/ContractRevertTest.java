@@ -20,13 +20,16 @@ import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Reverted;
 import io.lockstep.kv.key.KeyDifferences;
-import io.lockstep.kv.key.KeySpace;
+import io.lockstep.kv.snapshot.Chunks;
+import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Contract (Writes and transactions): reverts. */
 class ContractRevertTest {
@@ -147,12 +150,14 @@ class ContractRevertTest {
     assertEquals(new Failure.RevertTooLarge(10_000), revertTo(good));
   }
 
-  @Test
-  void comparisonFindsEachChangeAndSkipsUnchangedKeys() {
+  /** A revert compares on the apply thread, so it must stay cheap after a restart too. */
+  @ParameterizedTest(name = "fromSnapshot={0}")
+  @ValueSource(booleans = {false, true})
+  void comparisonFindsEachChangeAndSkipsUnchangedKeys(boolean fromSnapshot) {
     for (int i = 0; i < 40_000; i += 2) {
       write(put("app/" + i, "1"));
     }
-    KeySpace earlier = cluster.view().events().keys();
+    long earlier = cluster.revision();
     SplittableRandom random = new SplittableRandom(1);
     TreeSet<Bytes> changed = new TreeSet<>();
     while (changed.size() < 30) {
@@ -162,8 +167,10 @@ class ContractRevertTest {
       }
     }
 
-    KeyDifferences differences =
-        new KeyDifferences(earlier, cluster.view().events().keys(), b("app/"));
+    EventLog log =
+        (fromSnapshot ? Chunks.restored(Chunks.of(cluster.machine)).view() : cluster.view())
+            .events();
+    KeyDifferences differences = new KeyDifferences(log.keysAt(earlier), log.keys(), b("app/"));
     List<Bytes> found = new ArrayList<>();
     int steps = 0;
     for (; !differences.isDone(); steps++) {
