@@ -12,12 +12,7 @@
 
   <artifactId>benchmarks</artifactId>
   <name>Lockstep benchmarks</name>
-  <description>Load, measured histories and side-by-side runs.</description>
-
-  <properties>
-    <!-- The generated classes of SOFAJRaft are too old for protobuf 4. -->
-    <protobuf.version>3.25.8</protobuf.version>
-  </properties>
+  <description>Measures Lockstep, also beside etcd and ZooKeeper.</description>
 
   <dependencies>
     <dependency>
@@ -75,7 +70,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- `lockstep-bench libraries` measures the locks of these two clients, and those of Curator. -->
+    <!-- It also measures the locks of these two clients. -->
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-client</artifactId>
@@ -83,43 +78,6 @@
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
-    </dependency>
-    <!-- A Raft library without a server around it: `lockstep-bench compare` measures its puts. -->
-    <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>jraft-core</artifactId>
-      <version>1.3.14</version>
-      <exclusions>
-        <exclusion>
-          <groupId>net.java.dev.jna</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.ow2.asm</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.openjdk.jmh</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <!-- jetcd brings a newer one. -->
-        <exclusion>
-          <groupId>com.google.protobuf</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>commons-io</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.dropwizard.metrics</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>

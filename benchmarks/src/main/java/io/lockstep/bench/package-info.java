@@ -1,4 +1,4 @@
-/** Load generation and measurement over HTTP. */
+/** The subcommands of {@code bin/lockstep-bench}. */
 @NullMarked
 package io.lockstep.bench;
 

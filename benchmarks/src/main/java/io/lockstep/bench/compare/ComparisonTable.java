@@ -4,80 +4,61 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The results of all rounds. The table shows the median round of each work, and how the first
- * product compares with the others.
- */
+/** The results of all rounds. The table shows the median round of each row. */
 final class ComparisonTable {
-  private final List<String> products;
+  private final List<String> columns;
+  private final Effort effort;
   private final Map<Work, Map<String, List<Figure>>> figures = new EnumMap<>(Work.class);
 
-  ComparisonTable(List<String> products) {
-    this.products = List.copyOf(products);
+  ComparisonTable(List<String> columns, Effort effort) {
+    this.columns = List.copyOf(columns);
+    this.effort = effort;
   }
 
-  void add(Work work, String product, Figure figure) {
+  void add(Work row, String column, Figure figure) {
     figures
-        .computeIfAbsent(work, ignored -> new HashMap<>())
-        .computeIfAbsent(product, ignored -> new ArrayList<>())
+        .computeIfAbsent(row, ignored -> new HashMap<>())
+        .computeIfAbsent(column, ignored -> new ArrayList<>())
         .add(figure);
   }
 
-  List<String> products() {
-    return products;
+  /** The columns that have figures. */
+  List<String> columns() {
+    return columns.stream()
+        .filter(column -> figures.values().stream().anyMatch(row -> row.containsKey(column)))
+        .toList();
   }
 
-  /** The works that have figures. */
-  List<Work> works() {
+  /** The rows that have figures. */
+  List<Work> rows() {
     return List.copyOf(figures.keySet());
   }
 
+  String label(Work row) {
+    return effort.describe(row);
+  }
+
   /** The median of all rounds. Null without any round. */
-  @Nullable Figure median(Work work, String product) {
-    List<Figure> rounds = figures.getOrDefault(work, Map.of()).getOrDefault(product, List.of());
+  @Nullable Figure median(Work row, String column) {
+    List<Figure> rounds = figures.getOrDefault(row, Map.of()).getOrDefault(column, List.of());
     return rounds.isEmpty() ? null : Figure.median(rounds);
   }
 
-  /** The table in Markdown, with the details below it. */
-  String text() {
+  String markdown() {
     StringBuilder table = new StringBuilder("| |");
-    StringBuilder line = new StringBuilder("\n| --- |");
-    for (String product : products) {
-      table.append(' ').append(product).append(" |");
-      line.append(" --- |");
-    }
-    for (String other : products.subList(1, products.size())) {
-      table.append(' ').append(products.getFirst()).append(" / ").append(other).append(" |");
-      line.append(" --- |");
-    }
-    table.append(line).append('\n');
-    StringBuilder details = new StringBuilder();
-    for (Work work : figures.keySet()) {
-      table.append("| ").append(work.text).append(" |");
-      for (String product : products) {
-        Figure figure = median(work, product);
-        table.append(' ').append(figure == null ? "none" : figure.number()).append(" |");
-        if (figure != null && !figure.details().isEmpty()) {
-          details.append(String.format("- %s, %s: %s%n", work.text, product, figure.details()));
-        }
-      }
-      for (String other : products.subList(1, products.size())) {
-        table.append(' ').append(ratio(work, other)).append(" |");
+    columns().forEach(column -> table.append(' ').append(column).append(" |"));
+    table.append("\n| --- |").append(" ---: |".repeat(columns().size())).append('\n');
+    for (Work row : rows()) {
+      table.append("| ").append(label(row)).append(" |");
+      for (String column : columns()) {
+        Figure figure = median(row, column);
+        table.append(figure == null ? "" : " " + figure.number()).append(" |");
       }
       table.append('\n');
     }
-    return table.append('\n').append(details).toString();
-  }
-
-  private String ratio(Work work, String other) {
-    Figure own = median(work, products.getFirst());
-    Figure compared = median(work, other);
-    return own == null || compared == null || compared.value() == 0
-        ? "none"
-        : String.format(Locale.ROOT, "%.2f", own.value() / compared.value());
+    return table.toString();
   }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.bench.compare;
 
+import io.lockstep.bench.load.Measurement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -9,9 +10,9 @@ import java.util.Locale;
  *
  * @param details further values for the table; may be empty
  */
-record Figure(double value, String details) {
+public record Figure(double value, String details) {
   /** The operations per second, with their latencies and their processor time as details. */
-  static Figure perSecond(Measurement result) {
+  public static Figure perSecond(Measurement result) {
     return new Figure(
         result.perSecond(),
         String.format(
@@ -25,12 +26,12 @@ record Figure(double value, String details) {
   }
 
   /** A percentile of the latencies, with the same details. */
-  static Figure millis(Measurement result, double percentile) {
+  public static Figure millis(Measurement result, double percentile) {
     return new Figure(result.millis(percentile), perSecond(result).details());
   }
 
   /** The median of one or more figures, with the details of the figure at or just below it. */
-  static Figure median(List<Figure> figures) {
+  public static Figure median(List<Figure> figures) {
     List<Figure> sorted = figures.stream().sorted(Comparator.comparing(Figure::value)).toList();
     Figure lower = sorted.get((sorted.size() - 1) / 2);
     Figure upper = sorted.get(sorted.size() / 2);
@@ -38,7 +39,7 @@ record Figure(double value, String details) {
   }
 
   /** The value with three or more significant digits. */
-  String number() {
+  public String number() {
     return String.format(Locale.ROOT, value < 10 ? "%.2f" : value < 100 ? "%.1f" : "%,.0f", value);
   }
 

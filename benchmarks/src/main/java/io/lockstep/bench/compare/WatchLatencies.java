@@ -1,5 +1,7 @@
 package io.lockstep.bench.compare;
 
+import io.lockstep.bench.client.ClusterClient;
+import io.lockstep.bench.load.Measurement;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -139,7 +141,6 @@ final class WatchLatencies {
       return new Measurement(
           (System.nanoTime() - beginNanos) / 1e9,
           latencies.copy(),
-          List.of(),
           Math.max(0, written * WATCHERS - latencies.getTotalCount()),
           cpuMicros.getAsLong() - cpuBefore,
           0);

@@ -1,9 +1,9 @@
 package io.lockstep.bench.compare;
 
+import io.lockstep.bench.load.Measurement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
@@ -12,43 +12,24 @@ import java.util.function.IntFunction;
  */
 final class Workload implements AutoCloseable {
   private final IntFunction<Measurement> run;
-  private final Function<List<Measurement>, Figure> figure;
   private final Runnable disconnect;
   private final List<Measurement> turns = new ArrayList<>();
+  private final int operationsPerRequest;
 
-  private Workload(
-      IntFunction<Measurement> run,
-      Function<List<Measurement>, Figure> figure,
-      Runnable disconnect) {
+  /** {@code run} measures for the given number of seconds. */
+  Workload(IntFunction<Measurement> run, Runnable disconnect) {
+    this(run, disconnect, 1);
+  }
+
+  private Workload(IntFunction<Measurement> run, Runnable disconnect, int operationsPerRequest) {
     this.run = run;
-    this.figure = figure;
     this.disconnect = disconnect;
+    this.operationsPerRequest = operationsPerRequest;
   }
 
-  /**
-   * Creates a workload whose figure covers all turns together, with their pauses and snapshots.
-   *
-   * @param run measures for the given number of seconds
-   * @param figure selects the value for the table
-   */
-  static Workload of(
-      IntFunction<Measurement> run, Function<Measurement, Figure> figure, Runnable disconnect) {
-    return new Workload(run, turns -> figure.apply(Measurement.combine(turns)), disconnect);
-  }
-
-  /**
-   * Creates a workload whose figure is the median of the p99 of each turn. At a low rate, a single
-   * stall of the machine decides the p99 of all turns together, so that one is only in the details.
-   */
-  static Workload ofMedianP99(IntFunction<Measurement> run, Runnable disconnect) {
-    return new Workload(run, Workload::medianP99, disconnect);
-  }
-
-  private static Figure medianP99(List<Measurement> turns) {
-    double median =
-        Figure.median(turns.stream().map(turn -> Figure.millis(turn, 99)).toList()).value();
-    return new Figure(
-        median, "all turns: " + Figure.perSecond(Measurement.combine(turns)).details());
+  /** The same workload, whose rate counts each request as several operations. */
+  Workload inBulksOf(int operations) {
+    return new Workload(run, disconnect, operations);
   }
 
   /** Runs each workload {@code turns} times. */
@@ -70,8 +51,13 @@ final class Workload implements AutoCloseable {
     Measurement _ = run.apply(seconds);
   }
 
-  Figure figure() {
-    return figure.apply(turns);
+  /** Throws if no operation has succeeded, because a latency of 0 would look like a result. */
+  Figure figure(Statistic statistic) {
+    if (Measurement.combine(turns).perSecond() == 0) {
+      throw new IllegalStateException("no operation succeeded");
+    }
+    Figure figure = statistic.of(turns);
+    return new Figure(figure.value() * operationsPerRequest, figure.details());
   }
 
   @Override

@@ -1,4 +1,4 @@
-/** Compares Lockstep with etcd and ZooKeeper on one machine. */
+/** The rows of the comparison: their workloads, the table and the plot. */
 @NullMarked
 package io.lockstep.bench.compare;
 

@@ -1,7 +1,6 @@
 package io.lockstep.bench.compare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.StringReader;
 import java.util.List;
@@ -14,26 +13,27 @@ import org.xml.sax.InputSource;
 
 class ComparisonTableTest {
   @Test
-  void tableShowsMediansAndRatios() {
-    ComparisonTable table = new ComparisonTable(List.of("Lockstep", "etcd", "ZooKeeper"));
+  void tableShowsMediansAndSizesButNoEmptyColumn() {
+    ComparisonTable table =
+        new ComparisonTable(List.of("Lockstep", "etcd", "ZooKeeper"), Effort.FULL);
     for (double value : new double[] {900, 1_200, 100_000}) {
       table.add(Work.PUT, "Lockstep", new Figure(value, "round " + value));
     }
     table.add(Work.PUT, "etcd", new Figure(400, ""));
-    String text = table.text();
+    table.add(Work.EXPIRY, "Lockstep", new Figure(12.34, ""));
     assertEquals(
         """
-        | | Lockstep | etcd | ZooKeeper | Lockstep / etcd | Lockstep / ZooKeeper |
-        | --- | --- | --- | --- | --- | --- |
-        | Puts per second, 64 clients | 1,200 | 400 | none | 3.00 | none |
+        | | Lockstep | etcd |
+        | --- | ---: | ---: |
+        | Puts per second, 64 clients | 1,200 | 400 |
+        | p99 of other requests while 100,000 leases expire, ms | 12.3 | |
         """,
-        text.substring(0, text.indexOf("\n\n") + 1));
-    assertTrue(text.contains("Lockstep: round 1200.0"), text);
+        table.markdown());
   }
 
   @Test
   void medianOfAnEvenNumberOfRoundsIsBetweenTheMiddleOnes() {
-    ComparisonTable table = new ComparisonTable(List.of("Lockstep"));
+    ComparisonTable table = new ComparisonTable(List.of("Lockstep"), Effort.FULL);
     table.add(Work.PUT, "Lockstep", new Figure(300, "fast"));
     table.add(Work.PUT, "Lockstep", new Figure(100, "slow"));
     assertEquals(new Figure(200, "slow"), table.median(Work.PUT, "Lockstep"));
@@ -41,7 +41,8 @@ class ComparisonTableTest {
 
   @Test
   void plotHasABarInProportionForEachProductWithAFigure() throws Exception {
-    ComparisonTable table = new ComparisonTable(List.of("Lockstep", "etcd", "ZooKeeper"));
+    ComparisonTable table =
+        new ComparisonTable(List.of("Lockstep", "etcd", "ZooKeeper"), Effort.FULL);
     table.add(Work.RENEWALS, "Lockstep", new Figure(1_000, ""));
     table.add(Work.RENEWALS, "etcd", new Figure(250, ""));
     NodeList shapes =
@@ -50,7 +51,7 @@ class ComparisonTableTest {
             .parse(new InputSource(new StringReader(ComparisonPlot.of(table))))
             .getElementsByTagName("rect");
     assertEquals(
-        List.of("100%", "440", "110"),
+        List.of("100%", "260", "65"),
         IntStream.range(0, shapes.getLength())
             .mapToObj(i -> ((Element) shapes.item(i)).getAttribute("width"))
             .toList());

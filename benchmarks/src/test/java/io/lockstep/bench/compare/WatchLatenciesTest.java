@@ -3,12 +3,15 @@ package io.lockstep.bench.compare;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.bench.client.ClusterClient;
+import io.lockstep.bench.client.HttpCalls;
+import io.lockstep.bench.client.LockstepClient;
+import io.lockstep.bench.load.Measurement;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.net.NetClientOptions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -79,7 +82,7 @@ class WatchLatenciesTest {
   }
 
   private Future<ClusterClient> connect(int port) {
-    return HttpCalls.connect(vertx, new NetClientOptions(), port)
+    return HttpCalls.connect(vertx, port, null)
         .map(calls -> new LockstepClient(calls, 1, 1, 1, ""));
   }
 }

@@ -1,0 +1,96 @@
+package io.lockstep.bench;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.lockstep.bench.client.ClusterClient;
+import io.lockstep.bench.cluster.Cluster;
+import io.lockstep.bench.compare.Effort;
+import io.lockstep.bench.compare.Work;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Compares Lockstep with etcd and ZooKeeper. */
+@Command(
+    name = "compare",
+    mixinStandardHelpOptions = true,
+    description =
+        "Gives clusters of Lockstep, etcd and ZooKeeper the same work in short turns, prints a"
+            + " table, and writes a plot.")
+final class CompareCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions options = new ClusterOptions();
+
+  @Option(names = "--etcd", description = "the program (default: etcd)")
+  private String etcd = "etcd";
+
+  @Option(names = "--quick", description = "only the main rows, with fewer turns: five minutes")
+  private boolean quick;
+
+  @Option(names = "--turns", converter = Positive.class, description = "for each work (default: 4)")
+  private @Nullable Integer turns;
+
+  @Option(
+      names = "--seconds",
+      converter = Positive.class,
+      description = "for each turn (default: 1)")
+  private @Nullable Integer seconds;
+
+  @Option(
+      names = "--rounds",
+      converter = Positive.class,
+      description = "of starts, failovers, restarts and expiries (default: 3)")
+  private @Nullable Integer rounds;
+
+  @Option(
+      names = "--keys",
+      converter = Positive.class,
+      description = "at a restart, at least 1000 (default: 1000000)")
+  private @Nullable Integer keys;
+
+  @Option(
+      names = "--leases",
+      converter = Positive.class,
+      description = "that expire at once (default: 100000)")
+  private @Nullable Integer leases;
+
+  @Option(
+      names = "--only",
+      split = ",",
+      paramLabel = "ROW",
+      description = "the rows to measure: ${COMPLETION-CANDIDATES} (default: all)")
+  private @Nullable List<Work> only;
+
+  @Option(
+      names = "--without",
+      split = ",",
+      paramLabel = "PRODUCT",
+      description = "the products to leave out: etcd, ZooKeeper")
+  private List<String> without = List.of();
+
+  @Override
+  public Integer call() throws IOException {
+    List<IntFunction<Cluster>> others = new ArrayList<>();
+    others.add(nodes -> options.etcd(etcd, nodes));
+    others.add(options::zookeeper);
+    others.removeIf(other -> without.stream().anyMatch(other.apply(1).product()::equalsIgnoreCase));
+    List<Work> rows = requireNonNullElse(only, quick ? Work.MAIN : List.of(Work.values()));
+    return options.compare(others, rows, effort());
+  }
+
+  Effort effort() {
+    Effort preset = quick ? Effort.QUICK : Effort.FULL;
+    return new Effort(
+        options.warmupOr(preset.warmup()),
+        requireNonNullElse(turns, preset.turns()),
+        requireNonNullElse(seconds, preset.seconds()),
+        requireNonNullElse(rounds, preset.rounds()),
+        Math.max(ClusterClient.KEYS, requireNonNullElse(keys, preset.keys())),
+        requireNonNullElse(leases, preset.leases()));
+  }
+}

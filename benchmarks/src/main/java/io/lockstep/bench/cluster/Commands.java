@@ -1,0 +1,23 @@
+package io.lockstep.bench.cluster;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Runs short commands. */
+public final class Commands {
+  private Commands() {}
+
+  /** Returns the lines that a command prints. Throws unless its exit status is 0. */
+  public static List<String> run(String... command) throws IOException {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
+      List<String> lines = output.lines().toList();
+      if (process.onExit().join().exitValue() != 0) {
+        throw new IOException(String.join(" ", command) + " failed: " + String.join("\n", lines));
+      }
+      return lines;
+    }
+  }
+}

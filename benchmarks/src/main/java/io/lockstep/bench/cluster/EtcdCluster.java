@@ -1,0 +1,124 @@
+package io.lockstep.bench.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.bench.client.ClusterClient;
+import io.lockstep.bench.client.EtcdClient;
+import io.lockstep.bench.client.HttpCalls;
+import io.lockstep.bench.client.LockLibrary;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Nodes of etcd. */
+public final class EtcdCluster implements Cluster {
+  private static final Pattern BEFORE_3_5 = Pattern.compile("([0-2]|3\\.[0-4])\\..*");
+
+  private final String program;
+  private final int port;
+  private final int nodes;
+
+  /** The nodes use the 20 ports from {@code port} on. */
+  public EtcdCluster(String program, int port, int nodes) {
+    this.program = program;
+    this.port = port;
+    this.nodes = nodes;
+  }
+
+  public static boolean isOlderThan35(String version) {
+    return BEFORE_3_5.matcher(version).matches();
+  }
+
+  private String peerUrl(int node) {
+    return "http://127.0.0.1:" + (port + 10 + node);
+  }
+
+  @Override
+  public int nodes() {
+    return nodes;
+  }
+
+  @Override
+  public int clientPort(int node) {
+    return port + node;
+  }
+
+  @Override
+  public boolean hasEtcdApi() {
+    return true;
+  }
+
+  @Override
+  public boolean runsOnJvm() {
+    return false;
+  }
+
+  @Override
+  public LockLibrary library() {
+    return LockLibrary.jetcd(clientPorts());
+  }
+
+  @Override
+  public String product() {
+    return "etcd";
+  }
+
+  @Override
+  public String version() throws IOException {
+    return Commands.run(program, "--version").getFirst().replace("etcd Version: ", "");
+  }
+
+  @Override
+  public List<String> command(int node, Path directory) {
+    String client = "http://127.0.0.1:" + clientPort(node);
+    String peer = peerUrl(node);
+    return List.of(
+        program,
+        "--name",
+        "n" + (node + 1),
+        "--data-dir",
+        directory.toString(),
+        "--listen-client-urls",
+        client,
+        "--advertise-client-urls",
+        client,
+        "--listen-peer-urls",
+        peer,
+        "--initial-advertise-peer-urls",
+        peer,
+        "--initial-cluster",
+        IntStream.range(0, nodes)
+            .mapToObj(member -> "n" + (member + 1) + "=" + peerUrl(member))
+            .collect(Collectors.joining(",")));
+  }
+
+  @Override
+  public int leasesPerRequest() {
+    return 1;
+  }
+
+  @Override
+  public Future<ClusterClient> connect(Vertx vertx, int node, int valueBytes) {
+    return HttpCalls.connect(vertx, clientPort(node), null)
+        .map(calls -> new EtcdClient(calls, valueBytes, System.nanoTime()));
+  }
+
+  @Override
+  public Future<Boolean> isLeader(Vertx vertx, int node) {
+    return HttpCalls.connect(vertx, clientPort(node), null)
+        .compose(
+            calls ->
+                calls
+                    .send("POST", "/v3/maintenance/status", "{}")
+                    .map(
+                        status -> {
+                          JsonNode member = status.json().path("header").path("member_id");
+                          return member.asText().equals(status.json().path("leader").asText());
+                        })
+                    .onComplete(ignored -> calls.close()));
+  }
+}

@@ -1,0 +1,157 @@
+package io.lockstep.bench.cluster;
+
+import io.lockstep.bench.client.ClusterClient;
+import io.lockstep.bench.client.HttpCalls;
+import io.lockstep.bench.client.LockLibrary;
+import io.lockstep.bench.client.LockstepClient;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Nodes of Lockstep, started by its launcher. */
+public final class LockstepCluster implements Cluster {
+  private static final int PEER_PORT_OFFSET = 10;
+  private static final String USER = "bench";
+
+  private final String launcher;
+  private final int nodes;
+  private final int port;
+
+  /** Has a folder for each node and one for the clients; null without TLS. */
+  private final @Nullable Path certificates;
+
+  private LockstepCluster(Path home, int port, int nodes, @Nullable Path certificates) {
+    this.launcher = home.resolve("bin").resolve("lockstep").toString();
+    this.nodes = nodes;
+    this.port = port;
+    this.certificates = certificates;
+  }
+
+  /** The nodes use the 20 ports from {@code port} on. */
+  public static LockstepCluster of(Path home, int port, int nodes) {
+    return new LockstepCluster(home, port, nodes, null);
+  }
+
+  /** Three nodes with TLS for members and clients. Creates the certificates in an empty folder. */
+  public static LockstepCluster withTls(Path home, int port, Path certificates) throws IOException {
+    LockstepCluster cluster = new LockstepCluster(home, port, NODES, certificates);
+    String launcher = cluster.launcher;
+    String ca = certificates.resolve("ca").toString();
+    Commands.run(launcher, "certs", "ca", "--cluster", "bench", "--dir", ca);
+    for (int node = 0; node < NODES; node++) {
+      String out = certificates.resolve(id(node)).toString();
+      Commands.run(
+          launcher, "certs", "node", id(node), "--host", "127.0.0.1", "--ca", ca, "--out", out);
+    }
+    String out = certificates.resolve(USER).toString();
+    Commands.run(launcher, "certs", "user", USER, "--ca", ca, "--out", out);
+    return cluster;
+  }
+
+  public static String id(int node) {
+    return "n" + (node + 1);
+  }
+
+  @Override
+  public String product() {
+    return "Lockstep";
+  }
+
+  @Override
+  public String version() throws IOException {
+    return Commands.run(launcher, "version").getFirst();
+  }
+
+  @Override
+  public int nodes() {
+    return nodes;
+  }
+
+  /** A node beyond the first {@link #nodes} joins as an observer. */
+  @Override
+  public List<String> command(int node, Path directory) {
+    String members =
+        IntStream.range(0, nodes)
+            .mapToObj(member -> id(member) + "=" + peerAddress(member))
+            .collect(Collectors.joining(","));
+    List<String> command = new ArrayList<>(List.of(launcher, "node", "--id", id(node)));
+    command.addAll(List.of("--data", directory.toString()));
+    command.addAll(
+        node < nodes
+            ? List.of("--cluster", members)
+            : List.of("--join", "http://127.0.0.1:" + port, "--join-as", "observer"));
+    command.addAll(List.of("--client", "127.0.0.1:" + (port + node), "--peer", peerAddress(node)));
+    // All clients have one address.
+    command.addAll(List.of("--connections-per-address", "20000"));
+    if (certificates != null) {
+      command.addAll(List.of("--tls", certificates.resolve(id(node)).toString()));
+    }
+    return command;
+  }
+
+  @Override
+  public int clientPort(int node) {
+    return port + node;
+  }
+
+  @Override
+  public boolean hasEtcdApi() {
+    return true;
+  }
+
+  @Override
+  public boolean runsOnJvm() {
+    return true;
+  }
+
+  @Override
+  public LockLibrary library() {
+    return LockLibrary.lockstep(clientPorts());
+  }
+
+  private String peerAddress(int node) {
+    return "127.0.0.1:" + (port + PEER_PORT_OFFSET + node);
+  }
+
+  @Override
+  public int leasesPerRequest() {
+    return LockstepClient.LEASES_PER_REQUEST;
+  }
+
+  /** Opens a connection to a node. Call on the event loop. */
+  public Future<HttpCalls> open(Vertx vertx, int node) {
+    Path tls = certificates == null ? null : certificates.resolve(USER);
+    return HttpCalls.connect(vertx, port + node, tls);
+  }
+
+  @Override
+  public Future<ClusterClient> connect(Vertx vertx, int node, int valueBytes) {
+    return connect(vertx, node, valueBytes, "");
+  }
+
+  /** Connects a client that sends {@code token} with its puts and gets, unless that is empty. */
+  public Future<ClusterClient> connect(Vertx vertx, int node, int valueBytes, String token) {
+    return open(vertx, node)
+        .map(
+            calls ->
+                new LockstepClient(
+                    calls, valueBytes, System.nanoTime(), ClusterClient.KEYS, token));
+  }
+
+  @Override
+  public Future<Boolean> isLeader(Vertx vertx, int node) {
+    return open(vertx, node)
+        .compose(
+            calls ->
+                calls
+                    .send("GET", "/v1/cluster", "")
+                    .map(state -> state.json().path("leader").asText().equals(id(node)))
+                    .onComplete(ignored -> calls.close()));
+  }
+}

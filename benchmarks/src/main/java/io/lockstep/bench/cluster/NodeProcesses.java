@@ -1,0 +1,140 @@
+package io.lockstep.bench.cluster;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The processes of a cluster, with their data below one directory. */
+public final class NodeProcesses implements AutoCloseable {
+  /** The unit of times in {@code /proc/PID/stat}, on all Linux systems for user programs. */
+  private static final long MICROS_PER_TICK = 10_000;
+
+  private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+([0-9]+) kB");
+  private static final int STOP_SECONDS = 60;
+
+  private final Cluster cluster;
+  private final Path directory;
+  private final Map<Integer, Process> processes = new TreeMap<>();
+
+  public NodeProcesses(Cluster cluster, Path directory) {
+    this.cluster = cluster;
+    this.directory = directory;
+  }
+
+  /** Starts a node, with the data that it has. */
+  void start(int node) throws IOException {
+    Path data = Files.createDirectories(data(node));
+    processes.put(
+        node,
+        new ProcessBuilder(cluster.command(node, data))
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log(node).toFile()))
+            .start());
+  }
+
+  /** Stops a node with SIGTERM, and waits until it has ended. */
+  public void stop(int node) {
+    process(node).destroy();
+    awaitEnd(process(node));
+    processes.remove(node);
+  }
+
+  private Process process(int node) {
+    return Objects.requireNonNull(processes.get(node));
+  }
+
+  /** The data directory of a node. */
+  public Path data(int node) {
+    return directory.resolve("n" + (node + 1));
+  }
+
+  private Path log(int node) {
+    return directory.resolve("n" + (node + 1) + ".log");
+  }
+
+  /** Throws if a node has ended. The message contains the end of its log. */
+  void requireRunning() throws IOException {
+    for (int node : processes.keySet()) {
+      if (!process(node).isAlive()) {
+        List<String> lines = Files.readAllLines(log(node));
+        throw new IOException(
+            "a node of "
+                + cluster.product()
+                + " has ended:\n"
+                + String.join("\n", lines.subList(Math.max(0, lines.size() - 10), lines.size())));
+      }
+    }
+  }
+
+  /** Kills a node as {@code kill -9} does. */
+  public void kill(int node) {
+    process(node).destroyForcibly();
+  }
+
+  /** The processor time of all running nodes. */
+  public long cpuMicros() {
+    long ticks = 0;
+    for (Process process : processes.values()) {
+      // The name in parentheses may contain spaces. Fields 14 and 15 are the user and system time.
+      String stat = read(process, "stat");
+      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+      ticks += Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
+    }
+    return ticks * MICROS_PER_TICK;
+  }
+
+  /** The greatest memory of a node, in MiB. */
+  public long memoryMebibytes() {
+    long most = 0;
+    for (Process process : processes.values()) {
+      Matcher resident = RESIDENT.matcher(read(process, "status"));
+      if (resident.find()) {
+        most = Math.max(most, Long.parseLong(resident.group(1)) / 1_024);
+      }
+    }
+    return most;
+  }
+
+  /** The size of the objects that the first node keeps, in MiB. The node must be a JVM. */
+  public double liveHeapMebibytes() throws IOException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    // The command collects the garbage first. Its last line is: Total OBJECTS BYTES
+    String total =
+        Commands.run(jcmd, Long.toString(process(0).pid()), "GC.class_histogram").getLast();
+    return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1)) / (double) (1 << 20);
+  }
+
+  private static String read(Process process, String file) {
+    try {
+      return Files.readString(Path.of("/proc", Long.toString(process.pid()), file));
+    } catch (IOException e) {
+      throw new UncheckedIOException("a node has ended", e);
+    }
+  }
+
+  /** Kills all nodes and waits until they have ended. Their data remains. */
+  @Override
+  public void close() {
+    processes.values().forEach(Process::destroyForcibly);
+    processes.values().forEach(NodeProcesses::awaitEnd);
+    processes.clear();
+  }
+
+  private static void awaitEnd(Process process) {
+    try {
+      if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+        throw new IllegalStateException("a node does not end: process " + process.pid());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package io.lockstep.bench.cluster;
+
+import io.lockstep.bench.client.ClusterClient;
+import io.lockstep.bench.client.LockLibrary;
+import io.lockstep.bench.client.ZookeeperClient;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.zookeeper.Version;
+import org.apache.zookeeper.server.quorum.QuorumPeerMain;
+
+/** Nodes of ZooKeeper. Its library, which the clients need anyway, contains the server. */
+public final class ZookeeperCluster implements Cluster {
+  private final int port;
+  private final int nodes;
+
+  /** The nodes use the 30 ports from {@code port} on. */
+  public ZookeeperCluster(int port, int nodes) {
+    this.port = port;
+    this.nodes = nodes;
+  }
+
+  @Override
+  public int nodes() {
+    return nodes;
+  }
+
+  @Override
+  public int clientPort(int node) {
+    return port + node;
+  }
+
+  @Override
+  public boolean hasEtcdApi() {
+    return false;
+  }
+
+  @Override
+  public boolean runsOnJvm() {
+    return true;
+  }
+
+  @Override
+  public LockLibrary library() {
+    return LockLibrary.curator(clientPorts());
+  }
+
+  @Override
+  public String product() {
+    return "ZooKeeper";
+  }
+
+  @Override
+  public String version() {
+    return Version.getVersion();
+  }
+
+  @Override
+  public List<String> command(int node, Path directory) throws IOException {
+    StringBuilder configuration = new StringBuilder(512);
+    configuration
+        .append("tickTime=2000\ninitLimit=10\nsyncLimit=5\nadmin.enableServer=false\n")
+        .append("maxClientCnxns=0\n4lw.commands.whitelist=srvr\ndataDir=")
+        .append(directory)
+        .append("\nclientPort=")
+        .append(port + node)
+        .append('\n');
+    for (int i = 0; i < nodes; i++) {
+      configuration
+          .append("server.")
+          .append(i + 1)
+          .append("=127.0.0.1:")
+          .append(port + 10 + i)
+          .append(':')
+          .append(port + 20 + i)
+          .append('\n');
+    }
+    Path file = directory.resolve("zoo.cfg");
+    Files.writeString(file, configuration);
+    Files.writeString(directory.resolve("myid"), Integer.toString(node + 1));
+    return List.of(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-Xmx1g",
+        "-cp",
+        System.getProperty("java.class.path"),
+        QuorumPeerMain.class.getName(),
+        file.toString());
+  }
+
+  @Override
+  public int leasesPerRequest() {
+    return 0;
+  }
+
+  @Override
+  public Future<ClusterClient> connect(Vertx vertx, int node, int valueBytes) {
+    return ZookeeperClient.connect(
+        vertx.getOrCreateContext(), "127.0.0.1:" + (port + node), valueBytes, System.nanoTime());
+  }
+
+  @Override
+  public Future<Boolean> isLeader(Vertx vertx, int node) {
+    return status(vertx, node).map(text -> text.contains("Mode: leader"));
+  }
+
+  /** ZooKeeper's client waits for up to a second between attempts, which would count as start. */
+  @Override
+  public Future<?> acceptsClients(Vertx vertx, int node) {
+    return status(vertx, node).expecting(text -> text.contains("Mode: "));
+  }
+
+  private Future<String> status(Vertx vertx, int node) {
+    return vertx
+        .createNetClient()
+        .connect(port + node, "127.0.0.1")
+        .compose(
+            socket -> {
+              Promise<String> answered = Promise.promise();
+              Buffer text = Buffer.buffer();
+              socket.exceptionHandler(answered::tryFail);
+              socket.handler(text::appendBuffer);
+              socket.closeHandler(closed -> answered.tryComplete(text.toString()));
+              return socket.write("srvr").compose(written -> answered.future());
+            });
+  }
+}

@@ -1,0 +1,114 @@
+package io.lockstep.bench.compare;
+
+import io.lockstep.bench.client.ClusterClient;
+import io.lockstep.bench.cluster.EtcdCluster;
+import io.lockstep.bench.cluster.RunningCluster;
+import io.lockstep.bench.cluster.RunningCluster.Clients;
+import io.lockstep.bench.load.Measurement;
+import io.lockstep.bench.load.OperationLoop.Plan;
+import io.vertx.core.Future;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The workloads over HTTP and JSON for Lockstep and etcd, and over ZooKeeper's own protocol. */
+record OwnApiWorkloads(RunningCluster running) implements Workloads {
+  private static final int LARGE_VALUE_BYTES = 64 * 1_024;
+
+  /** A high percentile at a low rate needs more time for the same precision. */
+  private static final int PERCENTILE_TIME_FACTOR = 2;
+
+  @Override
+  public String column() {
+    return running.cluster.product();
+  }
+
+  @Override
+  public @Nullable Workload create(Work work) {
+    boolean jetcd = running.cluster instanceof EtcdCluster; // It belongs to the column of gRPC.
+    return switch (work) {
+      case PUT -> clients(64, ClusterClient::put);
+      case PUT_256 -> clients(256, ClusterClient::put);
+      case PUT_1 -> clients(1, ClusterClient::put);
+      case PUT_RATE -> fixedRate();
+      case GET -> clients(64, ClusterClient::get);
+      case GET_256 -> clients(256, ClusterClient::get);
+      case STALE_GET -> clients(64, ClusterClient::staleGet);
+      case MIX -> clients(64, mixed());
+      case LOCK_1 -> clients(1, client -> client.lock(Workloads.ownLock(client)));
+      case LOCKS -> clients(64, client -> client.lock(Workloads.ownLock(client)));
+      case ONE_LOCK -> clients(16, client -> client.lock("shared"));
+      case ETCD_LOCK_1 -> clients(1, client -> client.lockAsEtcd(Workloads.ownLock(client)));
+      case ETCD_LOCKS -> clients(64, client -> client.lockAsEtcd(Workloads.ownLock(client)));
+      case ETCD_ONE_LOCK -> clients(16, client -> client.lockAsEtcd("shared"));
+      case JAVA_LOCK_1 -> jetcd ? null : library(1, 1);
+      case JAVA_LOCKS -> jetcd ? null : library(64, 64);
+      case JAVA_ONE_LOCK -> jetcd ? null : library(16, 1);
+      case RENEWALS -> renewals(ClusterClient::renew, 1);
+      case BULK_RENEWALS ->
+          renewals(ClusterClient::renewInBulk, running.cluster.leasesPerRequest());
+      case WATCHES -> watches(10, PERCENTILE_TIME_FACTOR);
+      case EVENTS -> watches(100, 1);
+      case PUT_LARGE -> largePuts();
+      default -> throw new IllegalArgumentException(work + " is not measured in turns");
+    };
+  }
+
+  private Workload clients(int count, Function<ClusterClient, Future<Void>> operation) {
+    Clients clients = running.connect(Math.max(count, running.cluster.nodes()));
+    return count == 1
+        ? oneAtATime(clients.all, operation, clients::close)
+        : closedLoop(clients.all, operation, clients::close);
+  }
+
+  private Workload largePuts() {
+    Clients clients = running.connect(64, LARGE_VALUE_BYTES, running.allNodes());
+    return closedLoop(clients.all, ClusterClient::put, clients::close);
+  }
+
+  private @Nullable Workload renewals(Function<ClusterClient, Future<Void>> request, int leases) {
+    if (running.cluster.leasesPerRequest() == 0) {
+      return null;
+    }
+    Clients clients = running.connect(64);
+    // The first request of a client creates its leases.
+    running.await(() -> Future.all(clients.all.stream().map(request).toList()));
+    return closedLoop(clients.all, request, clients::close).inBulksOf(leases);
+  }
+
+  private Workload fixedRate() {
+    Clients clients = running.connect(64);
+    return new Workload(
+        seconds ->
+            running.measure(
+                new Plan<>(
+                    clients.all, ClusterClient::put, 1_000, 0, seconds * PERCENTILE_TIME_FACTOR)),
+        clients::close);
+  }
+
+  private static Function<ClusterClient, Future<Void>> mixed() {
+    int[] count = {0};
+    return client -> count[0]++ % 10 == 0 ? client.put() : client.get();
+  }
+
+  private Workload watches(int writesPerSecond, int timeFactor) {
+    Clients writer = running.connect(1);
+    WatchLatencies watches =
+        new WatchLatencies(running.vertx, writer.all.getFirst(), running.nodes::cpuMicros);
+    Clients watchers = running.connect(WatchLatencies.WATCHERS);
+    running.await(() -> watches.watch(watchers.all));
+    return new Workload(
+        seconds ->
+            running.await(
+                () -> watches.measure(writesPerSecond, seconds * timeFactor).recover(this::failed)),
+        () -> {
+          watchers.close();
+          writer.close();
+        });
+  }
+
+  /** Adds the product's name to a failure, because the products take turns. */
+  private Future<Measurement> failed(Throwable cause) {
+    String message = running.cluster.product() + ": " + cause.getMessage();
+    return Future.failedFuture(new IllegalStateException(message, cause));
+  }
+}

@@ -1,0 +1,26 @@
+package io.lockstep.bench.load;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+
+/** Work that must not run on the event loop. */
+@FunctionalInterface
+public interface BlockingWork {
+  void run() throws Exception;
+
+  /** Runs the work in a virtual thread of its own. The result completes on {@code loop}. */
+  static Future<Void> start(Context loop, BlockingWork work) {
+    Promise<Void> done = Promise.promise();
+    Thread.startVirtualThread(
+        () -> {
+          try {
+            work.run();
+            loop.runOnContext(ignored -> done.tryComplete());
+          } catch (Exception e) {
+            loop.runOnContext(ignored -> done.tryFail(e));
+          }
+        });
+    return done.future();
+  }
+}
