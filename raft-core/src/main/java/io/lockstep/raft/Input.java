@@ -62,9 +62,12 @@ public sealed interface Input {
    * The state machine has applied up to {@code index}.
    *
    * @param nextDueMillis the cluster time after which the next lease or timer expires; {@link
-   *     Long#MAX_VALUE} for never
+   *     Long#MAX_VALUE} for never; or {@link #OVERDUE}
    */
-  record Applied(long index, long nextDueMillis) implements Input {}
+  record Applied(long index, long nextDueMillis) implements Input {
+    /** The state machine has ended only a part of what is due, and needs another entry. */
+    public static final long OVERDUE = -1;
+  }
 
   /**
    * This node has computed the digest of its state at an index that it reached in the current run.

@@ -7,6 +7,7 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.raft.Entry;
+import io.lockstep.raft.Input;
 import io.lockstep.raft.spi.ChunkSource;
 import io.lockstep.raft.spi.StateHash;
 import io.lockstep.raft.spi.StateMachine;
@@ -51,7 +52,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
 
   @Override
   public long nextDueMillis() {
-    return state.nextDueMillis();
+    return state.overdueMillis() > 0 ? Input.Applied.OVERDUE : state.nextDueMillis();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.lockstep.raft.core;
 
+import io.lockstep.raft.Input;
+
 /**
  * A leader's cluster time, in milliseconds. It continues from the last entry of the log and
  * advances with the leader's monotonic clock (compare LogCabin's cluster clock and thesis 6.3).
@@ -17,6 +19,9 @@ class ClusterClock {
   private long elapsedNanos;
   private long nowNanos;
 
+  /** The index of the last entry that was appended because of {@link #stampDue}. */
+  private long lastEmptyIndex;
+
   ClusterClock(long gapNanosMax) {
     this.gapNanosMax = gapNanosMax;
   }
@@ -24,6 +29,7 @@ class ClusterClock {
   void start(long lastStampMillis, long nowNanos) {
     this.baseMillis = lastStampMillis;
     this.elapsedNanos = 0;
+    this.lastEmptyIndex = 0;
     this.nowNanos = nowNanos;
   }
 
@@ -45,15 +51,25 @@ class ClusterClock {
    * Whether the leader must append an empty entry, to let something expire or to record the cluster
    * time. False while nothing can expire.
    *
-   * @param nextDueMillis the cluster time after which something expires; {@link Long#MAX_VALUE} for
-   *     never
+   * <p>While the state machine works off a backlog, only one empty entry is in flight. So a command
+   * waits for at most one step of that work.
+   *
+   * @param nextDueMillis as in {@link Input.Applied}
    * @param idleStampMillis the longest time between two entries while something can expire
    */
   boolean stampDue(RaftLog log, long nextDueMillis, long idleStampMillis) {
+    if (nextDueMillis == Input.Applied.OVERDUE) {
+      return log.applied() >= lastEmptyIndex;
+    }
     long lastStamp = log.lastStampMillis();
     long now = millis();
     boolean idle = now - lastStamp >= idleStampMillis;
     boolean overdue = now > nextDueMillis && lastStamp <= nextDueMillis;
     return nextDueMillis != Long.MAX_VALUE && (idle || overdue);
+  }
+
+  /** Records the index of the empty entry that {@link #stampDue} has asked for. */
+  void stamped(long index) {
+    lastEmptyIndex = index;
   }
 }

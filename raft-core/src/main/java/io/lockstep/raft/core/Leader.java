@@ -238,6 +238,7 @@ final class Leader extends Role {
     if (!transfer.pending()) {
       if (clock.stampDue(member.log, due, idleMillis)) {
         proposals.appendEmpty();
+        clock.stamped(member.log.lastIndex());
         replicate();
       }
       if (reconfiguration.promote()) {

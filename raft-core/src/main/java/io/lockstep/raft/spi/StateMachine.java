@@ -17,7 +17,10 @@ public interface StateMachine<R> {
    */
   R apply(Entry entry);
 
-  /** The cluster time at which the next lease or timer expires; {@link Long#MAX_VALUE} for none. */
+  /**
+   * The cluster time at which the next lease or timer expires; {@link Long#MAX_VALUE} for none.
+   * {@link io.lockstep.raft.Input.Applied#OVERDUE} asks the leader for an empty entry at once.
+   */
   long nextDueMillis();
 
   /**

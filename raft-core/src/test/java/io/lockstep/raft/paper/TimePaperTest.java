@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.HardState;
+import io.lockstep.raft.Input;
 import io.lockstep.raft.Message;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.RaftStatus.RoleName;
@@ -175,6 +176,21 @@ class TimePaperTest {
     assertEquals(70_510, lastStamp(subject));
     subject.pass(100);
     assertEquals(3, subject.status().lastLog().index(), "one is on its way");
+  }
+
+  @Test
+  void overdueStateMachineGetsOneEmptyEntryAtATime() {
+    Subject subject = due(70_000, Input.Applied.OVERDUE);
+    subject.pass(100);
+    assertEquals(3, subject.status().lastLog().index());
+    subject.matchAll(B);
+    subject.pass(100);
+    assertEquals(4, subject.status().lastLog().index());
+    assertEquals(EntryKind.EMPTY, subject.host.disk().entries().getLast().kind());
+    subject.host.nextDue(Long.MAX_VALUE);
+    subject.matchAll(B);
+    subject.pass(100);
+    assertEquals(4, subject.status().lastLog().index());
   }
 
   @Test

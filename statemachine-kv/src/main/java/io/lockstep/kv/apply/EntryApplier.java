@@ -73,7 +73,7 @@ public final class EntryApplier {
     if (entry.kind() == EntryKind.COMMAND) {
       draft.setClock(RequestCodec.wallMillisOf(entry.payload()));
     }
-    Expiry.run(draft);
+    Expiry.run(draft, state, entry.kind());
     AppliedResult applied =
         switch (entry.kind()) {
           case EMPTY -> applied(draft, new Done());
@@ -94,6 +94,7 @@ public final class EntryApplier {
     } catch (Malformed e) {
       return applied(draft, new MalformedCommand(String.valueOf(e.getMessage())));
     }
+    Expiry.endLeasesOf(draft, request);
     RequestKey key = request.key();
     Need missing = missingPermission(draft, request);
     if (missing != null) {

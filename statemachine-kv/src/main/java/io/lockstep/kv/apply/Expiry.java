@@ -1,6 +1,8 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.Lease;
@@ -11,6 +13,8 @@ import io.lockstep.kv.lock.WaiterStatus;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.primitive.StoredAnswer;
 import io.lockstep.kv.watch.Event.LeaseEnd;
+import io.lockstep.raft.EntryKind;
+import java.util.List;
 
 /**
  * Ends everything whose deadline has passed. This is the first step when an entry is applied. The
@@ -30,24 +34,62 @@ import io.lockstep.kv.watch.Event.LeaseEnd;
  * <p>Before these steps, idle locks and old stored answers are removed. No watch reports these
  * removals. An entry removes at most {@link #REMOVALS_MAX} of each, and the leader never appends an
  * entry only to remove them.
+ *
+ * <p>From {@link Level#THIRD} on, one entry ends only a step of the leases that are due, so that
+ * many leases do not delay other requests. The leader appends an empty entry for each further step.
+ * Commands in between end only the {@link OverdueLeases} that they depend on.
  */
 final class Expiry {
   /** One entry removes at most this many idle locks and this many stored answers. */
   static final int REMOVALS_MAX = 64;
 
+  /**
+   * If a lease is overdue for longer, each command ends a step of leases too. So clients cannot
+   * create leases faster than they end.
+   */
+  static final long OVERDUE_MILLIS_MAX = 10_000;
+
   private Expiry() {}
 
-  static void run(Draft draft) {
+  /**
+   * Ends what is due at the start of an entry.
+   *
+   * @param before the state before the entry
+   */
+  static void run(Draft draft, State before, EntryKind kind) {
     removeOldAnswers(draft);
     removeIdleLocks(draft);
     draft.skipped = new SkippedWaiters();
     endWaits(draft);
     endRequestsOfSilentServers(draft);
     timeOutConfirmations(draft);
-    endLeases(draft);
+    endLeases(draft, stepSize(draft, before, kind));
     endDelays(draft);
     draft.skipped = null;
     MemberCommands.removeExpiredKeys(draft);
+  }
+
+  /** Ends the overdue leases that {@code request} depends on. */
+  static void endLeasesOf(Draft draft, Request request) {
+    if (!hasDueLease(draft)) {
+      return;
+    }
+    List<Lease> leases = OverdueLeases.of(draft, request);
+    draft.skipped = new SkippedWaiters();
+    if (leases == null) {
+      endLeases(draft, Long.MAX_VALUE);
+    } else {
+      leases.forEach(lease -> end(draft, draft.leases.require(lease.id())));
+    }
+    draft.skipped = null;
+  }
+
+  private static long stepSize(Draft draft, State before, EntryKind kind) {
+    if (draft.level < Level.THIRD) {
+      return Long.MAX_VALUE;
+    }
+    long overdueMillis = kind == EntryKind.COMMAND ? before.overdueMillis() : 0;
+    return overdueMillis > 0 && overdueMillis <= OVERDUE_MILLIS_MAX ? 0 : draft.rules.expiryStep();
   }
 
   private static void removeOldAnswers(Draft draft) {
@@ -116,24 +158,34 @@ final class Expiry {
     }
   }
 
-  private static void endLeases(Draft draft) {
-    Lease lease = draft.leases.firstDue();
-    if (lease == null || !draft.rules.due(draft.now, lease.deadlineMillis())) {
+  private static boolean hasDueLease(Draft draft) {
+    return draft.rules.due(draft.now, draft.leases.firstDeadlineMillis());
+  }
+
+  /** Ends due leases until they and the things on them number {@code stepSize}. */
+  private static void endLeases(Draft draft, long stepSize) {
+    if (stepSize == 0 || !hasDueLease(draft)) {
       return;
     }
     // Ending a lease never makes another lease due, so this cursor stays valid during the loop.
     MapCursor<?, LeaseId> byDeadline = draft.leases.byDeadline();
     draft.deferLeaseRemoval();
+    long ended = 0;
     for (LeaseId id = byDeadline.nextValue(); id != null; id = byDeadline.nextValue()) {
-      lease = draft.leases.require(id);
-      if (!draft.rules.due(draft.now, lease.deadlineMillis())) {
+      Lease lease = draft.leases.require(id);
+      if (ended >= stepSize || !draft.rules.due(draft.now, lease.deadlineMillis())) {
         break;
       }
-      draft.expiryLagMillis = draft.now - lease.deadlineMillis();
-      boolean released = lease.kind() == LeaseKind.RELEASING;
-      LeaseCommands.end(draft, lease, released ? LeaseEnd.RELEASED : LeaseEnd.EXPIRED);
-      draft.closeRevision();
+      ended += 1L + lease.keys().size() + lease.locks().size() + lease.waitingFor().size();
+      end(draft, lease);
     }
     draft.removeEndedLeases();
+  }
+
+  private static void end(Draft draft, Lease lease) {
+    draft.expiryLagMillis = draft.now - lease.deadlineMillis();
+    boolean released = lease.kind() == LeaseKind.RELEASING;
+    LeaseCommands.end(draft, lease, released ? LeaseEnd.RELEASED : LeaseEnd.EXPIRED);
+    draft.closeRevision();
   }
 }

@@ -102,7 +102,7 @@ final class IdempotentRequests {
    * answers to anonymous clients, because the client may have sent the first attempt before it had
    * credentials.
    */
-  private static @Nullable StoredAnswer firstAnswer(Draft draft, RequestKey key) {
+  static @Nullable StoredAnswer firstAnswer(Draft draft, RequestKey key) {
     StoredAnswer stored = draft.rules.remembered(draft.requests, key);
     String anonymous = Principal.ANONYMOUS.text();
     if (stored != null || draft.level < 2 || key.scope().equals(anonymous)) {

@@ -30,9 +30,16 @@ public class SafetyRules {
   }
 
   /**
+   * How many leases, with their keys, grants and waiters, one entry ends before it leaves the rest
+   * to later entries. A lease always ends whole.
+   */
+  protected long expiryStep() {
+    return 2_000;
+  }
+
+  /**
    * Whether a waiter's lease allows a grant now: the lease must be alive, and its deadline must not
-   * have passed. While an entry ends several leases, the table still contains leases whose deadline
-   * has passed.
+   * have passed. The table can contain leases whose deadline has passed.
    */
   protected boolean mayBeGranted(Waiter waiter, LeaseTable leases, long clusterTimeMillis) {
     LeaseId id = waiter.lease();

@@ -122,14 +122,18 @@ public record State(
    * reporting ({@link Limits#serverSilenceMillis}).
    */
   public long nextDueMillis() {
-    var lease = leases.firstDue();
-    long leaseEnd = lease == null ? Long.MAX_VALUE : lease.deadlineMillis();
+    long leaseEnd = leases.firstDeadlineMillis();
     long contact = tickets.oldestContactMillis();
     long silenceEnd = contact == Long.MAX_VALUE ? contact : contact + limits.serverSilenceMillis();
     long key = members.keys().firstDueMillis();
     long confirmation = tickets.firstConfirmationDeadlineMillis();
     long waits = Math.min(Math.min(tickets.firstDueMillis(), confirmation), silenceEnd);
     return Math.min(Math.min(leaseEnd, key), Math.min(waits, locks.firstDelayEndMillis()));
+  }
+
+  /** How long ago the deadline of a lease that has not ended yet has passed; 0 if none has. */
+  public long overdueMillis() {
+    return Math.max(0, clusterTimeMillis - leases.firstDeadlineMillis());
   }
 
   /**

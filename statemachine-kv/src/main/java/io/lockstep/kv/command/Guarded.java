@@ -3,6 +3,6 @@ package io.lockstep.kv.command;
 import java.util.List;
 
 /** A command that is applied only if all its guards hold. */
-interface Guarded {
+public interface Guarded {
   List<LockGuard> guards();
 }

@@ -195,10 +195,10 @@ public final class LeaseTable {
     return sharedGrantExpiries;
   }
 
-  /** The lease with the earliest deadline; null if there are no live leases. */
-  public @Nullable Lease firstDue() {
+  /** The earliest deadline of a live lease; {@link Long#MAX_VALUE} if there is none. */
+  public long firstDeadlineMillis() {
     Due first = due.firstKey();
-    return first == null ? null : live.require(first.id());
+    return first == null ? Long.MAX_VALUE : first.deadlineMillis();
   }
 
   /** A cursor over the ids of the live leases, in the order of their deadlines. */

@@ -1,0 +1,266 @@
+package io.lockstep.kv.apply;
+
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Compare;
+import io.lockstep.kv.command.GrantReference;
+import io.lockstep.kv.command.Guarded;
+import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.LeaseBinding;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.LeaseSource;
+import io.lockstep.kv.command.LockGuard;
+import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.Operation;
+import io.lockstep.kv.command.Renewal;
+import io.lockstep.kv.command.RenewalResult;
+import io.lockstep.kv.command.Request;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.command.Transaction;
+import io.lockstep.kv.lease.Lease;
+import io.lockstep.kv.lock.Lock;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.kv.primitive.OncePeriods;
+import io.lockstep.kv.primitive.StoredAnswer;
+import io.lockstep.kv.primitive.WorkerPool;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the overdue leases that a request depends on. A lease is overdue if its deadline has passed
+ * and the steps of {@link Expiry} have not reached it yet. These leases end before the request is
+ * executed, so that no command or guard treats an expired lease as alive.
+ *
+ * <p>A request depends on the leases that it names, and on those of the keys, locks, periods and
+ * worker ids that it reads or changes.
+ */
+final class OverdueLeases {
+  /**
+   * The most keys, holders and waiters that are examined for one request. A request that covers
+   * more depends on all overdue leases.
+   */
+  static final int EXAMINED_MAX = 20_000;
+
+  private final Draft draft;
+  private final SortedSet<Lease> found =
+      new TreeSet<>(Comparator.comparingLong(Lease::deadlineMillis).thenComparing(Lease::id));
+  private final SortedSet<LockName> examinedLocks = new TreeSet<>();
+  private long examined;
+
+  private OverdueLeases(Draft draft) {
+    this.draft = draft;
+  }
+
+  /** The leases in the order of their deadlines; null if the request may depend on any lease. */
+  static @Nullable List<Lease> of(Draft draft, Request request) {
+    OverdueLeases search = new OverdueLeases(draft);
+    search.command(request.command());
+    if (request.command() instanceof Guarded guarded) {
+      guarded.guards().forEach(search::guard);
+    }
+    StoredAnswer first =
+        request.key() == null ? null : IdempotentRequests.firstAnswer(draft, request.key());
+    if (first != null) {
+      search.answer(first);
+    }
+    return search.examined > EXAMINED_MAX ? null : List.copyOf(search.found);
+  }
+
+  private void command(Command command) {
+    switch (command) {
+      case Command.Put put -> put(put.key(), put.lease());
+      case Command.Delete delete -> key(delete.key());
+      case Command.DeletePrefix delete -> range(KeyRange.prefix(delete.prefix()));
+      case Command.Add add -> key(add.key());
+      case Command.Txn txn -> transaction(txn.transaction());
+      // A revert can attach keys to the leases of any past revision.
+      case Command.Revert _ -> examined = EXAMINED_MAX + 1;
+      case Command.NamedLeaseGrant grant -> lease(new LeaseId(0, grant.name()));
+      case Command.Renew renew -> renew.renewals().forEach(this::renewal);
+      case Command.LeaseRevoke revoke -> lease(revoke.lease());
+      case Command.LockAcquire acquire -> acquire(acquire);
+      case Command.LockRelease release -> grant(release.name(), release.grant());
+      case Command.ReleaseAfter release -> grant(release.name(), release.grant());
+      case Command.RenewWithTtl renew -> grant(renew.name(), renew.grant());
+      case Command.CancelWait cancel -> ticket(cancel.ticket());
+      case Command.ConfirmWaiter answer -> ticket(answer.ticket());
+      case Command.LockForce force -> lock(force.name());
+      case Command.Proclaim proclaim -> grant(proclaim.name(), proclaim.claim());
+      case Command.Transfer transfer -> grant(transfer.name(), transfer.claim());
+      case Command.LeaseWorkerId worker -> pool(worker.name());
+      case Command.RemovePool remove -> pool(remove.name());
+      case Command.ClaimOnce claim -> periods(claim.name());
+      case Command.FinishOnce finish -> periods(finish.name());
+      case Command.RemoveOnce remove -> periods(remove.name());
+      case Command.LeaseGrant _,
+          Command.ReserveIds _,
+          Command.TakeIds _,
+          Command.AdvanceFence _,
+          Command.ArriveLatch _,
+          Command.RemoveLatch _,
+          Command.ServerAlive _,
+          Command.ServerGone _,
+          Command.AnnounceAddress _,
+          Command.PublishKey _,
+          Command.SetLeaderZone _,
+          Command.Compact _,
+          Command.EtcdCompact _,
+          Command.RaiseRevision _,
+          Command.SetLimits _,
+          Command.SetQuota _,
+          Command.FirstQuota _,
+          Command.ChangeAccess _,
+          Command.RaiseLevel _ -> {}
+    }
+  }
+
+  /** The answer to a retry reports the leases that the first attempt created or renewed. */
+  private void answer(StoredAnswer first) {
+    MapCursor<LeaseId, Lease> created =
+        draft.leases.live(new LeaseId(first.index() - 1, Long.MAX_VALUE));
+    LeaseId id = created.nextKey();
+    while (id != null && id.index() == first.index()) {
+      lease(id);
+      id = created.nextKey();
+    }
+    if (first.result() instanceof Result.Renewed renewed) {
+      for (RenewalResult result : renewed.results()) {
+        if (result instanceof RenewalResult.Alive alive) {
+          lease(alive.lease());
+        } else if (result instanceof RenewalResult.Held(Result.LockGranted granted)) {
+          lease(granted.lease());
+        }
+      }
+    }
+  }
+
+  private void transaction(Transaction transaction) {
+    for (Compare condition : transaction.conditions()) {
+      switch (condition) {
+        case Compare.Keys keys -> range(keys.range());
+        case Compare.Existence existence -> range(existence.range());
+        case Compare.LockHeld held -> guard(held.guard());
+        case Compare.LeaseAlive alive -> lease(alive.lease());
+        case Compare.FenceAt _ -> {}
+      }
+    }
+    transaction.then().forEach(this::operation);
+    List<Operation> otherwise = transaction.otherwise();
+    if (otherwise != null) {
+      otherwise.forEach(this::operation);
+    }
+  }
+
+  private void operation(Operation operation) {
+    switch (operation) {
+      case Operation.Put put -> put(put.key(), put.lease());
+      case Operation.Rewrite rewrite -> put(rewrite.key(), rewrite.lease());
+      case Operation.Add add -> key(add.key());
+      case Operation.Get get -> range(get.range());
+      case Operation.Delete delete -> range(delete.range());
+      case Operation.Find find -> range(find.query().range());
+      case Operation.Nested nested -> transaction(nested.transaction());
+    }
+  }
+
+  private void renewal(Renewal renewal) {
+    switch (renewal) {
+      case Renewal.OfLease(LeaseId id) -> lease(id);
+      case Renewal.OfGrant(LockName name, GrantReference reference) -> grant(name, reference);
+      case Renewal.OfKey(Bytes key) -> key(key);
+      case Renewal.OfTicket(LockName _, TicketId ticket) -> ticket(ticket);
+    }
+  }
+
+  private void acquire(Command.LockAcquire acquire) {
+    acquire.names().forEach(this::lock);
+    if (acquire.leaseSource() instanceof LeaseSource.ExistingLease(LeaseId id)) {
+      lease(id);
+    }
+  }
+
+  private void guard(LockGuard guard) {
+    LockName name = guard.kind().lockName(guard.name());
+    if (name == null) {
+      periods(guard.name());
+    } else {
+      lock(name);
+    }
+  }
+
+  private void grant(LockName name, GrantReference reference) {
+    lock(name);
+    if (reference instanceof GrantReference.ByLease(LeaseId id)) {
+      lease(id);
+    }
+  }
+
+  private void ticket(TicketId ticket) {
+    draft.tickets.locksOf(ticket).forEach(this::lock);
+  }
+
+  private void lock(LockName name) {
+    Lock lock = examinedLocks.add(name) ? draft.locks.get(name) : null;
+    if (lock != null && mayExamine((long) lock.grants().size() + lock.queue().size())) {
+      lock.grants().first(lock.grants().size()).forEach(grant -> lease(grant.lease()));
+      lock.queue().first(lock.queue().size()).forEach(waiter -> lease(waiter.lease()));
+    }
+  }
+
+  private void periods(Bytes name) {
+    leasesOf(draft.latchesAndPeriods.once(name).running(), OncePeriods.Claimed::lease);
+  }
+
+  private void pool(Bytes name) {
+    leasesOf(draft.workers.pool(name, 0).slots(), WorkerPool.Slot::lease);
+  }
+
+  private <V> void leasesOf(OrderedMap<?, V> holders, Function<V, @Nullable LeaseId> leaseOf) {
+    if (mayExamine(holders.size())) {
+      MapCursor<?, V> cursor = holders.cursor();
+      for (V holder = cursor.nextValue(); holder != null; holder = cursor.nextValue()) {
+        lease(leaseOf.apply(holder));
+      }
+    }
+  }
+
+  private void put(Bytes key, LeaseBinding binding) {
+    key(key);
+    if (binding instanceof LeaseBinding.Attach(LeaseId id)) {
+      lease(id);
+    }
+  }
+
+  private void range(KeyRange range) {
+    long count = draft.keys.count(range);
+    if (count > 0 && mayExamine(count)) {
+      draft.keys.first(range, count).forEach(record -> lease(record.meta().lease()));
+    }
+  }
+
+  private void key(Bytes key) {
+    KeyRecord record = draft.keys.get(key);
+    if (record != null) {
+      lease(record.meta().lease());
+    }
+  }
+
+  private boolean mayExamine(long count) {
+    examined += count;
+    return examined <= EXAMINED_MAX;
+  }
+
+  private void lease(@Nullable LeaseId id) {
+    Lease lease = id == null ? null : draft.leases.get(id);
+    if (lease != null && draft.rules.due(draft.now, lease.deadlineMillis())) {
+      found.add(lease);
+    }
+  }
+}

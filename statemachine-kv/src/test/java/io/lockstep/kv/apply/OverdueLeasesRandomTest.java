@@ -1,0 +1,117 @@
+package io.lockstep.kv.apply;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.kv.apply.EntryApplier.Step;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Request;
+import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.kv.lock.Grant;
+import io.lockstep.kv.lock.Lock;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.random.CommandGenerator;
+import io.lockstep.kv.random.Profile;
+import io.lockstep.raft.Entry;
+import io.lockstep.raft.EntryKind;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Applies each random request twice: to a state with overdue leases, and to the same state after
+ * all these leases have ended. The results must be equal, except for the numbers of new revisions.
+ */
+class OverdueLeasesRandomTest {
+  private static final int SEEDS = Integer.getInteger("kv.seeds", 8);
+  private static final int REQUESTS = 2_000;
+
+  /** Revisions start here, so that a pattern can find them in the text of a result. */
+  private static final long FIRST_REVISION = 777_000_000_000L;
+
+  private static final Pattern REVISION = Pattern.compile("\\b777000\\d{6}\\b");
+
+  private final EntryApplier endsNone = applier(0);
+  private final EntryApplier endsAll = applier(Long.MAX_VALUE);
+  private int requestsWithOverdueLeases;
+
+  private static EntryApplier applier(long step) {
+    return new EntryApplier(
+        new SafetyRules() {
+          @Override
+          protected long expiryStep() {
+            return step;
+          }
+        });
+  }
+
+  @Test
+  void requestHasTheSameResultAsIfAllOverdueLeasesHadEnded() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      for (Profile profile : List.of(Profile.CLIENTS, Profile.LOCKS)) {
+        run(seed, profile);
+      }
+    }
+    assertTrue(requestsWithOverdueLeases > SEEDS * REQUESTS, requestsWithOverdueLeases + " only");
+  }
+
+  private void run(int seed, Profile profile) {
+    CommandGenerator generator = new CommandGenerator(seed, profile).withAllGuards();
+    State state = State.EMPTY;
+    for (Command setUp :
+        List.of(new Command.RaiseLevel(Level.NEWEST), new Command.RaiseRevision(FIRST_REVISION))) {
+      state = apply(endsAll, state, new Request("lockstep", null, setUp)).state();
+    }
+    for (int i = 0; i < REQUESTS; i++) {
+      long now = state.clusterTimeMillis() + generator.pauseMillis();
+      Request request = generator.next();
+      State allEnded = tick(endsAll, state, now);
+      String expected = text(apply(endsAll, allEnded, request), state);
+      Step step = apply(endsNone, tick(endsNone, state, now), request);
+      String actual = text(step, state);
+      // Only one of the two states may have reached a revision that the request names.
+      boolean comparable = !(expected + actual).contains("RevisionUnreadable");
+      if (comparable && !awaitsHandOver(step.state(), allEnded)) {
+        assertEquals(expected, actual, () -> "seed " + seed + ": " + request);
+        requestsWithOverdueLeases += step.state().overdueMillis() > 0 ? 1 : 0;
+      }
+      generator.learn(step.applied());
+      state = step.state();
+    }
+  }
+
+  /** Whether a waiter gets its lock only when an overdue lease ends, which may be later. */
+  private static boolean awaitsHandOver(State state, State allEnded) {
+    MapCursor<?, Lock> locks = allEnded.locks().cursor();
+    for (Lock lock = locks.nextValue(); lock != null; lock = locks.nextValue()) {
+      Lock actual = state.locks().get(lock.name());
+      for (Grant grant : lock.grants().first(lock.grants().size())) {
+        if (actual != null && actual.queue().get(grant.ticket()) != null) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static State tick(EntryApplier applier, State state, long now) {
+    Entry empty = new Entry(state.appliedIndex() + 1, 1, now, EntryKind.EMPTY, Bytes.EMPTY);
+    return applier.apply(state, empty).state();
+  }
+
+  private static Step apply(EntryApplier applier, State state, Request request) {
+    Bytes payload = RequestCodec.encode(request);
+    long now = state.clusterTimeMillis();
+    return applier.apply(
+        state, new Entry(state.appliedIndex() + 1, 1, now, EntryKind.COMMAND, payload));
+  }
+
+  private static String text(Step step, State before) {
+    return REVISION
+        .matcher(step.applied().result().toString().replaceAll("endedAtRevision=\\d+", ""))
+        .replaceAll(
+            match -> Long.parseLong(match.group()) > before.revision() ? "new" : match.group());
+  }
+}
