@@ -241,7 +241,10 @@ public final class DataDirectory implements AutoCloseable {
     try {
       Files.createDirectory(directory);
     } catch (FileAlreadyExistsException e) {
-      throw new DataDirectoryException(Reason.FOREIGN, directory, "not a directory");
+      // Another node may have just created a common parent.
+      if (!Files.isDirectory(directory)) {
+        throw new DataDirectoryException(Reason.FOREIGN, directory, "not a directory");
+      }
     }
     if (parent != null) {
       disk.forceDirectory(parent);

@@ -64,6 +64,21 @@ class DataDirectoryTest {
   }
 
   @Test
+  void anotherNodeMayCreateACommonParentAtTheSameTime() throws IOException {
+    Path common = temp.resolve("deep/common");
+    Disk racing =
+        new Disk() {
+          @Override
+          public void forceDirectory(Path directory) throws IOException {
+            Files.createDirectories(common);
+          }
+        };
+    Path root = common.resolve("n1");
+    DataDirectory.open(root, N1, () -> StorageId.generate(new Random(1)), racing).close();
+    assertTrue(Files.isDirectory(root));
+  }
+
+  @Test
   void theMembersAtJoiningAreStored() throws IOException {
     MemberInfo own;
     JoinedCluster joined;
