@@ -3,6 +3,7 @@ package io.lockstep.raft.journal;
 import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Finds all intact records in one segment by scanning its bytes, so that a damaged record does not
@@ -10,6 +11,7 @@ import java.nio.ByteBuffer;
  */
 final class RecordScan {
   private static final int WINDOW_BYTES = 1 << 20;
+  private static final byte[] ZEROS = new byte[16 << 10];
 
   private final Segment segment;
   private final RecordCodec codec;
@@ -55,10 +57,23 @@ final class RecordScan {
     int lastStart = windowBytes - RecordCodec.HEAD_BYTES;
     int candidate = at;
     while (candidate <= lastStart && !RecordCodec.startsRecord(window, candidate)) {
-      candidate += RecordCodec.SCAN_STEP;
+      candidate += Math.max(RecordCodec.SCAN_STEP, zerosAt(candidate, lastStart));
     }
     at = candidate;
     return candidate <= lastStart;
+  }
+
+  /**
+   * Counts zero bytes from {@code from} on and before {@code to}, in whole steps. The unused part
+   * of a segment consists of zeros, and no record begins with one.
+   */
+  private int zerosAt(int from, int to) {
+    if (window[from] != 0) {
+      return 0;
+    }
+    int span = Math.min(ZEROS.length, to - from);
+    int other = Arrays.mismatch(window, from, from + span, ZEROS, 0, span);
+    return (other < 0 ? span : other) & -RecordCodec.SCAN_STEP;
   }
 
   /** The position of the current record. */

@@ -75,6 +75,13 @@ final class SnapshotFileReader implements SnapshotSource {
     return length;
   }
 
+  /** Reads and checks the rest of the file, without making garbage of its chunks. */
+  void verify() throws IOException {
+    while (!ended) {
+      readNext();
+    }
+  }
+
   /** Reads the next chunk into {@link #chunk}; returns its length, 0 at the end. */
   private int readNext() throws IOException {
     if (ended) {

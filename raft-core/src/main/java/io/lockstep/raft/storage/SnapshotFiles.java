@@ -235,10 +235,7 @@ public final class SnapshotFiles implements SnapshotStore {
   /** Reads and checks the whole file. Must succeed before older snapshots are deleted. */
   private void verify(String name) throws IOException {
     try (SnapshotFileReader reader = reader(name)) {
-      Bytes chunk = reader.next();
-      while (chunk != null) {
-        chunk = reader.next();
-      }
+      reader.verify();
     }
   }
 
