@@ -60,10 +60,6 @@ public final class KeyRecord implements Weighted {
     return stamp;
   }
 
-  public KeyRecord with(Stamp other) {
-    return new KeyRecord(key, value, contentType, meta, other);
-  }
-
   /** How many bytes this record counts against the quota. */
   @Override
   public long weightBytes() {

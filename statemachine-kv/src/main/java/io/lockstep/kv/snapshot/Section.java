@@ -3,10 +3,13 @@ package io.lockstep.kv.snapshot;
 import io.lockstep.kv.access.AccessStateCodec;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.FieldCodec;
+import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LimitsCodec;
 import io.lockstep.kv.command.Zones;
+import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.key.KeySpaceCodec;
+import io.lockstep.kv.key.StampCodec;
 import io.lockstep.kv.member.MemberTable;
 import io.lockstep.kv.member.MemberTableCodec;
 import io.lockstep.kv.member.PublicKeyTableCodec;
@@ -15,7 +18,7 @@ import io.lockstep.kv.primitive.RequestTableCodec;
 import io.lockstep.kv.primitive.SequenceFenceTableCodec;
 import io.lockstep.kv.primitive.WorkerTableCodec;
 import io.lockstep.kv.watch.EventLogCodec;
-import io.lockstep.kv.watch.StampCodec;
+import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.spi.ItemReader;
 import io.lockstep.raft.spi.ItemWriter;
@@ -23,9 +26,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * One part of the state in a snapshot. A new part gets the next id and comes last. The encoding and
- * the format number of a released part must not change: they are written at every level, and a
- * release reads no other format.
+ * One part of the state in a snapshot. A new part gets the next id and comes last. The format
+ * number of a released part, and its encoding at a released level, must not change: a release reads
+ * no other. A new level can add fields to the items, as {@link StampCodec} does.
  *
  * @param title the name of the part in error messages
  * @param format the format number of the part; this release reads and writes no other
@@ -60,21 +63,8 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               Level.FIRST,
               (state, out) -> RequestTableCodec.write(out, state.requests()),
               (in, state) -> state.requests = RequestTableCodec.read(in)),
-          new Section(
-              5,
-              "keys",
-              1,
-              Level.FIRST,
-              (state, out) ->
-                  KeySpaceCodec.write(out, state.log().keysAt(state.log().compacted() + 1)),
-              (in, state) -> state.oldestKeys = KeySpaceCodec.read(in)),
-          new Section(
-              6,
-              "history",
-              7,
-              Level.FIRST,
-              (state, out) -> EventLogCodec.write(out, state.log()),
-              (in, state) -> state.log = EventLogCodec.read(in, state.oldestKeys)),
+          new Section(5, "keys", 1, Level.FIRST, Section::writeKeys, Section::readKeys),
+          new Section(6, "history", 7, Level.FIRST, Section::writeHistory, Section::readHistory),
           new Section(
               7,
               "sequences and fences",
@@ -127,12 +117,7 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               Section::writeEtcdCompaction,
               Section::readEtcdCompaction),
           new Section(
-              15,
-              "times and authors",
-              1,
-              Level.THIRD,
-              (state, out) -> StampCodec.write(out, state.log()),
-              (in, state) -> state.log = StampCodec.read(in, state.log)),
+              15, "clock of revisions", 1, Level.THIRD, Section::writeClock, Section::readClock),
           new Section(
               16,
               "users of past grants",
@@ -162,6 +147,40 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
   private static void readLimits(ItemReader in, StateBuilder state) throws IOException {
     ByteReader item = in.next();
     state.limits = LimitsCodec.read(item);
+    item.end();
+  }
+
+  private static void writeKeys(State state, ItemWriter out) throws IOException {
+    KeySpace oldest = state.log().keysAt(state.log().compacted() + 1);
+    KeySpaceCodec.write(out, oldest, new StampCodec(state.level()));
+  }
+
+  private static void readKeys(ItemReader in, StateBuilder state) throws IOException {
+    state.oldestKeys = KeySpaceCodec.read(in, new StampCodec(state.level));
+  }
+
+  private static void writeHistory(State state, ItemWriter out) throws IOException {
+    EventLogCodec.write(out, state.log(), new StampCodec(state.level()));
+  }
+
+  private static void readHistory(ItemReader in, StateBuilder state) throws IOException {
+    state.log = EventLogCodec.read(in, state.oldestKeys, new StampCodec(state.level));
+  }
+
+  private static void writeClock(State state, ItemWriter out) throws IOException {
+    RevisionClock clock = state.log().clock();
+    out.begin()
+        .varint(clock.wallMillis())
+        .varint(clock.clusterTimeMillis())
+        .varint(clock.firstMillis());
+    out.end();
+  }
+
+  private static void readClock(ItemReader in, StateBuilder state) throws IOException {
+    ByteReader item = in.next();
+    state.log =
+        state.log.withClock(
+            new RevisionClock(Fields.number(item), Fields.number(item), Fields.number(item)));
     item.end();
   }
 

@@ -18,7 +18,7 @@ import io.lockstep.kv.watch.EventLog;
 final class StateBuilder {
   private final long appliedIndex;
   private final long clusterTimeMillis;
-  private final int level;
+  final int level;
   final LeaseTableBuilder leases = new LeaseTableBuilder();
   final LockTableBuilder locks = new LockTableBuilder();
   Limits limits = Limits.DEFAULT;

@@ -3,7 +3,6 @@ package io.lockstep.kv.watch;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockMode;
-import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.member.MemberRole;
 import io.lockstep.raft.NodeId;
@@ -60,12 +59,6 @@ public sealed interface Event {
       @Nullable KeyRecord current,
       @Nullable KeyRecord previous)
       implements Event {
-    /** Returns this event with a stamp on its new record, and with another previous record. */
-    OfKey stamped(Stamp stamp, @Nullable KeyRecord replaced) {
-      return new OfKey(
-          revision, ordinal, change, key, current == null ? null : current.with(stamp), replaced);
-    }
-
     @Override
     public long digest() {
       return new Digest(1)

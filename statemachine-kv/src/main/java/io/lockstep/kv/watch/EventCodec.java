@@ -2,14 +2,10 @@ package io.lockstep.kv.watch;
 
 import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
-import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.LockMode;
-import io.lockstep.kv.key.KeySpace;
-import io.lockstep.kv.key.KeySpaceCodec;
 import io.lockstep.kv.member.MemberTableCodec;
 import io.lockstep.kv.watch.Event.ElectionChange;
-import io.lockstep.kv.watch.Event.KeyChange;
 import io.lockstep.kv.watch.Event.LeaseEnd;
 import io.lockstep.kv.watch.Event.LockChange;
 import io.lockstep.kv.watch.Event.MemberChange;
@@ -18,17 +14,15 @@ import io.lockstep.kv.watch.Event.OnceChange;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
-import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 
 /**
  * The encoding of one event. It does not contain the revision and the ordinal, because these follow
- * from the position of the event. The previous record of a key is written only for events in the
- * oldest revision of the log. For later events, the reader looks it up in the key space that it has
- * rebuilt so far.
+ * from the position of the event. {@link EventLogCodec} encodes what follows {@link #KEY}, because
+ * it depends on the keys before the event.
  */
 final class EventCodec {
-  private static final int KEY = 1;
+  static final int KEY = 1;
   private static final int LOCK = 2;
   private static final int LEASE = 3;
   private static final int SHARED_LOCK = 4;
@@ -39,8 +33,6 @@ final class EventCodec {
   private static final int ONCE = 9;
 
   // Enum constants in the order of their codes.
-  private static final List<KeyChange> KEY_CHANGES =
-      List.of(KeyChange.PUT, KeyChange.DELETE, KeyChange.EXPIRE);
   private static final List<LockChange> LOCK_CHANGES =
       List.of(
           LockChange.ACQUIRED,
@@ -66,14 +58,9 @@ final class EventCodec {
 
   private EventCodec() {}
 
-  /**
-   * Writes an event.
-   *
-   * @param oldest whether the event belongs to the oldest revision in the log
-   */
-  static void write(ByteWriter out, Event event, boolean oldest) {
+  static void write(ByteWriter out, Event event) {
     switch (event) {
-      case Event.OfKey key -> writeOfKey(out.u8(KEY), key, oldest);
+      case Event.OfKey _ -> out.u8(KEY);
       case Event.OfLock lock ->
           writeOfLock(out.u8(lock.mode() == LockMode.SHARED ? SHARED_LOCK : LOCK), lock);
       case Event.OfNumber number ->
@@ -100,17 +87,9 @@ final class EventCodec {
     }
   }
 
-  /**
-   * Reads an event.
-   *
-   * @param oldest as in {@link #write}
-   * @param keys the keys before the event; for an event in the oldest revision, the keys after that
-   *     revision
-   */
-  static Event read(ByteReader in, long revision, int ordinal, boolean oldest, KeySpace keys) {
-    int kind = in.u8();
+  /** Reads an event after its first byte, which is {@code kind} and not {@link #KEY}. */
+  static Event read(ByteReader in, int kind, long revision, int ordinal) {
     return switch (kind) {
-      case KEY -> readOfKey(in, revision, ordinal, oldest, keys);
       case LOCK -> readOfLock(in, revision, ordinal, LockMode.EXCLUSIVE);
       case SHARED_LOCK -> readOfLock(in, revision, ordinal, LockMode.SHARED);
       case ELECTION -> readOfElection(in, revision, ordinal);
@@ -143,42 +122,6 @@ final class EventCodec {
               Fields.address(in));
       default -> throw new Malformed("unknown event " + kind);
     };
-  }
-
-  private static void writeOfKey(ByteWriter out, Event.OfKey event, boolean oldest) {
-    out.u8(Fields.code(KEY_CHANGES, event.change()));
-    KeyRecord current = event.current();
-    if (current == null) {
-      out.bytes(event.key());
-    } else {
-      KeySpaceCodec.write(out, current);
-    }
-    if (oldest) {
-      KeyRecord previous = event.previous();
-      out.bool(previous != null);
-      if (previous != null) {
-        KeySpaceCodec.write(out, previous);
-      }
-    }
-  }
-
-  private static Event readOfKey(
-      ByteReader in, long revision, int ordinal, boolean oldest, KeySpace keys) {
-    KeyChange change = Fields.constant(KEY_CHANGES, in);
-    KeyRecord current = change == KeyChange.PUT ? KeySpaceCodec.record(in) : null;
-    Bytes key = current == null ? Fields.name(in) : current.key();
-    KeyRecord known = keys.get(key);
-    if (oldest) {
-      // If the key space has an equal record, reuse that object, so that the value is in memory
-      // only once.
-      KeyRecord shared = current != null && current.equals(known) ? known : current;
-      KeyRecord previous = in.bool() ? KeySpaceCodec.record(in) : null;
-      return new Event.OfKey(revision, ordinal, change, key, shared, previous);
-    }
-    if (current == null && known == null) {
-      throw new Malformed("an event deletes a key that does not exist");
-    }
-    return new Event.OfKey(revision, ordinal, change, key, current, known);
   }
 
   private static void writeOfLock(ByteWriter out, Event.OfLock event) {
