@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Reads a big-endian binary encoding. Never reads past the end, and throws {@link Malformed} for an
@@ -97,6 +98,24 @@ public final class ByteReader {
     Bytes value = Bytes.copyOf(array, position, position + length);
     position += length;
     return value;
+  }
+
+  /**
+   * Skips what {@link #bytes} would read, if that equals {@code expected}. Allocates nothing.
+   *
+   * @param expected shorter than 128 bytes, so that its length takes one byte
+   */
+  public boolean skipBytes(Bytes expected) {
+    int length = expected.length();
+    int from = position + 1;
+    boolean found =
+        length < remaining()
+            && array[position] == length
+            && Arrays.equals(array, from, from + length, expected.shared(), 0, length);
+    if (found) {
+      position = from + length;
+    }
+    return found;
   }
 
   public String text() {

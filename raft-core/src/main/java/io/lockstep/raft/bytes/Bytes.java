@@ -14,6 +14,8 @@ public final class Bytes implements Comparable<Bytes> {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+  private static final int WORDWISE_BYTES_MAX = 64;
+
   private final byte[] array;
   private int hash;
 
@@ -85,9 +87,27 @@ public final class Bytes implements Comparable<Bytes> {
     return from == 0 && toExclusive == array.length ? this : copyOf(array, from, toExclusive);
   }
 
+  /**
+   * Compares eight bytes at a time. For the length of most keys this is faster than the call of the
+   * vector routine behind {@link Arrays#compareUnsigned(byte[], byte[])}.
+   */
   @Override
   public int compareTo(Bytes other) {
-    return Arrays.compareUnsigned(array, other.array);
+    int last = Math.min(array.length, other.array.length) - Long.BYTES;
+    if (last < 0 || last > WORDWISE_BYTES_MAX - Long.BYTES) {
+      return Arrays.compareUnsigned(array, other.array);
+    }
+    // The last word may overlap the one before it.
+    for (int at = 0; ; at = Math.min(at + Long.BYTES, last)) {
+      long mine = longAt(at);
+      long theirs = other.longAt(at);
+      if (mine != theirs) {
+        return Long.compareUnsigned(mine, theirs);
+      }
+      if (at == last) {
+        return array.length - other.array.length;
+      }
+    }
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -27,6 +28,9 @@ public final class FieldCodec {
     "application/json",
     "application/octet-stream",
   };
+
+  private static final Bytes[] COMMON_ENCODINGS =
+      Arrays.stream(COMMON_TEXTS).map(Bytes::utf8).toArray(Bytes[]::new);
 
   private FieldCodec() {}
 
@@ -209,15 +213,15 @@ public final class FieldCodec {
   }
 
   static String text(ByteReader in, int max) {
+    for (int i = 0; i < COMMON_TEXTS.length; i++) {
+      if (COMMON_ENCODINGS[i].length() <= max && in.skipBytes(COMMON_ENCODINGS[i])) {
+        return COMMON_TEXTS[i];
+      }
+    }
     Bytes encoded = bytes(in, max);
     String text = encoded.utf8();
     if (text.indexOf('\uFFFD') >= 0 && !Bytes.utf8(text).equals(encoded)) {
       throw new Malformed("a text is not valid UTF-8");
-    }
-    for (String common : COMMON_TEXTS) {
-      if (common.equals(text)) {
-        return common;
-      }
     }
     return text;
   }

@@ -37,9 +37,8 @@ final class GuardCodec {
         return true;
       }
     }
-    return transaction
-        .operations()
-        .anyMatch(step -> step instanceof Operation.Nested(Transaction in) && needsFullForm(in));
+    return transaction.anyOperation(
+        step -> step instanceof Operation.Nested(Transaction in) && needsFullForm(in));
   }
 
   static void write(ByteWriter out, List<LockGuard> guards) {

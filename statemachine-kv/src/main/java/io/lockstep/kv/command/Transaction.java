@@ -1,7 +1,7 @@
 package io.lockstep.kv.command;
 
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,22 +53,30 @@ public record Transaction(
    * its log entry takes space and frees none.
    */
   public boolean onlyRemoves() {
-    return operations().noneMatch(Transaction::mayGrow)
-        && operations().anyMatch(Transaction::deletes);
+    return !anyOperation(Transaction::mayGrow) && anyOperation(Transaction::deletes);
   }
 
   /** Whether an addition in this transaction, or in a nested one, has bounds. */
   boolean hasBounds() {
-    return operations()
-        .anyMatch(
-            step ->
-                step instanceof Operation.Add add && !add.bounds().isNone()
-                    || step instanceof Operation.Nested(Transaction inner) && inner.hasBounds());
+    return anyOperation(
+        step ->
+            step instanceof Operation.Add add && !add.bounds().isNone()
+                || step instanceof Operation.Nested(Transaction inner) && inner.hasBounds());
   }
 
-  /** The operations of both branches. */
-  Stream<Operation> operations() {
-    return otherwise == null ? then.stream() : Stream.concat(then.stream(), otherwise.stream());
+  /** Whether an operation of either branch matches. Does not look into nested transactions. */
+  boolean anyOperation(Predicate<Operation> test) {
+    return any(then, test) || otherwise != null && any(otherwise, test);
+  }
+
+  /** A loop, because a stream takes several times as long, and each member tests each entry. */
+  private static boolean any(List<Operation> operations, Predicate<Operation> test) {
+    for (int i = 0; i < operations.size(); i++) {
+      if (test.test(operations.get(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean mayGrow(Operation operation) {
@@ -79,13 +87,13 @@ public record Transaction(
       case Operation.Get get -> false;
       case Operation.Find find -> false;
       case Operation.Delete delete -> false;
-      case Operation.Nested(Transaction inner) -> inner.operations().anyMatch(Transaction::mayGrow);
+      case Operation.Nested(Transaction inner) -> inner.anyOperation(Transaction::mayGrow);
     };
   }
 
   private static boolean deletes(Operation operation) {
     return operation instanceof Operation.Delete
         || operation instanceof Operation.Nested(Transaction inner)
-            && inner.operations().anyMatch(Transaction::deletes);
+            && inner.anyOperation(Transaction::deletes);
   }
 }

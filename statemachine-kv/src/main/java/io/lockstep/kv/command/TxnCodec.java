@@ -197,10 +197,8 @@ final class TxnCodec {
   }
 
   private static boolean needsFormat3(Transaction transaction) {
-    List<Operation> otherwise = transaction.otherwise();
     return transaction.conditions().stream().anyMatch(Compare.FenceAt.class::isInstance)
-        || transaction.then().stream().anyMatch(TxnCodec::needsFormat3)
-        || otherwise != null && otherwise.stream().anyMatch(TxnCodec::needsFormat3);
+        || transaction.anyOperation(TxnCodec::needsFormat3);
   }
 
   private static boolean needsFormat3(Operation operation) {

@@ -67,20 +67,25 @@ public final class DuplicateKeyCheck {
   }
 
   private void put(Bytes key) {
-    check(key);
-    puts.add(key);
+    if (!puts.add(key) || isDeleted(key)) {
+      report(key);
+    }
   }
 
   /** Reports {@code key} if this branch already puts or deletes it. */
   private void check(Bytes key) {
-    if (puts.contains(key)) {
+    if (puts.contains(key) || isDeleted(key)) {
       report(key);
     }
+  }
+
+  private boolean isDeleted(Bytes key) {
     for (KeyRange range : deletes) {
       if (range.contains(key)) {
-        report(key);
+        return true;
       }
     }
+    return false;
   }
 
   private void delete(KeyRange range) {

@@ -1,17 +1,27 @@
 package io.lockstep.kv.map;
 
-import java.util.Comparator;
+import io.lockstep.raft.bytes.Bytes;
 
 /**
  * The key order and the entry hash function of a map. All versions of the map share them.
  *
- * @param order the order of the keys: total, and consistent with equals
  * @param digest computes the digest of one entry; different entries should have different digests
  */
-public record MapKind<K, V>(Comparator<K> order, EntryDigest<K, V> digest) {
+public record MapKind<K, V>(EntryDigest<K, V> digest) {
   /** Computes a well-mixed 64-bit hash of an entry. It must be the same in every process. */
   @FunctionalInterface
   public interface EntryDigest<K, V> {
     long of(K key, V value);
+  }
+
+  /**
+   * Compares keys in their natural order. All maps share the code of the tree, so the JIT compiler
+   * cannot inline the interface call. The test for the keys of the largest maps avoids that call.
+   */
+  @SuppressWarnings("unchecked") // OrderedMap.natural accepts only comparable keys
+  int compare(K left, K right) {
+    return left instanceof Bytes bytes
+        ? bytes.compareTo((Bytes) right)
+        : ((Comparable<K>) left).compareTo(right);
   }
 }

@@ -2,7 +2,6 @@ package io.lockstep.kv.map;
 
 import io.lockstep.kv.map.MapKind.EntryDigest;
 import io.lockstep.raft.Invariant;
-import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +31,10 @@ public final class OrderedMap<K, V> {
   /** An empty map with keys in their natural order. */
   public static <K extends Comparable<? super K>, V> OrderedMap<K, V> natural(
       EntryDigest<K, V> digest) {
-    return empty(new MapKind<>(Comparator.naturalOrder(), digest));
+    return empty(new MapKind<>(digest));
   }
 
-  /** A builder for a new map with the order and the entry digest of this one. */
+  /** A builder for a new map with the entry digest of this one. */
   public OrderedMapBuilder<K, V> builder() {
     return new OrderedMapBuilder<>(kind);
   }

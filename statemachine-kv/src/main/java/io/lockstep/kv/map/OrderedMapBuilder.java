@@ -34,7 +34,7 @@ public final class OrderedMapBuilder<K, V> {
    * @throws Malformed unless {@code key} is greater than the previous key
    */
   public void add(K key, V value) {
-    if (last != null && kind.order().compare(last, key) >= 0) {
+    if (last != null && kind.compare(last, key) >= 0) {
       throw new Malformed("the keys of a map are not in ascending order");
     }
     last = key;

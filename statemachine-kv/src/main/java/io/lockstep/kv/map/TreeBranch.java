@@ -109,7 +109,7 @@ final class TreeBranch<K, V> extends TreeNode<K, V> {
     int high = lows.length;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (kind.order().compare((K) lows[middle], key) <= 0) {
+      if (kind.compare((K) lows[middle], key) <= 0) {
         low = middle + 1;
       } else {
         high = middle;

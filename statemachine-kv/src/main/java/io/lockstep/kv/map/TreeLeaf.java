@@ -88,7 +88,7 @@ final class TreeLeaf<K, V> extends TreeNode<K, V> {
     int high = width();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (kind.order().compare(key(middle), key) < 0) {
+      if (kind.compare(key(middle), key) < 0) {
         low = middle + 1;
       } else {
         high = middle;
@@ -98,7 +98,7 @@ final class TreeLeaf<K, V> extends TreeNode<K, V> {
   }
 
   private boolean holds(MapKind<K, V> kind, int position, K key) {
-    return position < width() && kind.order().compare(key(position), key) == 0;
+    return position < width() && kind.compare(key(position), key) == 0;
   }
 
   @Override
