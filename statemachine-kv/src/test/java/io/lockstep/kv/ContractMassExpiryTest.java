@@ -15,6 +15,7 @@ import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Limit;
 import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.RenewalResult;
 import io.lockstep.kv.command.Result;
@@ -66,6 +67,21 @@ class ContractMassExpiryTest {
     cluster.tick();
     assertEquals(0, leases());
     assertEquals(Long.MAX_VALUE, cluster.machine.nextDueMillis());
+  }
+
+  @Test
+  void leasesThatEndLastAreRememberedWithTheirRevision() {
+    cluster.setLimit(Limit.ENDED_LEASES_MAX, STEP + 1);
+    leasesWithAKey(3 * STEP + 1);
+    LeaseId oldestRemembered = cluster.view().get(b("k/" + 2 * STEP)).meta().lease();
+    long before = cluster.revision();
+    expire();
+    while (leases() > 0) {
+      cluster.tick();
+    }
+    assertEquals(
+        new Failure.LeaseEnded(oldestRemembered, before + 2 * STEP + 1),
+        cluster.view().missingLeaseFailure(oldestRemembered));
   }
 
   @Test

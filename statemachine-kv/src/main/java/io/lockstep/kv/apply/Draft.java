@@ -356,7 +356,7 @@ final class Draft {
   void removeEndedLeases() {
     List<EndingLease> all = Invariant.present(endedLeases, "deferLeaseRemoval was called");
     endedLeases = null;
-    leases = leases.endFirst(all, limits.endedLeasesMax());
+    leases = leases.endFirst(all, limits.endedLeasesMax(), now);
   }
 
   /**

@@ -271,20 +271,16 @@ public final class LeaseTable {
   }
 
   /**
-   * Ends several leases together.
+   * Ends several leases together. Does not remember them if {@code endedMax} more leases are about
+   * to end, because those would replace them.
    *
    * @param ends the leases that expire first, in the order of their deadlines
+   * @param nowMillis the leases with an earlier deadline are about to end
    */
-  public LeaseTable endFirst(List<EndingLease> ends, long endedMax) {
-    LeaseTable remaining = this;
-    if ((long) ends.size() * REBUILD_RATIO > live.size()) {
-      remaining = withoutFirst(ends);
-    } else {
-      for (EndingLease end : ends) {
-        remaining = remaining.without(end.lease);
-      }
-    }
-    return remaining.remembering(ends, endedMax);
+  public LeaseTable endFirst(List<EndingLease> ends, long endedMax, long nowMillis) {
+    LeaseTable remaining = withoutFirst(ends);
+    int overdue = remaining.due.rank(new Due(nowMillis, new LeaseId(0, Long.MIN_VALUE)));
+    return overdue > endedMax ? remaining : remaining.remembering(ends, endedMax);
   }
 
   private LeaseTable without(Lease lease) {
@@ -298,12 +294,36 @@ public final class LeaseTable {
         weightBytes - lease.weightBytes());
   }
 
-  /**
-   * Returns this table without the leases that end. Builds a new table from the remaining leases,
-   * so the cost depends mostly on how many leases remain.
-   */
+  /** Returns this table without the leases that end. */
   private LeaseTable withoutFirst(List<EndingLease> ends) {
     Due last = Due.of(ends.getLast().lease);
+    SharedGrantExpiries shared = sharedGrantExpiries;
+    long weight = weightBytes;
+    for (EndingLease end : ends) {
+      shared = shared.withoutLease(end.lease);
+      weight -= end.lease.weightBytes();
+    }
+    OrderedMap<LeaseId, Lease> remaining =
+        (long) ends.size() * REBUILD_RATIO > live.size() ? liveAfter(last) : liveWithout(ends);
+    OrderedMap<Due, LeaseId> remainingDue = due.from(last).remove(last);
+    Invariant.check(
+        remaining.size() == remainingDue.size() && remaining.size() == live.size() - ends.size(),
+        "the leases that end together have the earliest deadlines",
+        remaining.size(),
+        ends.size());
+    return new LeaseTable(remaining, remainingDue, ended, endOrder, lastOrder, shared, weight);
+  }
+
+  private OrderedMap<LeaseId, Lease> liveWithout(List<EndingLease> ends) {
+    OrderedMap<LeaseId, Lease> remaining = live;
+    for (EndingLease end : ends) {
+      remaining = remaining.remove(end.id());
+    }
+    return remaining;
+  }
+
+  /** Builds a new map of the leases that expire after {@code last}. */
+  private OrderedMap<LeaseId, Lease> liveAfter(Due last) {
     OrderedMapBuilder<LeaseId, Lease> builder = live.builder();
     MapCursor<LeaseId, Lease> leases = live.cursor();
     for (Lease lease = leases.nextValue(); lease != null; lease = leases.nextValue()) {
@@ -311,20 +331,7 @@ public final class LeaseTable {
         builder.add(lease.id(), lease);
       }
     }
-    SharedGrantExpiries shared = sharedGrantExpiries;
-    long weight = weightBytes;
-    for (EndingLease end : ends) {
-      shared = shared.withoutLease(end.lease);
-      weight -= end.lease.weightBytes();
-    }
-    OrderedMap<LeaseId, Lease> remaining = builder.build();
-    Invariant.check(
-        remaining.size() == live.size() - ends.size(),
-        "the leases that end together have the earliest deadlines",
-        remaining.size(),
-        ends.size());
-    return new LeaseTable(
-        remaining, due.from(last).remove(last), ended, endOrder, lastOrder, shared, weight);
+    return builder.build();
   }
 
   /**
