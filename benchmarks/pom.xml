@@ -15,6 +15,7 @@
   <description>Measures Lockstep, also beside etcd and ZooKeeper.</description>
 
   <dependencies>
+    <!-- The clients use the native transport and TLS libraries that it brings. -->
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>http-api</artifactId>

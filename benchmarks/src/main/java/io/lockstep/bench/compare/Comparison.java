@@ -69,10 +69,11 @@ public final class Comparison {
     report.attempt("warm clusters", this::measureWarmClusters);
     report.attempt("etcd's lock calls", this::measureAfterStart);
     if (works.contains(Work.FRESH) || works.contains(Work.FAILOVER)) {
-      inRounds("new cluster", clusters, rounds::newCluster);
+      inRounds("new cluster", clusters, effort.rounds(), rounds::newCluster);
     }
     if (works.contains(Work.START)) {
-      inRounds("start", products.apply(1), rounds::start);
+      // A start is short, and contains a random election timeout, so it gets more rounds.
+      inRounds("start", products.apply(1), 2 * effort.rounds() + 1, rounds::start);
     }
     if (works.contains(Work.EXPIRY) && clusters.getFirst() instanceof LockstepCluster lockstep) {
       report.attempt("mass expiry", () -> measureExpiry(lockstep));
@@ -147,17 +148,19 @@ public final class Comparison {
                 running.fill(0, effort.keys());
               }
               filled.put(cluster, running);
+              report.note(cluster.product() + " has its keys for the restarts");
             });
       }
       inRounds(
           "restart",
           List.copyOf(filled.keySet()),
+          effort.rounds(),
           cluster -> rounds.restart(Objects.requireNonNull(filled.get(cluster))));
     }
   }
 
-  private void inRounds(String subject, List<Cluster> measured, Round step) {
-    for (int round = 0; round < effort.rounds(); round++) {
+  private void inRounds(String subject, List<Cluster> measured, int count, Round step) {
+    for (int round = 0; round < count; round++) {
       for (Cluster cluster : Workload.inTurn(measured, round)) {
         report.attempt(subject + " of " + cluster.product(), () -> step.measure(cluster));
       }

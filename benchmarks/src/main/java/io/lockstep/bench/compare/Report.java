@@ -28,16 +28,13 @@ final class Report {
 
   void add(Work row, String column, Figure figure) {
     table.add(row, column, figure);
+    note(table.label(row) + "; " + column + ": " + figure);
+  }
+
+  /** Prints a line after the minutes and seconds that the comparison has taken so far. */
+  void note(String line) {
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beginNanos);
-    out.accept(
-        String.format(
-            Locale.ROOT,
-            "%2d:%02d %s; %s: %s",
-            seconds / 60,
-            seconds % 60,
-            table.label(row),
-            column,
-            figure));
+    out.accept(String.format(Locale.ROOT, "%2d:%02d %s", seconds / 60, seconds % 60, line));
   }
 
   /** Runs a step. If it fails, reports why, so that the comparison can continue. */
