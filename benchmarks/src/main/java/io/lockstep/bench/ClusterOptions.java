@@ -51,7 +51,7 @@ final class ClusterOptions {
 
   @Option(
       names = "--warmup",
-      description = "seconds of load for a new cluster before it is measured (default: 20)")
+      description = "seconds of load for a new cluster before it is measured (default: 30)")
   private @Nullable Integer warmup;
 
   int warmup() {

@@ -29,7 +29,7 @@ final class CompareCommand implements Callable<Integer> {
   @Option(names = "--etcd", description = "the program (default: etcd)")
   private String etcd = "etcd";
 
-  @Option(names = "--quick", description = "only the main rows, with fewer turns: five minutes")
+  @Option(names = "--quick", description = "only the main rows, with fewer turns and keys: five minutes")
   private boolean quick;
 
   @Option(names = "--turns", converter = Positive.class, description = "for each work (default: 4)")
@@ -44,7 +44,7 @@ final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--rounds",
       converter = Positive.class,
-      description = "of starts, failovers, restarts and expiries (default: 3)")
+      description = "of starts, failovers, restarts and expiries (default: 2)")
   private @Nullable Integer rounds;
 
   @Option(

@@ -26,7 +26,7 @@ final class ExpiryCommand implements Callable<Integer> {
   @Option(
       names = "--rounds",
       converter = Positive.class,
-      description = "on the same cluster (default: 3)")
+      description = "on the same cluster (default: 2)")
   private int rounds = Effort.FULL.rounds();
 
   @Override

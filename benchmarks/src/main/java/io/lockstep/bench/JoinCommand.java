@@ -46,7 +46,7 @@ final class JoinCommand implements Callable<Integer> {
   @Option(
       names = "--rounds",
       converter = Positive.class,
-      description = "nodes that join and leave (default: 3)")
+      description = "nodes that join and leave (default: 2)")
   private int rounds = Effort.FULL.rounds();
 
   @Override

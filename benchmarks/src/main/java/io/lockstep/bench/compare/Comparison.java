@@ -73,7 +73,7 @@ public final class Comparison {
     }
     if (works.contains(Work.START)) {
       // A start is short, and contains a random election timeout, so it gets more rounds.
-      inRounds("start", products.apply(1), 2 * effort.rounds() + 1, rounds::start);
+      inRounds("start", products.apply(1), 3 * effort.rounds() + 1, rounds::start);
     }
     if (works.contains(Work.EXPIRY) && clusters.getFirst() instanceof LockstepCluster lockstep) {
       report.attempt("mass expiry", () -> measureExpiry(lockstep));

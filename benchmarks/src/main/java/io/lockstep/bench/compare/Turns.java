@@ -31,7 +31,7 @@ final class Turns {
     for (Workloads column : columns) {
       // The puts of the product's own API come first, and compile most of the code.
       boolean first = work == Work.PUT && column instanceof OwnApiWorkloads;
-      int seconds = first ? effort.warmup() : effort.warmup() / 4;
+      int seconds = first ? effort.warmup() : effort.warmup() / 3;
       if (!column.running().cluster.runsOnJvm()) {
         seconds = Math.min(seconds, CLIENT_WARMUP_SECONDS);
       }
