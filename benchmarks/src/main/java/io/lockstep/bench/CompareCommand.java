@@ -29,7 +29,9 @@ final class CompareCommand implements Callable<Integer> {
   @Option(names = "--etcd", description = "the program (default: etcd)")
   private String etcd = "etcd";
 
-  @Option(names = "--quick", description = "only the main rows, with fewer turns and keys: five minutes")
+  @Option(
+      names = "--quick",
+      description = "only the main rows, with fewer turns and keys: five minutes")
   private boolean quick;
 
   @Option(names = "--turns", converter = Positive.class, description = "for each work (default: 4)")

@@ -95,16 +95,13 @@ public final class OperationLoop<C> {
       plan.clients().forEach(client -> start(client, System.nanoTime()));
     } else {
       idle.addAll(plan.clients());
-      vertx.setPeriodic(1, this::releaseDue);
+      long timer = vertx.setPeriodic(1, ignored -> releaseDue());
+      done.future().onComplete(ignored -> vertx.cancelTimer(timer));
     }
   }
 
   /** Begins all operations that have become due since the last call. */
-  private void releaseDue(long timer) {
-    if (done.future().isComplete()) {
-      vertx.cancelTimer(timer);
-      return;
-    }
+  private void releaseDue() {
     long elapsed = Math.min(System.nanoTime(), endNanos - 1) - beginNanos;
     for (; released * NANOS_PER_SECOND / plan.ratePerSecond() <= elapsed; released++) {
       due.add(beginNanos + released * NANOS_PER_SECOND / plan.ratePerSecond());
@@ -168,6 +165,9 @@ public final class OperationLoop<C> {
       cpuAfter = cpuMicros.getAsLong();
     } catch (UncheckedIOException nodeEnded) {
       done.tryFail(nodeEnded);
+    }
+    if (plan.ratePerSecond() > 0) {
+      releaseDue();
     }
     vertx.setTimer(open == 0 && due.isEmpty() ? 1 : LAST_OPERATIONS_MILLIS, ignored -> complete());
   }
