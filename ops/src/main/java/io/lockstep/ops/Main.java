@@ -12,6 +12,7 @@ import io.lockstep.ops.cli.VersionCommand;
 import io.lockstep.ops.config.Defaults;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;
+import io.lockstep.ops.node.Libraries;
 import io.lockstep.ops.node.LogQueue;
 import io.lockstep.ops.rehearsal.RehearseCommand;
 import java.io.PrintWriter;
@@ -54,7 +55,8 @@ public final class Main {
     System.setProperty("vertx.disableDnsResolver", "true");
     // Load only the node command: loading all commands would take a tenth of the startup time.
     boolean node = arguments.length > 0 && arguments[0].equals("node");
-    CommandLine program = node ? program(List.of(NodeCommand.class)) : program();
+    CommandLine program =
+        node ? Libraries.initializeDuring(() -> program(List.of(NodeCommand.class))) : program();
     int status = run(program, arguments, System.getenv());
     LogQueue.ofProcess().stop();
     System.exit(status);

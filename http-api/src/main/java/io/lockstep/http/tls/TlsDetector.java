@@ -26,8 +26,16 @@ public final class TlsDetector extends ByteToMessageDecoder {
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
     if (in.readableBytes() >= HEADER_BYTES) {
-      listener.detected(SslHandler.isEncrypted(in, false), context, in);
+      listener.detected(isTls(in), context, in);
       context.pipeline().remove(this);
     }
+  }
+
+  /**
+   * An HTTP request begins with a letter, and a TLS record with a control character. Netty gets
+   * only the second kind, because its first check initializes the JDK's TLS on the event loop.
+   */
+  private static boolean isTls(ByteBuf in) {
+    return in.getUnsignedByte(in.readerIndex()) < ' ' && SslHandler.isEncrypted(in, false);
   }
 }

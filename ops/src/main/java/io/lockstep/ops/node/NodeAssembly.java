@@ -127,25 +127,24 @@ final class NodeAssembly {
   private RunningNode assemble() throws StartupException {
     // 1. Lock the data directory, and answer clients that the node is starting.
     DataDirectory directory = NodeStorage.openDirectory(config, random);
+    ThreadLoop log = new ThreadLoop("log", clock, this::fatal);
+    ParallelStep<Prepared> preparing = ParallelStep.begin("prepare", () -> prepare(directory, log));
     Vertx vertx = vertx();
     PeriodicChecks checks = new PeriodicChecks(vertx);
-    if (certificates != null) {
-      clusterName.write(certificates.node().current().name());
-      checks.certificates(certificates);
-    }
-    StartingService starting =
-        awaitPort(StartingService.listen(vertx, httpOptions(), config.id(), () -> waiting.get()));
+    StartingService starting = answerWhileStarting(vertx, checks);
     // 2. Become a member: join a cluster, or form it together with the other founders.
     ThreadLoop transfers = new ThreadLoop("transfers", clock, this::fatal);
     PeerTransport transport = becomeMember(vertx, directory, transfers);
-    NodeThreads threads = new NodeThreads(transport.eventLoop(), transfers, clock, this::fatal);
+    NodeThreads threads =
+        new NodeThreads(transport.eventLoop(), log, transfers, clock, this::fatal);
     Identity identity = directory.identity();
     ClusterMarkerFile.of(config.data()).write(identity);
     KnownMembers members = new KnownMembers(config, identity, joined(directory));
     // 3. Create the state machine and the coordinator. Each calls the other, so the state machine
     // gets its listener through a reference. It publishes nothing before the reference is set.
-    SigningKeys keys = NodeStorage.read(() -> SigningKeys.open(directory.secret(), config.id()));
-    NodeMetrics metrics = metrics(directory, threads);
+    Prepared prepared = preparing.join();
+    SigningKeys keys = NodeStorage.read(() -> prepared.keys().createIfMissing(config.id()));
+    NodeMetrics metrics = prepared.metrics();
     HostMonitor host = HostMonitor.watch(vertx, config.data(), config.zone(), metrics);
     AtomicReference<Runnable> published = new AtomicReference<>(() -> {});
     KvStateMachine machine = new KvStateMachine(() -> published.get().run());
@@ -185,9 +184,29 @@ final class NodeAssembly {
     return new RunningNode(vertx, directory, transport, threads, raft, http, audit, priority);
   }
 
-  private static NodeMetrics metrics(DataDirectory directory, NodeThreads threads) {
-    return new NodeMetrics(
-        found -> threads.log().execute(() -> NodeStorage.markDiverged(directory, found)));
+  private StartingService answerWhileStarting(Vertx vertx, PeriodicChecks checks)
+      throws StartupException {
+    if (certificates != null) {
+      clusterName.write(certificates.node().current().name());
+      checks.certificates(certificates);
+    }
+    return awaitPort(
+        StartingService.listen(vertx, httpOptions(), config.id(), () -> waiting.get()));
+  }
+
+  private record Prepared(NodeMetrics metrics, SigningKeys keys) {}
+
+  /**
+   * Does the slow work that needs neither a port nor a cluster, and writes no file. It runs while
+   * the main thread opens the ports and waits for the other members.
+   */
+  private Prepared prepare(DataDirectory directory, ThreadLoop log) throws StartupException {
+    ParallelStep<SigningKeys> keys =
+        ParallelStep.begin("keys", () -> SigningKeys.load(directory.secret(), config.id()));
+    NodeStorage.initialize(config.journal());
+    NodeMetrics metrics =
+        new NodeMetrics(found -> log.execute(() -> NodeStorage.markDiverged(directory, found)));
+    return new Prepared(metrics, keys.join());
   }
 
   private void bindNodeMeters(

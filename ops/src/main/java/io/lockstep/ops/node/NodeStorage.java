@@ -3,6 +3,7 @@ package io.lockstep.ops.node;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;
+import io.lockstep.ops.config.NodeConfig.Journal;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.metrics.NodeMetrics;
 import io.lockstep.raft.HardState;
@@ -10,6 +11,7 @@ import io.lockstep.raft.identity.Identity;
 import io.lockstep.raft.identity.StorageId;
 import io.lockstep.raft.journal.JournalOptions;
 import io.lockstep.raft.journal.SegmentedJournal;
+import io.lockstep.raft.journal.chronicle.ChronicleLibrary;
 import io.lockstep.raft.node.NodeClock;
 import io.lockstep.raft.node.PeerRepairPolicy;
 import io.lockstep.raft.spi.SnapshotStore;
@@ -103,6 +105,17 @@ final class NodeStorage {
       LOG.error(
           "cannot record on disk that the state of this node diverged: {}",
           ErrorMessage.of(failed));
+    }
+  }
+
+  /** Initializes the library of the log. Must have ended before {@link #openJournal} begins. */
+  static void initialize(Journal journal) throws StartupException {
+    try {
+      if (journal == Journal.CHRONICLE) {
+        ChronicleLibrary.initialize();
+      }
+    } catch (IOException failed) {
+      throw new StartupException(ExitCode.DATA_REFUSED, ErrorMessage.of(failed), failed);
     }
   }
 

@@ -20,13 +20,18 @@ final class NodeThreads {
    * Creates the loops.
    *
    * @param peers the event loop of the connections to the other members
+   * @param log writes the log, the term and the vote
    * @param transfers reads and writes the snapshots that are transferred between members. It is
    *     separate from {@link #snapshots}, because taking a snapshot may block that loop for seconds
    */
   NodeThreads(
-      ScheduledExecutorService peers, ThreadLoop transfers, NodeClock clock, FatalHandler fatal) {
+      ScheduledExecutorService peers,
+      ThreadLoop log,
+      ThreadLoop transfers,
+      NodeClock clock,
+      FatalHandler fatal) {
     this.raft = new PeerLoop("raft", peers, fatal);
-    this.log = new ThreadLoop("log", clock, fatal);
+    this.log = log;
     this.apply = new ThreadLoop("apply", clock, fatal);
     this.snapshots = new ThreadLoop("snapshots", clock, fatal);
     this.transfers = transfers;

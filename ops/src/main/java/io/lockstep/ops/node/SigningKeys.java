@@ -43,10 +43,10 @@ final class SigningKeys {
   }
 
   /**
-   * Loads the keys, or creates a new pair if the file is missing or unreadable. Old signatures stay
-   * valid, because verification needs the public key only.
+   * Loads the keys and writes nothing. There are none if the file is missing or unreadable, so call
+   * {@link #createIfMissing} before any other method.
    */
-  static SigningKeys open(SecretFile file, NodeId self) throws IOException {
+  static SigningKeys load(SecretFile file, NodeId self) {
     List<SigningKey> found = List.of();
     try {
       Bytes contents = file.load();
@@ -57,12 +57,19 @@ final class SigningKeys {
           self,
           ErrorMessage.of(unreadable));
     }
-    SigningKeys keys = new SigningKeys(file, found);
-    if (found.isEmpty()) {
+    return new SigningKeys(file, found);
+  }
+
+  /**
+   * Creates a new pair if none was loaded. Old signatures stay valid, because verification needs
+   * the public key only.
+   */
+  SigningKeys createIfMissing(NodeId self) throws IOException {
+    if (ring.keys().isEmpty()) {
       LOG.info("{} creates a key for signing grants", self);
-      keys.renew();
+      renew();
     }
-    return keys;
+    return this;
   }
 
   /** The keys for signing. */

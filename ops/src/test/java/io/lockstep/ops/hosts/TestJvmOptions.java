@@ -4,13 +4,11 @@ package io.lockstep.ops.hosts;
 public final class TestJvmOptions {
   /**
    * Test processes run for seconds only, so neither the optimizing compiler nor the compilation of
-   * all methods that the class cache lists would pay off. Netty's events for JDK Flight Recorder
-   * would take a tenth of the processor time of a start.
+   * all methods that the class cache lists would pay off.
    */
   public static final String TEXT =
       "-Xmx384m -Xms64m -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions"
-          + " -XX:-AOTReplayTraining -XX:CompileThresholdScaling=2 -XX:ArchiveRelocationMode=0"
-          + " -Dio.netty.jfr.enabled=false";
+          + " -XX:-AOTReplayTraining -XX:CompileThresholdScaling=2 -XX:ArchiveRelocationMode=0";
 
   private TestJvmOptions() {}
 }

@@ -37,7 +37,7 @@ class SigningKeysTest {
   private SigningKeys open(Disk disk) throws IOException {
     try (DataDirectory directory =
         DataDirectory.open(root, N1, () -> StorageId.generate(new SecureRandom()), disk)) {
-      return SigningKeys.open(directory.secret(), N1);
+      return SigningKeys.load(directory.secret(), N1).createIfMissing(N1);
     }
   }
 
@@ -50,6 +50,15 @@ class SigningKeysTest {
     List<String> first = ids(open(Disk.LOCAL));
     assertEquals(1, first.size());
     assertEquals(first, ids(open(Disk.LOCAL)));
+  }
+
+  @Test
+  void loadingCreatesNoKey() throws IOException {
+    try (DataDirectory directory =
+        DataDirectory.open(root, N1, () -> StorageId.generate(new SecureRandom()), Disk.LOCAL)) {
+      assertEquals(List.of(), ids(SigningKeys.load(directory.secret(), N1)));
+      assertNull(directory.secret().load());
+    }
   }
 
   @Test

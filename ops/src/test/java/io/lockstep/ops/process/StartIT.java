@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.ops.hosts.TestJvmOptions;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +73,32 @@ class StartIT {
       assertEquals(143, first.awaitExit(PATIENCE), first::logTail);
       assertTrue(first.logText().stripTrailing().endsWith("n1 has stopped"), first::logTail);
     }
+  }
+
+  /** The JVM's log names each class that it initializes, and the thread that does so. */
+  @Test
+  void aWaitingNodeInitializesOnlyTheLibrariesThatItNeeds(@TempDir Path directory)
+      throws Exception {
+    Path log = directory.resolve("initialized");
+    try (LocalCluster cluster = LocalCluster.of(3, directory)) {
+      TestNodeProcess first = cluster.nodes.getFirst();
+      first.environment(
+          "LOCKSTEP_JAVA_OPTS", TestJvmOptions.TEXT + " -Xlog:class+init:file=" + log);
+      awaitAlive(first.start());
+      for (String needed : List.of("LoggerContext", "Epoll", "Wires", "PrometheusMeterRegistry")) {
+        Awaitility.await(needed).atMost(LONG).until(() -> !initialized(log, needed).isEmpty());
+        String line = initialized(log, needed).getFirst();
+        assertFalse(line.contains("\"main\""), line);
+      }
+      assertEquals(List.of(), initialized(log, "SslUtils"));
+      assertEquals(List.of(), initialized(log, "AllocateChunkEvent"));
+    }
+  }
+
+  private static List<String> initialized(Path log, String simpleName) throws IOException {
+    return Files.readAllLines(log).stream()
+        .filter(line -> line.contains("Initializing '") && line.contains("/" + simpleName + "'"))
+        .toList();
   }
 
   private static void awaitAlive(TestNodeProcess node) {
