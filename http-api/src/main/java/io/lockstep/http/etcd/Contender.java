@@ -2,13 +2,10 @@ package io.lockstep.http.etcd;
 
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.service.Coordinator;
+import io.lockstep.http.service.EtcdEnqueue;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Compare;
-import io.lockstep.kv.command.KeyQuery;
-import io.lockstep.kv.command.KeyQuery.Bounds;
-import io.lockstep.kv.command.KeyQuery.Order;
-import io.lockstep.kv.command.KeyQuery.Target;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
@@ -95,29 +92,9 @@ final class Contender {
   void enqueue(Bytes value) {
     String type = EtcdOp.contentType(value);
     LeaseBinding binding = new LeaseBinding.Attach(new LeaseId(0, lease));
-    Compare otherValue =
-        new Compare.Keys(KeyRange.of(key), new Operand.Value(value), Operator.NOT_EQUAL);
-    Operation rewrite = new Operation.Rewrite(key, new Operation.Content(value, type), binding);
-    Transaction updateValue = new Transaction(List.of(otherValue), List.of(rewrite), List.of());
-    Transaction enqueue =
-        new Transaction(
-            List.of(createdAt(key, 0)),
-            List.of(
-                new Operation.Put(key, value, type, binding), new Operation.Find(atMostTwoKeys())),
-            List.of(
-                new Operation.Find(KeyQuery.all(KeyRange.of(key))),
-                new Operation.Find(atMostTwoKeys()),
-                new Operation.Nested(updateValue)));
-    call.submitEvenIfDisconnected(enqueue, this::enqueued);
-  }
-
-  /**
-   * Returns a query for at most two contender keys. That is enough to tell whether another
-   * contender exists, and its cost does not depend on the length of the queue.
-   */
-  private KeyQuery atMostTwoKeys() {
-    return new KeyQuery(
-        contenders.range(), 0, 2, Order.NONE, Target.KEY, Bounds.NONE, /* keysOnly= */ true, false);
+    Operation.Put put = new Operation.Put(key, value, type, binding);
+    call.submitEvenIfDisconnected(
+        new EtcdEnqueue(put, contenders.range()).transaction(), this::enqueued);
   }
 
   private void enqueued(long revision, TxnDone done) {

@@ -48,14 +48,12 @@ final class ForwardedProposals {
 
   /**
    * Returns the request if the router inspects its command; otherwise null. To save time, it does
-   * not decode requests whose priority excludes such a command. Requests for locks matter only
-   * while there are waiters.
+   * not decode requests whose priority excludes such a command.
    */
   private @Nullable Request decodeIfNeeded(ServiceMessage.Forward message) {
     boolean needed =
         switch (message.priority()) {
-          case RENEW, IDS -> true;
-          case ACQUIRE -> parts.views().get().hasWaiters();
+          case RENEW, IDS, ACQUIRE -> true;
           case REMOVE, WRITE, SERVICE -> false;
         };
     if (!needed) {

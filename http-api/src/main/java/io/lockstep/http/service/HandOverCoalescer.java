@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  *
  * <p>The previous holder often requests the lock again at about the same time. A commit of its own
  * for that request would delay the release. So a request that has to queue behind other waiters is
- * deferrable, and shares the next commit.
+ * deferrable, and shares the next commit. This also holds for the locks of etcd's API.
  *
  * <p>Thread-safe. A confirmation is proposed at once, on the calling thread. Otherwise a later
  * message from the same node could overtake it. For example, a client's retry could overtake the
@@ -82,6 +82,15 @@ final class HandOverCoalescer {
     boolean queues =
         command.request().waitMillis() > 0
             && parts.views().get().hasWaiters(command.names().getFirst());
+    proposeAcquisition(acquisition, queues);
+  }
+
+  /** Proposes a request for a lock or an election of etcd's API. */
+  void enqueue(Proposal acquisition, EtcdEnqueue command) {
+    proposeAcquisition(acquisition, command.isBehindWaiters(parts.views().get().events().keys()));
+  }
+
+  private void proposeAcquisition(Proposal acquisition, boolean queues) {
     propose(acquisition, queues ? new DelayedCompletion(acquisition, 0, true) : acquisition);
   }
 

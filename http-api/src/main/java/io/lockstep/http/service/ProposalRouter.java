@@ -65,7 +65,11 @@ final class ProposalRouter {
    */
   @Nullable Submission submitAlways(
       Request request, long deadlineNanos, SubmissionCallback callback) {
-    RequestPriority priority = CommandTraits.of(request.command()).priority();
+    // The leader decodes a forwarded request only if its priority allows a command to inspect.
+    RequestPriority priority =
+        EtcdEnqueue.of(request.command()) == null
+            ? CommandTraits.of(request.command()).priority()
+            : RequestPriority.ACQUIRE;
     Bytes payload = RequestCodec.encode(request);
     if (payload.length() > Entry.PAYLOAD_BYTES_MAX) {
       callback.answer(new SubmissionResult.NotApplied(RequestRefusal.TOO_LARGE));
@@ -93,7 +97,8 @@ final class ProposalRouter {
         || command instanceof LockAcquire
         || command instanceof LockRelease
         || command instanceof ConfirmWaiter
-        || command instanceof TakeIds;
+        || command instanceof TakeIds
+        || EtcdEnqueue.of(command) != null;
   }
 
   /**
@@ -121,6 +126,7 @@ final class ProposalRouter {
   /** Proposes a request to this node's own log. */
   void propose(Proposal proposal) {
     Request request = proposal.decoded;
+    EtcdEnqueue enqueue = request == null ? null : EtcdEnqueue.of(request.command());
     if (!Admission.hasRoom(raft, proposal.priority)) {
       if (proposal.begin()) {
         proposal.refused(RequestRefusal.NO_SPACE);
@@ -137,6 +143,8 @@ final class ProposalRouter {
       handOvers.release(proposal, release);
     } else if (request != null && request.command() instanceof ConfirmWaiter confirmation) {
       handOvers.confirm(proposal, confirmation);
+    } else if (enqueue != null) {
+      handOvers.enqueue(proposal, enqueue);
     } else if (proposal.begin()) {
       gate.propose(proposal.payload, proposal);
     }

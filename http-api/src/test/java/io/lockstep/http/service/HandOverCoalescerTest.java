@@ -13,9 +13,12 @@ import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Command.LockRelease;
 import io.lockstep.kv.command.GrantReference;
+import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestPriority;
@@ -137,6 +140,38 @@ class HandOverCoalescerTest {
     forward(acquire("tries once", 0));
     forward(node.acquire("other", 30_000, false));
     assertEquals(List.of(false, false), deferrable());
+  }
+
+  private static Command etcdLock(String name, String contender) {
+    Bytes key = Bytes.utf8(name + "/" + contender);
+    Operation.Put put = new Operation.Put(key, Bytes.EMPTY, "", new LeaseBinding.Detach());
+    KeyRange queue = KeyRange.prefix(Bytes.utf8(name + "/"));
+    return new Command.Txn(new EtcdEnqueue(put, queue).transaction(), List.of());
+  }
+
+  @Test
+  void etcdLockRequestIsDeferrableOnlyBehindAHolderAndAWaiter() {
+    node.submit(etcdLock("e", "holder"), 5_000);
+    assertEquals(List.of(false), deferrable(), "the lock is free");
+    node.commit();
+    node.submit(etcdLock("e", "first"), 5_000);
+    assertEquals(List.of(false), deferrable(), "it is the first waiter");
+    node.commit();
+    node.submit(etcdLock("e", "second"), 5_000);
+    node.submit(etcdLock("e", "holder"), 5_000);
+    node.submit(etcdLock("other", "second"), 5_000);
+    assertEquals(List.of(true, false, false), deferrable());
+  }
+
+  @Test
+  void forwardedEtcdLockRequestIsDeferrable() {
+    node.applyElsewhere(etcdLock("e", "holder"));
+    node.applyElsewhere(etcdLock("e", "first"));
+    CoordinatorFixture follower = new CoordinatorFixture();
+    follower.leader = OTHER;
+    follower.submit(etcdLock("e", "second"), 5_000);
+    node.arrive(OTHER, follower.onlyForward());
+    assertEquals(List.of(true), deferrable());
   }
 
   private void forward(LockAcquire acquire) {
