@@ -36,16 +36,19 @@ record RehearsalCluster(List<NodeProcess> nodes, List<Integer> ports) implements
   /** Returns when all nodes are ready. */
   static RehearsalCluster start(Path directory, int size, @Nullable TlsFolders tls)
       throws IOException, InterruptedException {
+    return start(configs(directory, size, tls));
+  }
+
+  static List<NodeConfig> configs(Path directory, int size, @Nullable TlsFolders tls)
+      throws IOException {
     List<Integer> free = freePorts(2 * size);
     SortedMap<NodeId, PeerAddress> members = new TreeMap<>();
     for (int i = 0; i < size; i++) {
       members.put(id(i), new PeerAddress(HOST, free.get(size + i)));
     }
-    // A first start waits for the other nodes, so each one needs a thread.
-    CompletionService<NodeProcess> starts =
-        new ExecutorCompletionService<>(task -> Thread.ofPlatform().daemon().start(task));
+    List<NodeConfig> configs = new ArrayList<>();
     for (int i = 0; i < size; i++) {
-      NodeConfig config =
+      configs.add(
           NodeConfig.small(
               id(i),
               directory.resolve(id(i).text()),
@@ -54,18 +57,29 @@ record RehearsalCluster(List<NodeProcess> nodes, List<Integer> ports) implements
               members,
               Journal.CHRONICLE,
               null,
-              tls);
+              tls));
+    }
+    return configs;
+  }
+
+  /** Returns when all nodes are ready. */
+  static RehearsalCluster start(List<NodeConfig> configs) throws IOException, InterruptedException {
+    // A first start waits for the other nodes, so each one needs a thread.
+    CompletionService<NodeProcess> starts =
+        new ExecutorCompletionService<>(task -> Thread.ofPlatform().daemon().start(task));
+    for (NodeConfig config : configs) {
       var _ = starts.submit(() -> NodeProcess.start(config));
     }
     List<NodeProcess> nodes = new ArrayList<>();
     try {
-      while (nodes.size() < size) {
+      while (nodes.size() < configs.size()) {
         nodes.add(starts.take().get());
       }
     } catch (ExecutionException failed) {
       throw new IOException("a node of the rehearsal did not start", failed);
     }
-    return new RehearsalCluster(nodes, free.subList(0, size));
+    return new RehearsalCluster(
+        nodes, configs.stream().map(config -> config.client().port()).toList());
   }
 
   /** Keeps each port open until all are chosen, so that they differ. */

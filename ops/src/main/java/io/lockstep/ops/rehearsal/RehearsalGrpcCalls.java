@@ -4,30 +4,34 @@ import com.google.protobuf.ByteString;
 import io.lockstep.http.etcd.proto.Compare;
 import io.lockstep.http.etcd.proto.LeaseGrantRequest;
 import io.lockstep.http.etcd.proto.LeaseKeepAliveRequest;
+import io.lockstep.http.etcd.proto.LockRequest;
 import io.lockstep.http.etcd.proto.MemberListRequest;
 import io.lockstep.http.etcd.proto.PutRequest;
 import io.lockstep.http.etcd.proto.RangeRequest;
 import io.lockstep.http.etcd.proto.RequestOp;
 import io.lockstep.http.etcd.proto.StatusRequest;
 import io.lockstep.http.etcd.proto.TxnRequest;
+import io.lockstep.http.etcd.proto.UnlockRequest;
 import io.lockstep.http.etcd.proto.WatchCreateRequest;
 import io.lockstep.http.etcd.proto.WatchRequest;
 import java.io.IOException;
 
-/** The gRPC calls of the rehearsal: those that etcdctl and Kubernetes make most. */
+/** The gRPC calls of the rehearsal: those that etcdctl and Kubernetes make most, and locks. */
 final class RehearsalGrpcCalls {
-  private static final long LEASE = 1;
   private static final ByteString VALUE = ByteString.copyFromUtf8("rehearsal-".repeat(25));
 
   private RehearsalGrpcCalls() {}
 
-  /** Makes the calls with which a client starts, and leaves a watch of {@code key} open. */
-  static void begin(RehearsalGrpcClient client, String key) throws IOException {
+  /**
+   * Makes the calls with which a client starts, grants {@code lease}, and leaves a watch of {@code
+   * key} open.
+   */
+  static void begin(RehearsalGrpcClient client, long lease, String key) throws IOException {
     client.call("/etcdserverpb.Maintenance/Status", StatusRequest.getDefaultInstance());
     client.call("/etcdserverpb.Cluster/MemberList", MemberListRequest.getDefaultInstance());
     client.call(
         "/etcdserverpb.Lease/LeaseGrant",
-        LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(600).build());
+        LeaseGrantRequest.newBuilder().setID(lease).setTTL(600).build());
     WatchCreateRequest.Builder watch =
         WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setPrevKv(true);
     client.beginStream(
@@ -35,7 +39,7 @@ final class RehearsalGrpcCalls {
   }
 
   /** Writes and reads {@code key}, and renews the lease. */
-  static void use(RehearsalGrpcClient client, String key) throws IOException {
+  static void use(RehearsalGrpcClient client, long lease, String key) throws IOException {
     ByteString name = ByteString.copyFromUtf8(key);
     PutRequest put = PutRequest.newBuilder().setKey(name).setValue(VALUE).build();
     RangeRequest range = RangeRequest.newBuilder().setKey(name).build();
@@ -54,6 +58,15 @@ final class RehearsalGrpcCalls {
     client.call("/etcdserverpb.KV/Range", range);
     client.call(
         "/etcdserverpb.Lease/LeaseKeepAlive",
-        LeaseKeepAliveRequest.newBuilder().setID(LEASE).build());
+        LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+  }
+
+  /** Acquires and releases a lock. */
+  static void lock(RehearsalGrpcClient client, long lease, String name) throws IOException {
+    client.call(
+        "/v3lockpb.Lock/Lock",
+        LockRequest.newBuilder().setName(ByteString.copyFromUtf8(name)).setLease(lease).build());
+    ByteString key = ByteString.copyFromUtf8(name + "/" + Long.toHexString(lease));
+    client.call("/v3lockpb.Lock/Unlock", UnlockRequest.newBuilder().setKey(key).build());
   }
 }

@@ -1,10 +1,8 @@
 package io.lockstep.ops.rehearsal;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -62,7 +60,7 @@ final class RehearsalLoad {
         RehearsalClient watcher = new RehearsalClient(SocketFactory.getDefault(), port);
         RehearsalGrpcClient grpc = new RehearsalGrpcClient(SocketFactory.getDefault(), port)) {
       RehearsalLoad load = new RehearsalLoad(client, grpc, number);
-      RehearsalGrpcCalls.begin(grpc, "rehearsal/watched");
+      RehearsalGrpcCalls.begin(grpc, etcdLease(number), "rehearsal/watched");
       watcher.beginStream(
           "/v1/watch/rehearsal/watched",
           number % 2 == 0 ? "application/x-ndjson" : "text/event-stream");
@@ -84,14 +82,20 @@ final class RehearsalLoad {
       }
     }
     client.send("POST", "/v1/leases/" + lease + ":renew", "");
-    lock(round % 2 == 0 ? "own-" + number : "shared-" + number % 2);
-    RehearsalGrpcCalls.use(grpc, randomKey());
+    String name = round % 2 == 0 ? "own-" + number : "shared-" + number % 2;
+    lock(name);
+    RehearsalGatewayCalls.lock(client, etcdLease(number), name);
+    RehearsalGrpcCalls.lock(grpc, etcdLease(number), name);
+    RehearsalGrpcCalls.use(grpc, etcdLease(number), randomKey());
     if (round % 4 == 0) {
       client.send("PUT", "/v1/kv/rehearsal/watched", "round " + round);
-      String key = "{\"key\":\"" + base64(randomKey()) + "\"";
-      client.send("POST", "/v3/kv/put", key + ",\"value\":\"" + base64(VALUE) + "\"}");
-      client.send("POST", "/v3/kv/range", key + "}");
+      RehearsalGatewayCalls.use(client, randomKey());
     }
+  }
+
+  /** Each client has its own lease, because clients that share one also share etcd's locks. */
+  private static long etcdLease(int number) {
+    return number + 1L;
   }
 
   private void lock(String name) throws IOException {
@@ -113,9 +117,5 @@ final class RehearsalLoad {
   private static String find(Pattern field, String response) {
     Matcher found = field.matcher(response);
     return found.find() ? found.group(1) : "0";
-  }
-
-  private static String base64(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
   }
 }

@@ -17,8 +17,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Starts a single node, sends it common requests, and stops it. Then repeats this with TLS. The
- * launcher records the loaded classes in the class cache, so that later starts are fast.
+ * Starts a single node, sends it common requests, and stops it. Then repeats this with TLS, and
+ * restarts a node from a snapshot. The launcher records the loaded classes in the class cache, so
+ * that later starts are fast.
  *
  * <p>With {@code --load}, three nodes then serve many clients. The cache records the profiles of
  * their hot methods (JEP 515), so that a node can compile them as soon as it starts.
@@ -29,6 +30,7 @@ import picocli.CommandLine.Option;
     description = "Starts nodes in an empty directory, uses them, and stops them.")
 public final class RehearseCommand implements Callable<Integer> {
   private static final int ROUNDS = 20;
+  private static final long ETCD_LEASE = 1;
 
   /**
    * Fewer rounds with TLS, because each request opens a connection, and TLS handshakes are slow.
@@ -83,6 +85,8 @@ public final class RehearseCommand implements Callable<Integer> {
       SocketFactory sockets = MemberSslContext.of(TlsIdentity.load(tls), null).getSocketFactory();
       rehearse(folder.resolve("secure"), new TlsFolders(tls, null), sockets, ROUNDS_WITH_TLS);
     }
+    RehearsalRestart restart = loadSeconds > 0 ? RehearsalRestart.LARGE : RehearsalRestart.SMALL;
+    restart.run(folder.resolve("restart"));
     if (loadSeconds > 0) {
       try (RehearsalCluster cluster = RehearsalCluster.start(folder.resolve("load"), 3, null)) {
         RehearsalLoad.run(cluster.ports(), Duration.ofSeconds(loadSeconds));
@@ -101,12 +105,19 @@ public final class RehearseCommand implements Callable<Integer> {
             client.sendLast(request.method(), request.target(), request.body());
           }
         }
-        try (RehearsalGrpcClient client =
-            new RehearsalGrpcClient(sockets, node.ports().getFirst())) {
-          RehearsalGrpcCalls.begin(client, "rehearsal/grpc");
-          RehearsalGrpcCalls.use(client, "rehearsal/grpc");
-        }
+        callEtcdApi(sockets, node.ports().getFirst());
       }
+    }
+  }
+
+  private static void callEtcdApi(SocketFactory sockets, int port) throws IOException {
+    try (RehearsalGrpcClient grpc = new RehearsalGrpcClient(sockets, port);
+        RehearsalClient gateway = new RehearsalClient(sockets, port)) {
+      RehearsalGrpcCalls.begin(grpc, ETCD_LEASE, "rehearsal/grpc");
+      RehearsalGrpcCalls.use(grpc, ETCD_LEASE, "rehearsal/grpc");
+      RehearsalGrpcCalls.lock(grpc, ETCD_LEASE, "rehearsal-lock");
+      RehearsalGatewayCalls.use(gateway, "rehearsal/gateway");
+      RehearsalGatewayCalls.lock(gateway, ETCD_LEASE, "rehearsal-lock");
     }
   }
 }

@@ -81,6 +81,19 @@ class OperationCostTest {
         });
   }
 
+  /** A read would add four messages, and a third entry three forces. */
+  @Test
+  void etcdLockCycleCostsTwoEntriesAndNoRead() throws IOException {
+    long lease = 1_000;
+    try (RehearsalClient client = connect(port(true))) {
+      client.send("POST", "/v3/lease/grant", "{\"TTL\":600,\"ID\":" + lease + "}");
+    }
+    assertAtMost(
+        new Cost(6, 12, 140_000),
+        port(true),
+        client -> expect("\"key\"", RehearsalGatewayCalls.lock(client, lease, "cost")));
+  }
+
   @Test
   void loadOfTheRehearsalSucceedsWithEachKindOfRequest() throws Exception {
     RehearsalLoad.run(cluster.ports(), Duration.ofSeconds(1));
