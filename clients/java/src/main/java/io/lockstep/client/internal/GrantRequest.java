@@ -38,9 +38,13 @@ record GrantRequest(Kind kind, List<String> names, Duration ttl, Map<String, Obj
     return post(Json.of(fields).put("ttl", ttl));
   }
 
-  /** Asks for the grant, or a position in the queue that lasts as long as the lease. */
-  Request queued(String lease) {
-    return post(Json.of(fields).put("lease", lease).put("keep", true));
+  /**
+   * Asks for the grant, and waits for it. The position in the queue outlasts the wait, and ends
+   * with the lease.
+   */
+  Request queued(String lease, Duration wait) {
+    return post(Json.of(fields).put("lease", lease).put("keep", true).put("wait", wait))
+        .waits(wait);
   }
 
   GrantId granted(Json response) {

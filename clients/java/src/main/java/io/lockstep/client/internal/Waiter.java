@@ -69,11 +69,11 @@ final class Waiter {
       leave();
     }
     Position present = position == null ? grantLease() : position;
-    Request next = request.queued(present.lease);
-    if (ticket != null) {
-      Duration wait = Duration.ofMillis(Math.max(0, Math.min(left(), POLL_MAX)) / 1_000_000 + 1);
-      next = Request.get(request.path()).query("ticket", ticket).query("wait", wait).waits(wait);
-    }
+    Duration wait = Duration.ofMillis(Math.max(0, Math.min(left(), POLL_MAX)) / 1_000_000 + 1);
+    Request next =
+        ticket == null
+            ? request.queued(present.lease, wait)
+            : Request.get(request.path()).query("ticket", ticket).query("wait", wait).waits(wait);
     Response response = api.callInterruptibly(next);
     if (response.status() == 202) {
       ticket = response.json().text("ticket");

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -95,6 +96,33 @@ class GrantStatesTest {
     assertTrue(node.seen.getFirst().key().startsWith("lockstep-session:"));
     assertNull(node.seen.getLast().key());
     assertEquals(State.RELEASED, grant.state());
+  }
+
+  @Test
+  void requestThatEntersTheQueueAlsoWaitsForTheGrant() throws Exception {
+    node.script = _ -> node.seen.size() == 1 ? BUSY : granted("l");
+
+    client.lock("a").acquire(Duration.ofHours(1)).close();
+
+    assertEquals(
+        List.of(ACQUIRE, "POST /v1/leases", ACQUIRE, RELEASE, "DELETE /v1/leases/l"), node.lines());
+    String queued = node.seen.get(2).body();
+    assertTrue(queued.contains("\"wait\":\"5001ms\"") && queued.contains("\"keep\":true"), queued);
+  }
+
+  @Test
+  void plainHttpStartsNoWorkerThread() {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+
+    hold("a").close();
+
+    assertEquals(
+        List.of(),
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> !before.contains(thread))
+            .map(Thread::getName)
+            .filter(name -> name.matches("HttpClient-.*-Worker-.*"))
+            .toList());
   }
 
   @Test
