@@ -428,11 +428,6 @@ public final class KvView {
     return state.tickets().locksOf(next.ticket()).size() == 1 ? next : null;
   }
 
-  /** Whether any lock, election or semaphore has a waiter. */
-  public boolean hasWaiters() {
-    return state.locks().waiters() > 0;
-  }
-
   /** Whether this lock, election or semaphore has a waiter. */
   public boolean hasWaiters(LockName name) {
     Lock lock = state.locks().get(name);
