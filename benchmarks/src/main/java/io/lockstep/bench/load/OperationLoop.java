@@ -172,13 +172,13 @@ public final class OperationLoop<C> {
     vertx.setTimer(open == 0 && due.isEmpty() ? 1 : LAST_OPERATIONS_MILLIS, ignored -> complete());
   }
 
-  /** Operations that are still open count as failures. */
+  /** In an open loop, operations that have not ended count as failures. */
   private void complete() {
     done.tryComplete(
         new Measurement(
             (endNanos - measureNanos) / 1e9,
             latencies,
-            failures + open + due.size(),
+            failures + (plan.ratePerSecond() > 0 ? open + due.size() : 0),
             cpuAfter - cpuBefore,
             Math.max(longestGapNanos, endNanos - lastSuccessNanos) / 1_000_000));
   }
