@@ -27,9 +27,6 @@ final class Transport implements AutoCloseable {
     }
     if (!tls) {
       builder.sslContext(new NoTls()).sslParameters(new SSLParameters());
-      // BodyQueue never blocks, so the selector thread can pass a response on without a worker.
-      // TLS keeps the workers, because a handshake would delay all other responses.
-      builder.executor(Runnable::run);
     } else if (context != null) {
       builder.sslContext(context);
     } else if (settings.certificates() != null) {
