@@ -35,7 +35,7 @@ class ContractMassExpiryTest {
   private static final long TTL_MILLIS = 5_000;
 
   /** The number of leases with one key each that an entry ends. */
-  private static final int STEP = 1_000;
+  private static final int STEP = 400;
 
   private TestMachine cluster = TestMachine.newest();
 

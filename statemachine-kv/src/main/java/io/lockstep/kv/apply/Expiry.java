@@ -44,8 +44,8 @@ final class Expiry {
   static final int REMOVALS_MAX = 64;
 
   /**
-   * If a lease is overdue for longer, each command ends a step of leases too. So clients cannot
-   * create leases faster than they end.
+   * If a lease is overdue for longer, each command ends a step of leases too. This slows down
+   * clients that create leases faster than the steps end them.
    */
   static final long OVERDUE_MILLIS_MAX = 10_000;
 

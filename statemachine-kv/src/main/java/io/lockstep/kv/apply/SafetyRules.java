@@ -34,7 +34,7 @@ public class SafetyRules {
    * to later entries. A lease always ends whole.
    */
   protected long expiryStep() {
-    return 2_000;
+    return 800;
   }
 
   /**
