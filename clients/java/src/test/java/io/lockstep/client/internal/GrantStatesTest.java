@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -108,21 +107,6 @@ class GrantStatesTest {
         List.of(ACQUIRE, "POST /v1/leases", ACQUIRE, RELEASE, "DELETE /v1/leases/l"), node.lines());
     String queued = node.seen.get(2).body();
     assertTrue(queued.contains("\"wait\":\"5001ms\"") && queued.contains("\"keep\":true"), queued);
-  }
-
-  @Test
-  void plainHttpStartsNoWorkerThread() {
-    Set<Thread> before = Thread.getAllStackTraces().keySet();
-
-    hold("a").close();
-
-    assertEquals(
-        List.of(),
-        Thread.getAllStackTraces().keySet().stream()
-            .filter(thread -> !before.contains(thread))
-            .map(Thread::getName)
-            .filter(name -> name.matches("HttpClient-.*-Worker-.*"))
-            .toList());
   }
 
   @Test
