@@ -139,7 +139,9 @@ class PackageIT {
         """;
     Path archive = archive("../clients/cli/target");
     String said = end(0, bash(script, directory.toString(), archive.toString(), node.toString()));
-    assertTrue(said.startsWith("C grün\nblue"), said);
+    // The command reports that it waits if it needs more than a second to get the lock.
+    String waiting = "lockstep: waiting for the lock 'archive' ...\n";
+    assertTrue(said.replace(waiting, "").startsWith("C grün\nblue"), said);
     assertTrue(said.endsWith("Install the server's package for it\nstatus 2\n"), said);
   }
 
