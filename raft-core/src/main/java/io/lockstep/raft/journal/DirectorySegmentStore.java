@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
 /**
@@ -35,7 +34,6 @@ public abstract class DirectorySegmentStore implements SegmentStore {
   private final Path root;
   private final Disk disk;
   private final boolean copyOnWrite;
-  private final SegmentRemover remover = new SegmentRemover();
 
   /** Creates the files of a segment in {@code directory} and forces them. */
   protected interface Maker<S extends Segment> {
@@ -63,7 +61,7 @@ public abstract class DirectorySegmentStore implements SegmentStore {
       }
     }
     for (Path directory : unfinished) {
-      remover.deleteNow(directory);
+      deleteWithContents(directory);
     }
     return numbers.stream().mapToLong(Long::longValue).sorted().toArray();
   }
@@ -92,7 +90,6 @@ public abstract class DirectorySegmentStore implements SegmentStore {
    */
   protected final <S extends Segment> S create(long number, long bytes, Maker<S> maker)
       throws IOException {
-    remover.finish();
     disk.checkRoom(root, bytes);
     Path directory = path(number);
     Path unfinished = root.resolve(directory.getFileName() + UNFINISHED);
@@ -111,7 +108,7 @@ public abstract class DirectorySegmentStore implements SegmentStore {
     } catch (IOException e) {
       IOException classified = disk.classified(root, e);
       if (classified instanceof NoSpaceException) {
-        remover.deleteNow(unfinished);
+        deleteWithContents(unfinished);
       }
       throw classified;
     }
@@ -133,21 +130,11 @@ public abstract class DirectorySegmentStore implements SegmentStore {
 
   @Override
   public final void delete(long number) throws IOException {
-    remover.deleteNow(removeFromLog(number));
-  }
-
-  @Override
-  public final void delete(long number, Executor background) throws IOException {
-    remover.deleteLater(removeFromLog(number), background);
-  }
-
-  /** Renames a segment durably, so that no start finds it again. Returns its new path. */
-  private Path removeFromLog(long number) throws IOException {
     Path directory = path(number);
     Path unfinished = root.resolve(directory.getFileName() + UNFINISHED);
     disk.rename(directory, unfinished);
     disk.forceDirectory(root);
-    return unfinished;
+    deleteWithContents(unfinished);
   }
 
   @Override
@@ -156,11 +143,21 @@ public abstract class DirectorySegmentStore implements SegmentStore {
   }
 
   @Override
-  public final void close() throws IOException {
-    remover.finish();
-  }
+  public final void close() {}
 
   private Path path(long number) {
     return root.resolve(String.format(Locale.ROOT, "%010d", number));
+  }
+
+  private static void deleteWithContents(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      return;
+    }
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        Files.delete(file);
+      }
+    }
+    Files.delete(directory);
   }
 }

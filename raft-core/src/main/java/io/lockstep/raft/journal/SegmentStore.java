@@ -3,7 +3,6 @@ package io.lockstep.raft.journal;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.spi.NoSpaceException;
 import java.io.IOException;
-import java.util.concurrent.Executor;
 
 /**
  * Stores the segments of one log. Segments have a fixed length and are numbered from 1. Only the
@@ -50,14 +49,6 @@ public interface SegmentStore extends AutoCloseable {
 
   /** Deletes a closed segment durably. */
   void delete(long number) throws IOException;
-
-  /**
-   * Like {@link #delete}, but may leave it to {@code background} to free the segment's space. The
-   * space is free at the latest before the next {@link #create}.
-   */
-  default void delete(long number, Executor background) throws IOException {
-    delete(number);
-  }
 
   /** The path of a segment, for messages. */
   String describe(long number);

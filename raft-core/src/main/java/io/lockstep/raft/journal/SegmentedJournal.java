@@ -92,8 +92,8 @@ public final class SegmentedJournal implements LogStore {
   /**
    * Recovers the log and opens a new segment. All entries in the returned log are durable.
    *
-   * @param background creates segments, and frees the space of deleted ones. It gets one task for
-   *     each, with up to a second of disk work, and may run the task on the calling thread.
+   * @param background creates segments. It gets one task at a time, each with roughly 100 ms of
+   *     disk work, and may run the task on the calling thread.
    * @param nanoTime a monotonic clock
    * @throws DamagedJournalException if forced entries are missing
    * @throws ForeignJournalException if another member or a later version wrote the log
@@ -307,7 +307,7 @@ public final class SegmentedJournal implements LogStore {
       Segment oldest = segments.pollFirstEntry().getValue();
       entriesBefore.remove(oldest.number());
       oldest.close();
-      store.delete(oldest.number(), background);
+      store.delete(oldest.number());
     }
   }
 
