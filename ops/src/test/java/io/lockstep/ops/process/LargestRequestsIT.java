@@ -242,7 +242,8 @@ class LargestRequestsIT {
     try (SocketClient client = new SocketClient(targets.getFirst(), state.token)) {
       client.send(Variant.of("GET", "/v1/cluster", ""));
       Response response = client.receive(ANSWER_MILLIS);
-      assertEquals(targets.getFirst().id, response.fields().text("leader"), response::toString);
+      String leader = response.fields().text("leader");
+      assertEquals(targets.getFirst().id, leader, () -> response + "\n" + cluster.logs());
       return response.fields().number("term");
     }
   }
