@@ -19,7 +19,7 @@ import java.io.IOException;
  * thread owns this object; only {@link #view} may be called from any thread.
  *
  * <p>Each entry carries a cluster time, even if it has no command. {@link #apply} first ends the
- * leases, waits and lock delays that are over at that time.
+ * leases, waits and lock delays that are over at that time. Many leases end over several entries.
  */
 public final class KvStateMachine implements StateMachine<AppliedResult> {
   private final EntryApplier applier;
