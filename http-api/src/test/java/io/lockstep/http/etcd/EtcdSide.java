@@ -54,6 +54,8 @@ final class EtcdSide {
           "/v3/maintenance/hash",
           "/v3/maintenance/hashkv");
 
+  private static final String MEMBERSHIP_CHANGE = "/v3/cluster/member/(add|remove|promote|update)";
+
   private static final int REFUSED = 429;
 
   private final RawHttpClient http;
@@ -103,11 +105,23 @@ final class EtcdSide {
       // leader may stall.
       response = post(request.path(), body);
     }
+    if (request.path().matches(MEMBERSHIP_CHANGE)) {
+      awaitMembershipChangeEnd();
+    }
     StringBuilder text = new StringBuilder().append(response.status());
     for (JsonNode message : messages(response)) {
       text.append(' ').append(comparable(request, message));
     }
     return text.toString();
+  }
+
+  /**
+   * etcd responds to a membership change before its Raft module counts the entry as applied. Until
+   * then it drops the next change and never responds to it. A later write commits only after that
+   * point; this one changes no key and no revision.
+   */
+  private void awaitMembershipChangeEnd() throws IOException {
+    post("/v3/kv/deleterange", "{\"key\":\"" + base64("absent") + "\"}");
   }
 
   /**
