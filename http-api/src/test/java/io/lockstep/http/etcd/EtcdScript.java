@@ -65,12 +65,13 @@ final class EtcdScript {
 
   /** Requests with unusual leases, revisions and numbers, which random sequences do not make. */
   private static void unusualNumbers(List<EtcdRequest> requests) {
-    call(requests, "lease/grant", "{'TTL':0,'ID':2}");
-    call(requests, "lease/grant", "{'TTL':-5,'ID':3}");
     call(requests, "lease/grant", "{'TTL':60,'ID':-1000001}");
     call(requests, "lease/keepalive", "{'ID':-1000001}");
     call(requests, "lease/leases", "{}");
     call(requests, "lease/revoke", "{'ID':-1000001}");
+    // These two leases expire after seconds, so no later request may list them.
+    call(requests, "lease/grant", "{'TTL':0,'ID':2}");
+    call(requests, "lease/grant", "{'TTL':-5,'ID':3}");
     Stream.of("timetolive", "keepalive", "revoke")
         .forEach(name -> call(requests, "lease/" + name, "{}"));
     call(requests, "kv/compaction", "{'revision':-1}");
