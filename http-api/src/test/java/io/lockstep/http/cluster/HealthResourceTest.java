@@ -13,10 +13,10 @@ import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.peer.Ports;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -76,10 +76,7 @@ class HealthResourceTest {
   void startingNodeAnswersOptionsRequests() throws Exception {
     Vertx vertx = Vertx.vertx();
     try {
-      int port;
-      try (ServerSocket free = new ServerSocket(0)) {
-        port = free.getLocalPort();
-      }
+      int port = Ports.free();
       HttpOptions options = HttpOptions.listen("127.0.0.1", port);
       StartingService.listen(vertx, options, new NodeId("n1"), () -> "waits for n2").await();
       assertEquals(200, haproxyCheck(new RawHttpClient(port), "/livez").status());

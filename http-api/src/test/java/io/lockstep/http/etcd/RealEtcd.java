@@ -2,8 +2,8 @@ package io.lockstep.http.etcd;
 
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.Waiting;
+import io.lockstep.raft.peer.Ports;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -33,8 +33,8 @@ final class RealEtcd implements AutoCloseable {
   }
 
   static RealEtcd start(Path binary, Path directory) throws IOException {
-    int client = freePort();
-    int peer = freePort();
+    int client = Ports.free();
+    int peer = Ports.free();
     String clientUrl = "http://127.0.0.1:" + client;
     String peerUrl = "http://127.0.0.1:" + peer;
     ProcessBuilder builder =
@@ -72,12 +72,6 @@ final class RealEtcd implements AutoCloseable {
 
   RawHttpClient client() {
     return new RawHttpClient(port);
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    }
   }
 
   @Override

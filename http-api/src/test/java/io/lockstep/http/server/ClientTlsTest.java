@@ -19,6 +19,7 @@ import io.lockstep.http.fixture.Waiting;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.peer.Ports;
 import io.lockstep.raft.tls.TlsEngine;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.raft.tls.TlsSource;
@@ -306,7 +307,7 @@ class ClientTlsTest {
 
   @Test
   void startingNodeUsesTls() throws Exception {
-    int port = freePort();
+    int port = Ports.free();
     HttpOptions options = HttpOptions.listen("127.0.0.1", port).withTls(SOURCE);
     StartingService starting =
         StartingService.listen(VERTX, options, new NodeId("n1"), () -> "waits for n2")
@@ -330,11 +331,5 @@ class ClientTlsTest {
       assertEquals(400, late.answer(false).status());
     }
     closing.get();
-  }
-
-  private static int freePort() throws IOException {
-    try (java.net.ServerSocket free = new java.net.ServerSocket(0)) {
-      return free.getLocalPort();
-    }
   }
 }
