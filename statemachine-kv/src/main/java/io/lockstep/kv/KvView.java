@@ -6,12 +6,9 @@ import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.apply.InitialStateReader;
 import io.lockstep.kv.apply.LockResults;
 import io.lockstep.kv.apply.ReplayedAnswer;
-import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.apply.Usage;
-import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Failure;
-import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.HolderInfo;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Label;
@@ -22,7 +19,6 @@ import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Sequence;
-import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.key.KeyListing;
@@ -38,7 +34,6 @@ import io.lockstep.kv.lock.LockView;
 import io.lockstep.kv.lock.LockView.WaiterView;
 import io.lockstep.kv.lock.SemaphoreView;
 import io.lockstep.kv.lock.Waiter;
-import io.lockstep.kv.lock.WaiterStatus;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.member.MemberTable;
@@ -53,7 +48,6 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -66,8 +60,6 @@ import org.jspecify.annotations.Nullable;
  * #at}.
  */
 public final class KvView {
-  private static final SafetyRules RULES = new SafetyRules();
-
   private final State state;
   private final long latestMillis;
 
@@ -373,73 +365,9 @@ public final class KvView {
         waiter.isDisconnected());
   }
 
-  /**
-   * Returns the lock that blocks {@code acquire}, or null if the request can be granted now. If
-   * several of its locks are not free, the result describes the lock that is expected to be free
-   * last.
-   */
-  public Failure.@Nullable LastBusyLock blockingHolder(LockAcquire acquire) {
-    return LockResults.of(state, latestMillis)
-        .blockingHolder(RULES, acquire.names(), acquire.request());
-  }
-
-  /**
-   * Finds the waiters that became {@link WaiterStatus.Confirming} or {@link
-   * WaiterStatus.Disconnected} after log entry {@code index} and still have that status. Passes the
-   * {@link Waiter#futureLease} of each to {@code leases}.
-   */
-  public void unconfirmedSince(long index, Consumer<LeaseId> leases) {
-    state.tickets().unconfirmedSince(index, waiter -> leases.accept(waiter.futureLease()));
-  }
-
-  /**
-   * Whether this ticket belongs to a waiter that is being confirmed or is disconnected. Its node
-   * must confirm that the client is connected before the waiter can get its locks.
-   */
-  public boolean needsConfirmation(TicketId ticket) {
-    LockName name = state.tickets().lockOf(ticket);
-    Waiter waiter = name == null ? null : state.locks().require(name).queue().get(ticket);
-    return waiter != null && !(waiter.status() instanceof WaiterStatus.Connected);
-  }
-
-  /**
-   * Returns the waiter to confirm before the leader proposes a release: the next in the queue,
-   * whose node must confirm that its client is still connected.
-   *
-   * <p>Returns null if the release does not free the lock, or if the holder's lease outlives the
-   * grant, because the holder could then acquire the lock again. Also returns null if the next
-   * waiter needs no confirmation or waits for several locks.
-   */
-  public @Nullable Waiter nextWaiter(LockName name, GrantReference reference) {
-    Lock lock = state.locks().get(name);
-    if (lock == null || lock.grants().size() != 1) {
-      return null;
-    }
-    Grant grant = lock.grants().latest();
-    if (grant == null || !grant.matches(reference) || !grant.ownsLease()) {
-      return null;
-    }
-    TicketId reserved = lock.nextWaiter();
-    Waiter next =
-        reserved == null ? lock.queue().connected().nextValue() : lock.queue().get(reserved);
-    if (next == null || !next.mustConfirm(latestMillis)) {
-      return null;
-    }
-    return state.tickets().locksOf(next.ticket()).size() == 1 ? next : null;
-  }
-
-  /** Whether this lock, election or semaphore has a waiter. */
-  public boolean hasWaiters(LockName name) {
-    Lock lock = state.locks().get(name);
-    return lock != null && !lock.queue().isEmpty();
-  }
-
-  /**
-   * The nodes whose clients wait for locks, sorted. Ignores requests with {@code keepWaiting},
-   * because they do not end when their node stops.
-   */
-  public List<Server> waitingServers() {
-    return state.tickets().servers();
+  /** The queries that a node needs to serve its waiting clients. */
+  public WaiterQueries waiters() {
+    return new WaiterQueries(state, latestMillis);
   }
 
   /** The lease of the grant with this token; null if there is none. */

@@ -100,14 +100,15 @@ class CalledGhostsTest {
     LockAcquire confirmable = campaign(lease, request.withWait(60_000), 0).confirmable(true);
     TicketId ticket = cluster.apply(LockQueued.class, confirmable).ticket();
     cluster.apply(new LockRelease(ELECTION, new ByToken(token)));
-    assertTrue(cluster.view().needsConfirmation(ticket));
+    assertTrue(cluster.view().waiters().needsConfirmation(ticket));
     LockAcquire higherPriority =
         campaign(new OwnLease(60_000), LockRequest.candidate("better", 9, Bytes.EMPTY), 60_000);
     long higherToken = cluster.apply(LockGranted.class, higherPriority).token();
     LockAcquire polled = campaign(lease, request, 60_000);
     assertEquals(ticket, cluster.apply(LockQueued.class, polled).ticket());
     assertFalse(
-        cluster.view().needsConfirmation(ticket), "a ticket that is polled needs no confirmation");
+        cluster.view().waiters().needsConfirmation(ticket),
+        "a ticket that is polled needs no confirmation");
     cluster.after(1_001).tick();
     cluster.apply(new LockRelease(ELECTION, new ByToken(higherToken)));
     for (int i = 0; i < 120; i++) {
@@ -234,7 +235,7 @@ class CalledGhostsTest {
     TicketId ticket = enqueue(ticketRequest(lease));
     assertEquals(ticket, enqueue(request(lease, LockMode.EXCLUSIVE, SERVER, true)));
     cluster.after(10_000).apply(release("l", token));
-    assertTrue(cluster.view().needsConfirmation(ticket));
+    assertTrue(cluster.view().waiters().needsConfirmation(ticket));
     cluster.apply(new Renew(List.of(new Renewal.OfTicket(LOCK, ticket))));
     assertInstanceOf(LockGranted.class, cluster.view().ticket(ticket));
   }

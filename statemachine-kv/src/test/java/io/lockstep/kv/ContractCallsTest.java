@@ -85,7 +85,7 @@ class ContractCallsTest {
     TicketId second = enqueue(OTHER_SERVER);
     cluster.apply(release("l", token));
     assertEquals(0, cluster.holderToken("l"), "not granted before the confirmation");
-    assertTrue(cluster.view().needsConfirmation(first));
+    assertTrue(cluster.view().waiters().needsConfirmation(first));
     assertInstanceOf(
         LockQueued.class, confirm(second, OTHER_SERVER), "the second waiter is not next");
     LockGranted granted = assertInstanceOf(LockGranted.class, confirm(first, SERVER));
@@ -106,7 +106,7 @@ class ContractCallsTest {
     TicketId connected = enqueue(OTHER_SERVER);
     cluster.apply(release("l", token));
     cluster.after(1_000).tick();
-    assertTrue(cluster.view().needsConfirmation(first));
+    assertTrue(cluster.view().waiters().needsConfirmation(first));
     assertInstanceOf(LockQueued.class, confirm(connected, OTHER_SERVER));
     cluster.after(1).tick();
     assertTrue(
@@ -222,9 +222,9 @@ class ContractCallsTest {
       readers.add(enqueue(LOCK, LockMode.SHARED, "r", SERVER, false));
     }
     cluster.apply(release("l", token));
-    assertEquals(64, readers.stream().filter(cluster.view()::needsConfirmation).count());
+    assertEquals(64, readers.stream().filter(cluster.view().waiters()::needsConfirmation).count());
     for (TicketId reader : readers) {
-      assertTrue(cluster.view().needsConfirmation(reader), reader::toString);
+      assertTrue(cluster.view().waiters().needsConfirmation(reader), reader::toString);
       assertInstanceOf(LockGranted.class, confirm(reader, SERVER));
     }
     assertEquals(100, cluster.view().lock(b("l"), 1).holderCount());
@@ -245,7 +245,7 @@ class ContractCallsTest {
     TicketId four = enqueue(ELECTION, LockMode.EXCLUSIVE, "four", OTHER_SERVER, false);
     cluster.apply(new Transfer(ELECTION, new ByToken(winner.token()), "four"));
     cluster.after(1_001).tick();
-    assertTrue(cluster.view().needsConfirmation(four), "it was not confirmed in time");
+    assertTrue(cluster.view().waiters().needsConfirmation(four), "it was not confirmed in time");
     assertInstanceOf(
         LockGranted.class,
         cluster.apply(new ConfirmWaiter(ELECTION, two, SERVER, true)),

@@ -47,7 +47,7 @@ final class DisconnectReports {
 
   private void add(NodeId peer) {
     long now = parts.clock().nanoTime();
-    for (Server server : parts.views().get().waitingServers()) {
+    for (Server server : parts.views().get().waiters().waitingServers()) {
       if (server.node().equals(peer)) {
         ended.put(server, now);
       }
@@ -64,7 +64,7 @@ final class DisconnectReports {
     RaftStatus status = parts.raft().status();
     KvView view = parts.views().get();
     if (status.isLeader() && view.appliedIndex() >= status.firstIndexOfTerm()) {
-      List<Server> waiting = view.waitingServers();
+      List<Server> waiting = view.waiters().waitingServers();
       ended.keySet().removeIf(server -> !waiting.contains(server));
       for (Server server : ended.keySet()) {
         Request request = new Request(principal, null, new Command.ServerGone(server));

@@ -94,7 +94,7 @@ final class GrantWaits<W> {
     if (waits.isEmpty()) {
       events.skipTo(view.revision());
     } else if (events.forEachLease(view, lease -> checkAll(lease, view))) {
-      view.unconfirmedSince(checkedIndex, lease -> checkAll(lease, view));
+      view.waiters().unconfirmedSince(checkedIndex, lease -> checkAll(lease, view));
     } else {
       // Some of the new events are compacted, so any wait may be affected.
       checkAll(view);

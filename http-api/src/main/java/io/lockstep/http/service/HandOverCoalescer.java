@@ -58,7 +58,7 @@ final class HandOverCoalescer {
 
   /** Proposes a release, at once or after it was held back. */
   void release(Proposal release, LockRelease command) {
-    Waiter next = parts.views().get().nextWaiter(command.name(), command.grant());
+    Waiter next = parts.views().get().waiters().nextWaiter(command.name(), command.grant());
     if (next == null) {
       propose(release, release);
     } else {
@@ -81,7 +81,7 @@ final class HandOverCoalescer {
   void acquire(Proposal acquisition, LockAcquire command) {
     boolean queues =
         command.request().waitMillis() > 0
-            && parts.views().get().hasWaiters(command.names().getFirst());
+            && parts.views().get().waiters().hasWaiters(command.names().getFirst());
     proposeAcquisition(acquisition, queues);
   }
 

@@ -219,7 +219,7 @@ final class LockWaits implements Sweeper.Task {
           new AppliedResult(view.appliedIndex(), view.revision(), false, state),
           LocalState.countedFromNanos(parts.raft().status(), view));
     } else if (state instanceof Result.LockQueued) {
-      if (!wait.isAnswered() && view.needsConfirmation(ticket)) {
+      if (!wait.isAnswered() && view.waiters().needsConfirmation(ticket)) {
         replies.confirm(wait, ticket);
       }
     } else {
@@ -275,7 +275,7 @@ final class LockWaits implements Sweeper.Task {
           new AppliedResult(view.appliedIndex(), view.revision(), false, ended),
           OptionalLong.empty());
     } else if (timing != null) {
-      Failure.LastBusyLock blocking = view.blockingHolder(wait.acquire);
+      Failure.LastBusyLock blocking = view.waiters().blockingHolder(wait.acquire);
       wait.answer(
           new SubmissionResult.WaitTimedOut(
               wait.remainingTicket,

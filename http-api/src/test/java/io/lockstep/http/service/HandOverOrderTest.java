@@ -130,7 +130,7 @@ class HandOverOrderTest {
     List<Class<?>> order =
         node.proposed.stream().<Class<?>>map(one -> one.command().getClass()).toList();
     node.commit();
-    assertFalse(node.states.view().needsConfirmation(later), "it is not next: " + order);
+    assertFalse(node.states.view().waiters().needsConfirmation(later), "it is not next: " + order);
     assertEquals(List.of(ConfirmWaiter.class, LockAcquire.class, LockRelease.class), order);
   }
 
