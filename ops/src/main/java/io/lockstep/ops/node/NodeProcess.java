@@ -39,6 +39,7 @@ public final class NodeProcess {
   public static ExitCode run(NodeConfig config) throws StartupException, InterruptedException {
     NodeProcess process = new NodeProcess(config);
     Thread stop = new Thread(process::stopAndWriteLog, "stop");
+    Thread.setDefaultUncaughtExceptionHandler(process::printUncaught);
     Runtime.getRuntime().addShutdownHook(stop);
     try {
       process.startUp();
@@ -58,6 +59,28 @@ public final class NodeProcess {
       return Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException shutdownInProgress) {
       return false;
+    }
+  }
+
+  /**
+   * Prints the exception as the JVM would, unless the JVM exits before the node is assembled. A
+   * library that is still initializing then fails, for example Chronicle when it adds its shutdown
+   * hook, and the stack trace would follow the line that says why the node ends.
+   */
+  private void printUncaught(Thread thread, Throwable failure) {
+    if (running != null || !isExiting()) {
+      System.err.print("Exception in thread \"" + thread.getName() + "\" ");
+      failure.printStackTrace(System.err);
+    }
+  }
+
+  /** The JVM refuses any change to its shutdown hooks once it has begun to exit. */
+  private static boolean isExiting() {
+    try {
+      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+      return false;
+    } catch (IllegalStateException shutdownInProgress) {
+      return true;
     }
   }
 
