@@ -6,7 +6,7 @@
 
   <groupId>io.lockstep</groupId>
   <artifactId>lockstep</artifactId>
-  <version>0.2.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
 
   <name>Lockstep</name>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.lockstep</groupId>
     <artifactId>lockstep</artifactId>
-    <version>0.2.0-SNAPSHOT</version>
+    <version>0.4.0</version>
   </parent>
 
   <artifactId>ops</artifactId>

@@ -13,7 +13,7 @@
 
   <groupId>io.lockstep</groupId>
   <artifactId>lockstep-spring-boot-example</artifactId>
-  <version>0.2.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <name>Lockstep Spring Boot example</name>
   <description>A scheduled job and a leader, for several instances of one application.</description>
 
@@ -25,7 +25,7 @@
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-spring-boot-starter</artifactId>
-      <version>0.2.0-SNAPSHOT</version>
+      <version>0.4.0</version>
     </dependency>
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
