@@ -1,6 +1,7 @@
 """Fixtures. The tests need the URL of a node of their own in LOCKSTEP_TEST_ENDPOINT."""
 
 import contextlib
+import dataclasses
 import http.server
 import json
 import os
@@ -8,14 +9,29 @@ import threading
 import time
 import unittest
 import uuid
+from http.client import HTTPConnection
+from urllib.parse import urlsplit
 
 import lockstep
+from lockstep._settings import read_settings
 
 BOUND = 60
+TTL = 600
 
 
 def node_url():
     return os.environ["LOCKSTEP_TEST_ENDPOINT"]
+
+
+def send(method, target, body=None):
+    connection = HTTPConnection(urlsplit(node_url()).netloc, timeout=BOUND)
+    try:
+        connection.request(method, target, body and json.dumps(body))
+        response = connection.getresponse()
+        assert response.status == 200, response.read()
+        return json.load(response)
+    finally:
+        connection.close()
 
 
 def wait_until(condition):
@@ -31,9 +47,14 @@ class TestCase(unittest.TestCase):
 
     def setUp(self):
         self.name = f"test-{uuid.uuid4().hex}"
+        self.jumped = 0
 
-    def connect(self, endpoints, timeout=3 * BOUND):
-        client = lockstep.connect(endpoints, timeout=timeout)
+    def connect(self, endpoints, timeout=3 * BOUND, **options):
+        """The clock of the client is ahead by `self.jumped` seconds."""
+        settings = read_settings({}, endpoints, timeout=timeout, **options)
+        client = lockstep.Client(
+            dataclasses.replace(settings, clock=lambda: settings.clock() + self.jumped)
+        )
         self.addCleanup(client.close)
         return client
 
@@ -48,6 +69,12 @@ class NodeTestCase(TestCase):
     def setUp(self):
         super().setUp()
         self.ls = self.connect(node_url())
+
+    def is_held(self):
+        return bool(send("GET", f"/v1/locks?prefix={self.name}")["items"])
+
+    def waiters(self):
+        return send("GET", f"/v1/locks?prefix={self.name}")["items"][0]["waiters"]
 
 
 class ScriptedNode(http.server.ThreadingHTTPServer):

@@ -1,35 +1,16 @@
 """Grants on a real node. The conformance suite has the cases with faults."""
 
-import json
 import math
 import multiprocessing
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from http.client import HTTPConnection
-from urllib.parse import urlsplit
 
 import lockstep
 from lockstep import GrantState
-from support import BOUND, NodeTestCase, node_url, wait_until
-
-TTL = 600
-
-
-def send(method, target, body=None):
-    connection = HTTPConnection(urlsplit(node_url()).netloc, timeout=BOUND)
-    try:
-        connection.request(method, target, body and json.dumps(body))
-        response = connection.getresponse()
-        assert response.status == 200, response.read()
-        return json.load(response)
-    finally:
-        connection.close()
+from support import BOUND, TTL, NodeTestCase, send, wait_until
 
 
 class GrantsTest(NodeTestCase):
-    def waiters(self):
-        return send("GET", f"/v1/locks?prefix={self.name}")["items"][0]["waiters"]
-
     def test_write_with_the_token_of_an_ended_grant_is_refused(self):
         acquires = [
             lambda: self.ls.lock(self.name, f"{self.name}-2", ttl=TTL),

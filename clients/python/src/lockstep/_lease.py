@@ -90,6 +90,7 @@ class Held(ABC):
     def __init__(self, leases: Leases, timer: LeaseTimer) -> None:
         self._leases = leases
         self._timer = timer
+        self._blocks: list[object] = []
 
     @property
     def state(self) -> GrantState:
@@ -125,7 +126,23 @@ class Held(ABC):
     def release(self) -> None: ...
 
     def __enter__(self: H) -> H:
-        return self
+        """Raises GrantLostError unless the state is HELD, and RuntimeError in a second block."""
+        block = object()
+        try:
+            self._blocks.append(block)
+            self.check()
+            if self._blocks[0] is not block:
+                raise RuntimeError(
+                    f"{self._timer.subject} is already in use by a with block, whose end"
+                    " releases it. Acquire it again for each block."
+                )
+            return self
+        except BaseException:
+            # Python does not call __exit__ now, and the program may have no other reference.
+            if self._blocks[:1] == [block]:
+                with contextlib.suppress(LockstepError):
+                    self.release()
+            raise
 
     def __exit__(
         self,

@@ -1,0 +1,96 @@
+"""A proxy with faults, in front of the node of the tests."""
+
+import contextlib
+import http.server
+import re
+import socket
+import threading
+from http.client import HTTPConnection
+from urllib.parse import urlsplit
+
+from support import BOUND, node_url
+
+
+class Proxy(http.server.ThreadingHTTPServer):
+    """Each fault is a regular expression for "METHOD TARGET", or None.
+
+    Attributes:
+        refuse: these requests get 503.
+        drop_response: the node gets these requests, and the proxy then closes the connection.
+        delay: the proxy closes the connection, and forwards these requests after `deliver` is set.
+    """
+
+    request_queue_size = 64
+
+    def __init__(self, test):
+        super().__init__(("127.0.0.1", 0), _Handler)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        self.refuse = self.drop_response = self.delay = None
+        self.deliver = threading.Event()
+        self.requests = []
+        self.forwarded = []
+        self.connections = []
+        self.forgotten = []
+        self.swallowed = []
+        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+        test.addCleanup(self.server_close)
+        test.addCleanup(self.shutdown)
+
+    def forget_connections(self):
+        """The open connections become silent, as behind a NAT. New ones work."""
+        self.forgotten = list(self.connections)
+
+    def count(self, pattern):
+        return sum(_matches(pattern, line) for line in self.requests)
+
+
+def _matches(pattern, line):
+    return pattern is not None and re.search(pattern, line) is not None
+
+
+class _Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+
+    def handle(self):
+        self.server.connections.append(self)
+        with contextlib.suppress(ConnectionError):
+            super().handle()
+
+    def respond(self):
+        proxy, line = self.server, f"{self.command} {self.path}"
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        refuse, drop, delay = (
+            _matches(fault, line) for fault in (proxy.refuse, proxy.drop_response, proxy.delay)
+        )
+        proxy.requests.append(line)
+        if self in proxy.forgotten:
+            proxy.swallowed.append(line)
+        elif refuse:
+            self.reply(503, b'{"code":"no-leader","outcome":"not_applied"}')
+        elif drop or delay:
+            self.close_connection = True
+            if delay:
+                self.connection.shutdown(socket.SHUT_RDWR)
+                proxy.deliver.wait(BOUND)
+            self.forward(line, body)
+        else:
+            self.reply(*self.forward(line, body))
+
+    def forward(self, line, body):
+        with contextlib.closing(HTTPConnection(urlsplit(node_url()).netloc)) as node:
+            node.request(self.command, self.path, body or None, dict(self.headers))
+            response = node.getresponse()
+            self.server.forwarded.append(line)
+            return response.status, response.read()
+
+    def reply(self, status, content):
+        self.send_response_only(status)
+        self.send_header("Content-Length", str(len(content)))
+        self.end_headers()
+        self.wfile.write(content)
+
+    def __getattr__(self, name):
+        if name.startswith("do_"):
+            return self.respond
+        raise AttributeError(name)
