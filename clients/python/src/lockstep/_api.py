@@ -170,6 +170,7 @@ class _Call:
             connection.close()
             if not isinstance(error, NETWORK_ERRORS):
                 raise
+            pool.discard_idle()
             self._failures[endpoint.url] = _describe(error, "no complete response")
             return None
         pool.give_back(connection)

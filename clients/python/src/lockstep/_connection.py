@@ -132,6 +132,10 @@ class ConnectionPool:
 
     def close(self) -> None:
         self._closed = True
+        self.discard_idle()
+
+    def discard_idle(self) -> None:
+        """A NAT or balancer that has forgotten one connection has probably forgotten them all."""
         for endpoint in self._idle:
             while connection := self._pop(endpoint):
                 connection.close()

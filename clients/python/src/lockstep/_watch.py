@@ -122,6 +122,7 @@ class Watch:
         except NETWORK_ERRORS:
             line = b""
         if not line.endswith(b"\n"):
+            self._api.connections.get().discard_idle()
             self._leave_node()
             _pause()
             return None
