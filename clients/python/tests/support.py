@@ -4,6 +4,7 @@ import contextlib
 import dataclasses
 import http.server
 import json
+import logging
 import os
 import threading
 import time
@@ -17,6 +18,8 @@ from lockstep._settings import read_settings
 
 BOUND = 60
 TTL = 600
+
+logging.getLogger("lockstep").addHandler(logging.NullHandler())
 
 
 def node_url():
@@ -40,6 +43,18 @@ def wait_until(condition):
         if time.monotonic() > end:
             raise AssertionError(f"waited {BOUND} s in vain")
         time.sleep(0.02)
+
+
+def acquires(ls, name):
+    """Returns a call for each kind of grant and lease."""
+    return {
+        "lock": lambda: ls.lock(name, ttl=TTL),
+        "semaphore": lambda: ls.semaphore(name, limit=1, ttl=TTL),
+        "election": lambda: ls.election(name, ttl=TTL).campaign(),
+        "once": lambda: ls.once(name, period="1", ttl=TTL),
+        "lease": lambda: ls.lease(TTL),
+        "worker id": lambda: ls.ids.worker_id(name, bits=4, ttl=TTL),
+    }
 
 
 class TestCase(unittest.TestCase):
@@ -75,6 +90,18 @@ class NodeTestCase(TestCase):
 
     def waiters(self):
         return send("GET", f"/v1/locks?prefix={self.name}")["items"][0]["waiters"]
+
+
+class LeasesTestCase(NodeTestCase):
+    def setUp(self):
+        super().setUp()
+        self.earlier_leases = set()
+        self.earlier_leases = self.leases()
+
+    def leases(self):
+        """Returns the leases of this test. Each grant and each position in a queue has one."""
+        leases = send("GET", "/v1/leases?limit=1000")["leases"]
+        return {lease["id"] for lease in leases} - self.earlier_leases
 
 
 class ScriptedNode(http.server.ThreadingHTTPServer):

@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 import lockstep
 from lockstep import GrantState
 from proxy import Proxy
-from support import BOUND, TTL, NodeTestCase, wait_until
+from support import BOUND, TTL, NodeTestCase, acquires, wait_until
 
 
 class BlocksTest(NodeTestCase):
@@ -16,12 +16,7 @@ class BlocksTest(NodeTestCase):
         self.ls = self.connect(self.proxy.url)
 
     def each_kind(self):
-        yield self.ls.lock(self.name, ttl=TTL)
-        yield self.ls.semaphore(self.name, limit=1, ttl=TTL)
-        yield self.ls.election(self.name, ttl=TTL).campaign()
-        yield self.ls.once(self.name, period="1", ttl=TTL)
-        yield self.ls.lease(TTL)
-        yield self.ls.ids.worker_id(self.name, bits=4, ttl=TTL)
+        return (acquire() for acquire in acquires(self.ls, self.name).values())
 
     def enter(self, held):
         with held:

@@ -12,8 +12,9 @@ from typing import TypeVar
 from ._connection import NETWORK_ERRORS, Connection, ConnectionPool
 from ._encoding import parse_json
 from ._errors import CancelledError, LockstepError, Outcome, UnavailableError, error_type
+from ._log import Log
 from ._process import PerProcess
-from ._request import Request, Response, Stream
+from ._request import Receipt, Request, Response, Stream
 from ._settings import Endpoint, Settings
 
 T = TypeVar("T")
@@ -33,29 +34,37 @@ class Api:
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
         self.clock = settings.clock
+        self.log = Log()
         self.closed = False
         self.current = 0
         self.connections = PerProcess(lambda: ConnectionPool(settings))
         # Each session has one open request. Its next key lets the cluster delete the last answer.
         self._sessions = PerProcess(list[tuple[str, int]])
 
-    def call(self, request: Request) -> Response:
-        """Raises a LockstepError for every status from 300 on."""
+    def call(self, request: Request, receipt: Receipt | None = None) -> Response:
+        """Raises a LockstepError for every status from 300 on.
+
+        With a receipt, the cluster keeps the response that a failed call has missed.
+        """
         if not request.needs_key:
-            return _Call(self, request).run(self._read)
+            return _Call(self, request, Receipt()).run(self._read)
         sessions = self._sessions.get()
         try:
             session, number = sessions.pop()
         except IndexError:
             session, number = uuid.uuid4().hex, 1
+        progress = receipt or Receipt()
+        progress.key = f"lockstep-session:{session}:{number}"
         try:
-            return _Call(self, request, f"lockstep-session:{session}:{number}").run(self._read)
+            progress.response = _Call(self, request, progress).run(self._read)
+            return progress.response
         finally:
-            sessions.append((session, number + 1))
+            if receipt is None or receipt.response or not receipt.maybe_applied:
+                sessions.append((session, number + 1))
 
     def open(self, request: Request) -> Stream:
         """Retries until the head of a successful response arrives."""
-        return _Call(self, request).run(
+        return _Call(self, request, Receipt()).run(
             lambda connection, response, _: Stream(connection, response)
         )
 
@@ -70,7 +79,8 @@ class Api:
         self.connections.get().close()
 
     def _read(self, connection: Connection, response: HTTPResponse, sent_at: float) -> Response:
-        body = parse_json(response.read())
+        with response:
+            body = parse_json(response.read())
         self.connections.get().give_back(connection)
         return Response(response.status, body, sent_at)
 
@@ -78,7 +88,7 @@ class Api:
 class _Call:
     """One request with all its attempts."""
 
-    def __init__(self, api: Api, request: Request, key: str | None = None) -> None:
+    def __init__(self, api: Api, request: Request, receipt: Receipt) -> None:
         self._api = api
         self._request = request
         self._target = request.target()
@@ -87,13 +97,13 @@ class _Call:
         self._headers = dict(request.headers)
         if isinstance(request.body, dict):
             self._headers["Content-Type"] = "application/json"
-        if key:
-            self._headers["Idempotency-Key"] = key
+        if receipt.key:
+            self._headers["Idempotency-Key"] = receipt.key
         if api.settings.token:
             self._headers["Authorization"] = f"Bearer {api.settings.token}"
         self._failures: dict[str, str] = {}
         self._last_problem: LockstepError | None = None
-        self._maybe_applied = False
+        self._receipt = receipt
 
     def run(self, read: Callable[[Connection, HTTPResponse, float], T]) -> T:
         clock, endpoints = self._api.clock, self._api.settings.endpoints
@@ -152,7 +162,7 @@ class _Call:
         except NETWORK_ERRORS as error:
             self._failures[endpoint.url] = _describe(error, "cannot connect")
             return None
-        applied_before, self._maybe_applied = self._maybe_applied, True
+        applied_before, self._receipt.maybe_applied = self._receipt.maybe_applied, True
         sent_at = self._api.clock()
         try:
             response = connection.send(
@@ -174,7 +184,7 @@ class _Call:
             self._failures[endpoint.url] = _describe(error, "no complete response")
             return None
         pool.give_back(connection)
-        self._maybe_applied = applied_before or problem.outcome == "unknown"
+        self._receipt.maybe_applied = applied_before or problem.outcome == "unknown"
         self._refused(endpoint, problem)
         return None
 
@@ -186,7 +196,9 @@ class _Call:
             self._failures[endpoint.url] = problem.code
             return
         stored = self._request.needs_key and problem.status in _STORED_REFUSALS
-        if not stored and problem.outcome != "applied":
+        if stored:
+            self._receipt.maybe_applied = False
+        elif problem.outcome != "applied":
             problem.outcome = self._outcome()
         raise problem
 
@@ -204,7 +216,11 @@ class _Call:
             time.sleep(min(rest, 0.1))
 
     def _outcome(self) -> Outcome:
-        return "unknown" if self._maybe_applied and self._request.method != "GET" else "not_applied"
+        return (
+            "unknown"
+            if self._receipt.maybe_applied and self._request.method != "GET"
+            else "not_applied"
+        )
 
     def _unavailable(self) -> UnavailableError:
         tried = ", ".join(f"{url} ({reason})" for url, reason in self._failures.items())
@@ -219,7 +235,8 @@ class _Call:
 
 
 def _problem(endpoint: Endpoint, response: HTTPResponse) -> LockstepError:
-    status, content = response.status, response.read()
+    with response:
+        status, content = response.status, response.read()
     try:
         body = parse_json(content)
         code = str(body["code"])

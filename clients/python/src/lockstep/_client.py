@@ -4,6 +4,7 @@ import os
 import threading
 import time
 from collections.abc import Iterable, Mapping
+from functools import partial
 
 from ._acquire import Acquisition
 from ._api import Api
@@ -12,7 +13,8 @@ from ._encoding import Data, Duration, Json, ttl_text
 from ._grant import Grant, Target
 from ._ids import Ids
 from ._keys import Keys
-from ._lease import Lease, Leases
+from ._lease import Lease, grant_lease
+from ._leases import Leases
 from ._once import Claim, period_at
 from ._request import Request
 from ._settings import Settings, read_settings
@@ -116,13 +118,12 @@ class Client:
         elif every is not None or period is None:
             raise ValueError("Give either every or period.")
         acquisition = Acquisition(self._leases, Target("once", (name,)), {"period": period}, ttl)
-        return Claim(self._leases, acquisition.acquire(), period)
+        return acquisition.acquire(partial(Claim, period=period))
 
     def lease(self, ttl: Duration = 15, *, labels: Mapping[str, str] | None = None) -> Lease:
         """Grants a lease, which the client renews."""
         body = {"ttl": ttl_text(ttl), "labels": dict(labels) if labels else None}
-        granted = self._api.call(Request("POST", "/v1/leases", body=body))
-        return Lease(self._leases, granted.body["id"], granted)
+        return grant_lease(self._leases, Lease, Request("POST", "/v1/leases", body=body))
 
     def watch(
         self,
@@ -141,7 +142,7 @@ class Client:
         return Watch(self._api, key, prefix, initial, from_revision)
 
     def close(self) -> None:
-        """Ends calls, watches and renewals.
+        """Ends calls, watches and renewals, and gives open clean-ups up to 2 s.
 
         Open grants become lost and expire after their TTL. The client does not release them,
         because their work may still run.
@@ -165,4 +166,4 @@ class Client:
     ) -> Grant:
         fields = {**fields, "owner": self._api.settings.owner_name()}
         acquisition = Acquisition(self._leases, target, fields, ttl, cancel)
-        return Grant(self._leases, acquisition.acquire(wait))
+        return acquisition.acquire(Grant, wait)

@@ -18,7 +18,20 @@ _CHECK_INTERVAL = 0.1
 _IDLE_MAX = 16
 
 
-class _Channel(io.RawIOBase):
+class _Reader(io.RawIOBase):
+    """Has no `close` in Python, because a finalizer would swallow the exception of a signal."""
+
+    def __init__(self, channel: "_Channel") -> None:
+        self._channel = channel
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> int:
+        return self._channel.readinto(buffer)
+
+
+class _Channel:
     """The socket as http.client sees it.
 
     The timeout of a plain socket starts again with each byte, and no other thread can end it.
@@ -29,9 +42,6 @@ class _Channel(io.RawIOBase):
         self.deadline = 0.0
         self.silence_max: float | None = None
         self.check: Callable[[], None] = lambda: None
-
-    def readable(self) -> bool:
-        return True
 
     def readinto(self, buffer: Any) -> int:
         if self.silence_max is not None:
@@ -49,7 +59,7 @@ class _Channel(io.RawIOBase):
         self.socket.sendall(data)
 
     def makefile(self, mode: str) -> io.BufferedReader:
-        return io.BufferedReader(self)
+        return io.BufferedReader(_Reader(self))
 
     def close(self) -> None:
         """Does nothing, because http.client closes its file after each response."""

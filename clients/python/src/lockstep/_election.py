@@ -11,7 +11,7 @@ from ._acquire import Acquisition
 from ._encoding import Duration, read_value
 from ._errors import CancelledError, GrantLostError, LockstepError, UnavailableError
 from ._grant import Grant, Target
-from ._lease import Leases
+from ._leases import Leases
 from ._request import Request
 from ._timer import GrantState
 
@@ -69,7 +69,7 @@ class Election:
         """Becomes the leader, or raises BusyError after `wait`. The rest is as for a lock."""
         fields = {**self._fields, "owner": self._leases.api.settings.owner_name()}
         acquisition = Acquisition(self._leases, self._target, fields, self._ttl, cancel)
-        return Leadership(self._leases, acquisition.acquire(wait))
+        return acquisition.acquire(Leadership, wait)
 
     def run(
         self, work: Callable[[Leadership], object], *, cancel: threading.Event | None = None
@@ -88,8 +88,12 @@ class Election:
             except UnavailableError:
                 time.sleep(_RETRY_PAUSE)
                 continue
-            if _lead(work, leadership):
-                return
+            try:
+                if _lead(work, leadership):
+                    return
+            except BaseException:
+                leadership._abandon()
+                raise
 
 
 def _lead(work: Callable[[Leadership], object], leadership: Leadership) -> bool:

@@ -4,9 +4,11 @@ import threading
 from dataclasses import dataclass
 from typing import Literal
 
+from ._cleanup import Cleanup
 from ._encoding import Json, escape, without_none
 from ._errors import GrantLostError
-from ._lease import Held, Leases, lease_deletion, lease_renewal
+from ._lease import Held
+from ._leases import Leases, lease_deletion, lease_renewal
 from ._request import Request
 from ._timer import GrantState, LeaseTimer
 
@@ -73,6 +75,7 @@ class Acquired:
     token: int
     lease_id: str
     timer: LeaseTimer
+    cleanup: Cleanup
     separate_lease: bool
     shares_token: bool
 
@@ -85,33 +88,32 @@ class Grant(Held):
     """
 
     def __init__(self, leases: Leases, acquired: Acquired) -> None:
-        super().__init__(leases, acquired.timer)
+        super().__init__(leases, acquired.timer, acquired.cleanup)
         self.name = acquired.target.names[0]
         self.token = acquired.token
         self.lease_id = acquired.lease_id
         self._acquired = acquired
         self._first_end = threading.Lock()
 
-    def release(self) -> None:
-        """Raises GrantLostError if the grant was lost before. A second call does nothing."""
+    def _release(self) -> None:
         if self._timer.is_inherited():
             raise self._timer.lost_error()
         if not self._first_end.acquire(blocking=False):
             return
-        release = self._acquired.target.release(self.lease_id)
-        separate_lease, deletion = self._acquired.separate_lease, lease_deletion(self.lease_id)
         if self._timer.release() is GrantState.LOST:
             # The cluster may count the grant as held for a little longer than the client does.
-            self._leases.clean_up(deletion if separate_lease else release)
+            self._leases.clean_up(self._cleanup, wait=True)
             raise self._timer.lost_error()
         try:
-            self._leases.api.call(release)
+            self._leases.api.call(self._acquired.target.release(self.lease_id))
         except GrantLostError as error:
             # After an attempt without a response, that attempt may have ended the grant.
             if error.outcome != "unknown" or error.code == "grant-lost":
                 self._timer.lost_before_release(error.message)
-        if separate_lease:
-            self._leases.clean_up(deletion)
+        if self._acquired.separate_lease:
+            self._leases.clean_up(self._cleanup, wait=True)
+        else:
+            self._cleanup.dismiss()
         if self.state is GrantState.LOST:
             raise self._timer.lost_error()
 

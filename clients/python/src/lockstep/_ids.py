@@ -1,7 +1,9 @@
 """Sequences and pools of worker ids."""
 
+from ._cleanup import Cleanup
 from ._encoding import Duration, escape, ttl_text
-from ._lease import Lease, Leases
+from ._lease import Lease, grant_lease
+from ._leases import Leases
 from ._request import Request, Response
 
 
@@ -13,10 +15,10 @@ class WorkerId(Lease):
             since 1970. Use only later times, and wait if your clock is behind.
     """
 
-    def __init__(self, leases: Leases, granted: Response) -> None:
+    def __init__(self, leases: Leases, cleanup: Cleanup, granted: Response) -> None:
         self.number: int = granted.body["id"]
         self.min_timestamp_ms: int = granted.body["min_timestamp_ms"]
-        super().__init__(leases, granted.body["lease"], granted)
+        super().__init__(leases, cleanup, granted)
 
 
 class Ids:
@@ -40,4 +42,4 @@ class Ids:
         """Leases the smallest free number below 2**bits."""
         body = {"bits": bits, "ttl": ttl_text(ttl)}
         request = Request("POST", f"/v1/worker-ids/{escape(pool)}:lease", body=body)
-        return WorkerId(self._leases, self._leases.api.call(request))
+        return grant_lease(self._leases, WorkerId, request)

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 from ._encoding import Duration, millis
 from ._errors import GrantLostError
 from ._grant import Acquired, Grant
-from ._lease import Leases
+from ._leases import Leases
 from ._timer import GrantState
 
 
@@ -33,21 +33,32 @@ class Claim(Grant):
     def complete(self) -> None:
         """Marks the period as done and ends the claim. Raises GrantLostError if it was lost.
 
-        After UnavailableError you can call it again.
+        If the call fails or is interrupted, the client keeps trying in the background. After
+        UnavailableError you can also call it again, to learn the result.
         """
+        try:
+            self._complete()
+        except BaseException:
+            self._abandon()
+            raise
+
+    def _complete(self) -> None:
         if self._timer.is_inherited():
             raise self._timer.lost_error()
         # The request ends the lease, so a concurrent renewal would report a loss.
         if self._timer.release() is GrantState.LOST:
-            self.release()
+            self._release()
             raise self._timer.lost_error()
-        self._first_end.acquire(blocking=False)
+        done = self._acquired.target.repeatable("done", {"token": self.token})
+        if self._first_end.acquire(blocking=False):
+            self._cleanup.ending = lambda _: done
         try:
-            self._leases.api.call(self._acquired.target.repeatable("done", {"token": self.token}))
+            self._leases.api.call(done)
         except GrantLostError as error:
             self._timer.lost_before_release(error.message)
             raise
+        self._cleanup.dismiss()
 
     def _finish(self) -> None:
         if not self._first_end.locked():
-            self.complete()
+            self._complete()

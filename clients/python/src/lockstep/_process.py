@@ -1,6 +1,13 @@
-"""Threads, and state that a forked process must not share with its parent."""
+"""Threads and events that are safe under signals, and state that a fork must not share.
 
+A signal handler can raise an exception between any two calls on the main thread. Inside
+Thread.start or a threading.Event, such an exception can leave a lock acquired for ever.
+"""
+
+import _thread
+import contextlib
 import os
+import queue
 import threading
 from collections.abc import Callable
 from typing import Generic, TypeVar
@@ -9,7 +16,53 @@ T = TypeVar("T")
 
 
 def start_thread(name: str, target: Callable[[], object]) -> None:
-    threading.Thread(target=target, name=f"lockstep-{name}", daemon=True).start()
+    """Starts a daemon thread. An exception from a signal handler cannot leave it half started."""
+
+    def start() -> None:
+        threading.Thread(target=target, name=f"lockstep-{name}", daemon=True).start()
+
+    def start_or_run() -> None:
+        try:
+            start()
+        except RuntimeError:
+            target()  # The process has reached its limit of threads.
+
+    if threading.get_ident() == threading.main_thread().ident:
+        _thread.start_new_thread(start_or_run, ())
+    else:
+        start()
+
+
+class Flag(threading.Event):
+    """An event without a lock. It counts as set in a forked process, where nobody would set it."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._pid = os.getpid()
+        self._is_set = False
+        self._waiters: set[queue.SimpleQueue[None]] = set()
+
+    def is_set(self) -> bool:
+        return self._is_set or os.getpid() != self._pid
+
+    def set(self) -> None:
+        self._is_set = True
+        for waiter in self._waiters.copy():
+            waiter.put(None)
+
+    def clear(self) -> None:
+        self._is_set = False
+
+    def wait(self, timeout: float | None = None) -> bool:
+        waiter = queue.SimpleQueue[None]()
+        try:
+            self._waiters.add(waiter)
+            if not self.is_set():
+                with contextlib.suppress(queue.Empty):
+                    waiter.get(timeout=None if timeout is None else max(0.0, timeout))
+            return self.is_set()
+        finally:
+            self._waiters.discard(waiter)
 
 
 class PerProcess(Generic[T]):

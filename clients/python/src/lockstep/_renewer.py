@@ -48,7 +48,7 @@ class Renewer:
             ended = [timer for timer, renewal in self._entries() if not self._tick(timer, renewal)]
             with self._lock:
                 for timer in ended:
-                    del self._renewals[timer]
+                    self._renewals.pop(timer, None)
                 if not self._renewals:
                     return
 

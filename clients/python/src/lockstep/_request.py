@@ -61,6 +61,20 @@ class Response:
     sent_at: float
 
 
+@dataclass
+class Receipt:
+    """The progress of a call, which its caller still has if an exception ends the call.
+
+    Attributes:
+        key: the Idempotency-Key, if the call has one.
+        maybe_applied: an attempt may have changed the cluster.
+    """
+
+    key: str = ""
+    maybe_applied: bool = False
+    response: Response | None = None
+
+
 @dataclass(frozen=True)
 class Stream:
     """A successful response whose body is still to be read."""

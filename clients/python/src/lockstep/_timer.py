@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from ._clock import Clock
 from ._errors import GrantLostError
-from ._process import start_thread
+from ._process import Flag, start_thread
 from ._request import Response
 
 Callback = Callable[[], object]
@@ -59,7 +59,7 @@ class LeaseTimer:
         """The subject begins messages, such as "The lock 'backup'"."""
         self.subject = subject
         self.expiry = expiry
-        self.stop = threading.Event()
+        self.stop = Flag()
         self.was_doubted = False
         self._clock = clock
         self._cancel = cancel

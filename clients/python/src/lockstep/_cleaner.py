@@ -1,0 +1,143 @@
+"""Runs the clean-ups of a client in the background."""
+
+import atexit
+import math
+import random
+import threading
+import time
+import weakref
+from dataclasses import dataclass, field
+
+from ._api import Api
+from ._cleanup import Cleanup
+from ._errors import LockstepError, UnavailableError
+from ._process import Flag, PerProcess, start_thread
+
+_WAIT_MAX = 2.0
+_TICK = 0.01
+# Time without a leader does not count for a lease, so its own ttl is no limit for a clean-up.
+_AGE_MAX = 24 * 3600.0
+_OPEN_MAX = 10_000
+
+
+@dataclass(eq=False)
+class _Job:
+    cleanup: Cleanup
+    started_at: float = field(default_factory=time.monotonic)
+    tried: Flag = field(default_factory=Flag)
+    has_failed: bool = False
+
+
+class Cleaner:
+    """The first attempt of each clean-up has a thread of its own. One thread makes all retries.
+
+    Attributes:
+        acquiring: the thread of each open acquire, which may still start a clean-up.
+    """
+
+    def __init__(self, api: Api) -> None:
+        self.acquiring: dict[object, int] = {}
+        self._api = api
+        self._jobs: set[_Job] = set()
+        self._retrying = threading.Lock()
+        self._closed_at = math.inf
+        _cleaners.get().add(self)
+
+    def start(self, cleanup: Cleanup, wait: bool = False) -> None:
+        """Stops the renewals and ends the grant. A second start does nothing.
+
+        Args:
+            wait: waits briefly for the first attempt, so that the next call finds the grant free.
+        """
+        if cleanup.timer:
+            cleanup.timer.release()
+        if cleanup.is_started or not cleanup.receipt.maybe_applied:
+            return
+        job = _Job(cleanup)
+        try:
+            self._jobs.add(job)
+            start_thread("cleanup", lambda: self._run(job))
+            cleanup.is_started = True
+        except BaseException:
+            self._jobs.discard(job)  # The caller starts it again.
+            raise
+        if wait:
+            job.tried.wait(_WAIT_MAX)
+
+    def close(self) -> None:
+        """Gives the open clean-ups a little time. They make no attempt after that."""
+        self._closed_at = min(self._closed_at, time.monotonic())
+        # A signal handler may close the client while its own thread is in an acquire.
+        own = {threading.get_ident()}
+        while set(self.acquiring.copy().values()) - own or self._jobs:
+            if time.monotonic() >= self._closed_at + _WAIT_MAX:
+                for job in self._jobs.copy():
+                    self._give_up(job, "The client was closed.")
+                return
+            time.sleep(_TICK)
+
+    def finish_at_exit(self, end: float) -> None:
+        while self._jobs and time.monotonic() < end:
+            time.sleep(_TICK)
+
+    def _run(self, job: _Job) -> None:
+        self._attempt(job)
+        job.tried.set()
+        if len(self._jobs) > _OPEN_MAX:
+            self._give_up(job, "Too many clean-ups are open.")
+        while self._failed_jobs() and self._retrying.acquire(blocking=False):
+            try:
+                self._retry()
+            finally:
+                self._retrying.release()
+
+    def _failed_jobs(self) -> list[_Job]:
+        return [job for job in self._jobs.copy() if job.tried.is_set()]
+
+    def _retry(self) -> None:
+        pause = 0.05
+        while jobs := self._failed_jobs():
+            time.sleep(random.uniform(pause / 2, pause))
+            pause = min(2 * pause, 0.5)
+            for job in jobs:
+                now = time.monotonic()
+                if now >= max(self._closed_at, job.started_at) + _WAIT_MAX:
+                    self._give_up(job, "The client was closed.")
+                elif now >= job.started_at + _AGE_MAX:
+                    self._give_up(job, "No attempt succeeded for a day.")
+                elif job in self._jobs:
+                    self._attempt(job)
+
+    def _attempt(self, job: _Job) -> None:
+        try:
+            if job.cleanup.attempt(self._api):
+                self._jobs.discard(job)
+        except LockstepError as error:
+            if not _may_pass(error):
+                self._give_up(job, str(error))
+            elif not job.has_failed:
+                job.has_failed = True
+                message = "%s may still be held. The client keeps trying to release it. %s"
+                self._api.log.warning(message, job.cleanup.subject, str(error))
+
+    def _give_up(self, job: _Job, reason: str) -> None:
+        if job in self._jobs:
+            message = "%s may stay held until its ttl ends, because the clean-up failed. %s"
+            self._api.log.warning(message, job.cleanup.subject, reason)
+            self._jobs.discard(job)
+
+
+def _may_pass(error: LockstepError) -> bool:
+    """After 401, the program may renew its credentials."""
+    return isinstance(error, UnavailableError) or error.status in (401, 429) or error.status >= 500
+
+
+def _finish_at_exit() -> None:
+    """The threads are daemons, so the end of a program would abandon their work."""
+    end = time.monotonic() + _WAIT_MAX
+    for cleaner in list(_cleaners.get()):
+        cleaner.finish_at_exit(end)
+
+
+_cleaners = PerProcess(weakref.WeakSet[Cleaner])
+atexit.register(_finish_at_exit)

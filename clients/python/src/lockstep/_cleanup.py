@@ -1,0 +1,82 @@
+"""Ends the leases and grants that a failed call may have left in the cluster."""
+
+import math
+import time
+from collections.abc import Callable
+from dataclasses import replace
+from urllib.parse import quote
+
+from ._api import Api
+from ._encoding import Json
+from ._errors import GrantLostError, LockstepError
+from ._request import Receipt, Request
+from ._timer import LeaseTimer
+
+# A request that the cluster has not seen for this long after its call no longer arrives.
+_ARRIVAL_MAX = 120.0
+_REQUEST_TIMEOUT = 2.0
+
+
+class Cleanup:
+    """Knows how to end one lease or grant, from before the request that creates it.
+
+    Attributes:
+        subject: begins messages, such as "The lock 'backup'".
+        ending: returns the request that ends it, for the id of its lease.
+        receipt: the progress of the request that creates it.
+    """
+
+    def __init__(self, subject: str, creation: Request, ending: Callable[[str], Request]) -> None:
+        self.subject = subject
+        self.ending = ending
+        self.receipt = Receipt()
+        self.creation = creation
+        self.timer: LeaseTimer | None = None
+        self.is_started = False
+        self._lease_id: str | None = None
+        self._arrival_end = math.inf
+
+    def dismiss(self) -> None:
+        """Records that the lease or grant has ended."""
+        self.receipt.maybe_applied = False
+
+    def attempt(self, api: Api) -> bool:
+        """Returns whether nothing is left. A LockstepError means that the cluster did not tell."""
+        try:
+            lease_id = self._lease_id or self._find_lease(api)
+            if lease_id is not None:
+                self._lease_id = lease_id
+                self._call(api, self.ending(lease_id))
+        except GrantLostError:
+            pass
+        except LockstepError as error:
+            if error.code != "request-not-found":
+                raise
+            self._arrival_end = min(self._arrival_end, time.monotonic() + _ARRIVAL_MAX)
+            return time.monotonic() >= self._arrival_end
+        return True
+
+    def _find_lease(self, api: Api) -> str | None:
+        """Returns None if the cluster has refused the creation.
+
+        A plain retry could take a grant that the first attempt never got, so this asks first.
+        """
+        if self.receipt.response:
+            return lease_id_of(self.receipt.response.body)
+        key = self.receipt.key
+        stored = self._call(api, Request("GET", f"/v1/requests/{quote(key)}"))
+        if stored["outcome"] == "not_applied":
+            return None
+        if "lease" not in stored:
+            # The outcome of a claim or worker id lacks the lease. The stored response has it.
+            replay = replace(self.creation, repeatable=True, headers={"Idempotency-Key": key})
+            stored = self._call(api, replay)
+        return lease_id_of(stored)
+
+    def _call(self, api: Api, request: Request) -> Json:
+        return api.call(replace(request, timeout=_REQUEST_TIMEOUT, after_close=True)).body
+
+
+def lease_id_of(granted: Json) -> str:
+    """Returns the lease in the response to any request that creates one."""
+    return str(granted["lease" if "lease" in granted else "id"])

@@ -1,0 +1,96 @@
+"""Creates, renews and ends the leases of a client."""
+
+import threading
+from collections.abc import Callable
+from typing import TypeVar
+
+from ._api import Api
+from ._cleaner import Cleaner
+from ._cleanup import Cleanup
+from ._encoding import escape
+from ._errors import GrantLostError, LockstepError, UnavailableError
+from ._process import PerProcess
+from ._renewer import Renewer
+from ._request import Request
+from ._timer import Expiry, LeaseTimer
+
+T = TypeVar("T")
+
+_RENEWALS_BEFORE_USE_MAX = 3
+
+
+def lease_renewal(lease_id: str) -> Request:
+    return Request("POST", f"/v1/leases/{escape(lease_id)}:renew", repeatable=True)
+
+
+def lease_deletion(lease_id: str) -> Request:
+    return Request("DELETE", f"/v1/leases/{escape(lease_id)}", repeatable=True)
+
+
+class Leases:
+    """The renewals and clean-ups of one client."""
+
+    def __init__(self, api: Api) -> None:
+        self.api = api
+        self._renewer = PerProcess(lambda: Renewer(api))
+        self._cleaner = PerProcess(lambda: Cleaner(api))
+
+    def acquire(self, take: Callable[[list[Cleanup]], T]) -> T:
+        """Returns the result of `take`, or leaves nothing behind, whatever exception ends it.
+
+        `take` adds a clean-up to the list before it sends a request that creates a lease.
+        """
+        cleaner, call = self._cleaner.get(), object()
+        cleanups: list[Cleanup] = []
+        try:
+            try:
+                cleaner.acquiring[call] = threading.get_ident()
+                return take(cleanups)
+            except LockstepError as error:
+                while cleanups:
+                    cleaner.start(cleanups[-1], wait=not isinstance(error, UnavailableError))
+                    cleanups.pop()
+                raise
+        except BaseException:
+            # The program's exception can also arrive in the handler above.
+            for cleanup in cleanups:
+                cleaner.start(cleanup)
+            raise
+        finally:
+            # Python runs signal handlers at calls. This has none, so the result cannot get lost.
+            if call in cleaner.acquiring:
+                del cleaner.acquiring[call]
+
+    def start_renewing(
+        self,
+        cleanup: Cleanup,
+        subject: str,
+        expiry: Expiry,
+        renewal: Request,
+        cancel: threading.Event | None = None,
+    ) -> LeaseTimer:
+        """Returns a timer in the state HELD. After a slow response, that needs a renewal first."""
+        renewals = 0
+        try:
+            while expiry.is_in_doubt(self.api.clock()):
+                if renewals == _RENEWALS_BEFORE_USE_MAX:
+                    message = f"{subject} expires before the responses arrive. Use a longer ttl."
+                    raise GrantLostError("grant-lost", message)
+                expiry = Expiry.of(self.api.call(renewal))
+                renewals += 1
+        except LockstepError as error:
+            error.outcome = "applied"
+            raise
+        if cleanup.timer:
+            cleanup.timer.release()
+        cleanup.timer = timer = LeaseTimer(subject, self.api.clock, expiry, cancel)
+        self._renewer.get().add(timer, renewal)
+        return timer
+
+    def clean_up(self, cleanup: Cleanup, wait: bool = False) -> None:
+        """Ends a lease or grant in the background. `wait` waits briefly for the first attempt."""
+        self._cleaner.get().start(cleanup, wait)
+
+    def close(self) -> None:
+        self._renewer.get().lose_all()
+        self._cleaner.get().close()

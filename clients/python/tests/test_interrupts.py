@@ -1,0 +1,100 @@
+"""An exception from a signal handler reaches the program, and leaves nothing in the cluster."""
+
+import contextlib
+import gc
+import inspect
+import itertools
+import os
+import sys
+import traceback
+import warnings
+from functools import partial
+
+import lockstep
+from support import TTL, LeasesTestCase, acquires, wait_until
+
+# With 1, the tests interrupt each call at every place.
+STEP = int(os.environ.get("LOCKSTEP_TEST_STEP", "13"))
+
+
+class Interruption:
+    """Raises at the n-th place where Python runs signal handlers: at a call or after a C call."""
+
+    def __init__(self, place, error):
+        self.left = place
+        self.error = error
+        self.stack = None
+
+    def __call__(self, frame, event, argument):
+        # No code can react before the first instruction of the method that the test calls.
+        caller = frame.f_back if event == "call" else frame
+        is_in_test = __file__ in (frame.f_code.co_filename, caller.f_code.co_filename)
+        # The end of a generator looks like a call.
+        is_generator = frame.f_code.co_flags & inspect.CO_GENERATOR
+        if event in ("call", "c_return") and not is_in_test and not is_generator:
+            self.left -= 1
+            if self.left < 0:
+                self.stack = "".join(traceback.format_stack(frame))
+                raise self.error
+
+    def run(self, call):
+        """Returns the result of the call, or None if the exception has reached its caller."""
+        try:
+            # Python ignores an exception in the finalizer of an earlier call's garbage.
+            gc.disable()
+            sys.setprofile(self)
+            result = call()
+        except BaseException as error:
+            # The look-up of a name wraps the exception in another one of its type.
+            if self.error not in (error, error.__cause__):
+                raise
+            return None
+        finally:
+            sys.setprofile(None)
+            gc.enable()
+        if self.stack:
+            raise AssertionError(f"the client swallowed {self.error!r} at\n{self.stack}")
+        return result
+
+
+class InterruptsTest(LeasesTestCase):
+    def interruptions(self):
+        """Yields later and later interruptions, until one comes after the end of the call."""
+        # The garbage collector closes the connection that an interrupted call has just taken.
+        warnings.simplefilter("ignore", ResourceWarning)
+        for place in itertools.count(0, STEP):
+            interruption = Interruption(place, KeyboardInterrupt())
+            yield f"{self.name}-{place}", interruption
+            if not interruption.stack:
+                self.assertGreater(place, 0)
+                return
+
+    def test_interrupted_acquire_leaves_nothing(self):
+        for kind in ("lock", "once", "lease"):
+            for name, interruption in self.interruptions():
+                if held := interruption.run(acquires(self.ls, name)[kind]):
+                    held.release()
+        wait_until(lambda: not self.leases())
+
+    def test_interrupted_wait_leaves_nothing(self):
+        def wait():
+            with contextlib.suppress(lockstep.BusyError):
+                self.ls.lock(self.name, wait=0.001, ttl=TTL)
+
+        with self.ls.lock(self.name, ttl=TTL) as grant:
+            for _, interruption in self.interruptions():
+                interruption.run(wait)
+            wait_until(lambda: self.leases() == {grant.lease_id})
+
+    def test_interrupted_release_is_finished(self):
+        for kind in ("lock", "lease"):
+            for name, interruption in self.interruptions():
+                interruption.run(acquires(self.ls, name)[kind]().release)
+        wait_until(lambda: not self.leases())
+
+    def test_interrupted_end_of_a_block_is_finished(self):
+        for kind in ("lock", "once"):
+            for name, interruption in self.interruptions():
+                held = acquires(self.ls, name)[kind]()
+                interruption.run(partial(held.__exit__, None, None, None))
+        wait_until(lambda: not self.leases())
