@@ -477,7 +477,7 @@ final class StateScript {
 
   private void operations() throws IOException {
     request(409, "DELETE", "/v1/cluster/members/n1", "");
-    request(409, "POST", "/v1/cluster:upgrade", "{\"level\":4}");
+    request(409, "POST", "/v1/cluster:upgrade", "{\"level\":5}");
     request(200, "POST", "/v1/cluster:upgrade", "");
     request(200, "POST", "/v1/cluster/revision", "{\"at_least\":1}");
     request(400, "POST", "/v1/cluster/revision", "{\"at_least\":4503599627370497}");

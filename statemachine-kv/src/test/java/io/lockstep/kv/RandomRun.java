@@ -68,6 +68,9 @@ final class RandomRun {
   /** The index of the first entry that raises the level. */
   private final long raiseLevelAt;
 
+  /** The level at which the run ends. */
+  private final int lastLevel;
+
   long index;
   long now;
 
@@ -78,6 +81,7 @@ final class RandomRun {
     random = new SplittableRandom(~seed);
     raiseLevelAt = 1 + seed % LEVEL_STARTS * ENTRIES / LEVEL_STARTS;
     entriesAtSecondLevel = seed % 2 * ENTRIES / 3;
+    lastLevel = seed / 2 % 2 == 0 ? Level.NEWEST : Level.THIRD;
     generator = new CommandGenerator(seed, profile);
     this.resultCounts = resultCounts;
     members = new MemberGenerator(new SplittableRandom(seed));
@@ -107,13 +111,13 @@ final class RandomRun {
   }
 
   private Entry entry() {
-    // Begin shortly before the newest level, so that only a few requests are refused as too new.
+    // Begin shortly before the last level, so that only a few requests are refused as too new.
     if (index + ENTRIES / 20 >= raiseLevelAt + entriesAtSecondLevel) {
       generator.withAllGuards();
     }
-    boolean toNewest = index == raiseLevelAt + entriesAtSecondLevel;
-    if (index == raiseLevelAt || toNewest) {
-      return entryOfNode(new RaiseLevel(toNewest ? Level.NEWEST : Level.SECOND));
+    boolean toLast = index == raiseLevelAt + entriesAtSecondLevel;
+    if (index == raiseLevelAt || toLast) {
+      return entryOfNode(new RaiseLevel(toLast ? lastLevel : Level.SECOND));
     }
     // A raise drops the history, so it comes late, and leaves half of the runs unchanged.
     if (index == ENTRIES - 10) {

@@ -11,7 +11,7 @@ package io.lockstep.kv.command;
  * object as the quota counts it.
  *
  * <pre>{@code
- * if (draft.level >= Level.THIRD) {
+ * if (draft.level >= Level.FOURTH) {
  * // the new rule
  * } else {
  * // what earlier programs do
@@ -40,11 +40,14 @@ public final class Level {
   /** The rules of the second release, which added users and roles. */
   public static final int SECOND = 2;
 
-  /** The rules that no release has yet, so they may still change. */
+  /** The rules of the third release, which added times of revisions, quotas and lost grants. */
   public static final int THIRD = 3;
 
+  /** The rules that no release has yet, so they may still change. */
+  public static final int FOURTH = 4;
+
   /** The highest level that this program supports. */
-  public static final int NEWEST = THIRD;
+  public static final int NEWEST = FOURTH;
 
   private Level() {}
 
@@ -54,6 +57,7 @@ public final class Level {
       case FIRST -> 11;
       case SECOND -> 12;
       case THIRD -> 13;
+      case FOURTH -> 14;
       default -> throw new UnknownLevel(level);
     };
   }

@@ -54,6 +54,7 @@ class CommandTraitsTest {
   void releasedLevelsKeepTheirFormats() {
     assertEquals(11, Level.formatMax(Level.FIRST));
     assertEquals(12, Level.formatMax(Level.SECOND));
+    assertEquals(13, Level.formatMax(Level.THIRD));
   }
 
   @Test

@@ -12,6 +12,7 @@ class SectionTest {
   void releasedLevelsKeepTheirSections() {
     assertEquals(11, Section.at(Level.FIRST).size());
     assertEquals(12, Section.at(Level.SECOND).size());
+    assertEquals(18, Section.at(Level.THIRD).size());
     assertEquals(Section.ALL, Section.at(Level.NEWEST));
   }
 
