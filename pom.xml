@@ -43,6 +43,7 @@
     <errorprone.version>2.48.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <httpcore.version>5.4.4</httpcore.version>
     <jackson.version>2.22.4</jackson.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -256,6 +257,11 @@
         <version>${logback.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore.version}</version>
+      </dependency>
+      <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
@@ -404,6 +410,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.7.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.vafer</groupId>

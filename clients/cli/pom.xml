@@ -29,6 +29,12 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <!-- Before the phase package, the client's classes do not include their copy of HttpCore yet. -->
+    <dependency>
+      <groupId>org.apache.httpcomponents.core5</groupId>
+      <artifactId>httpcore5</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only the compiler needs the annotations. -->
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -87,7 +87,7 @@ public interface Grant extends AutoCloseable {
 
   /**
    * Stops the renewals and releases the grant, also on an interrupted thread. Further calls do
-   * nothing. If no node responds, the grant expires after its ttl.
+   * nothing. If no node responds in time, the client continues the release in the background.
    *
    * @throws LockstepException with the code {@code grant-lost} if the grant was lost before, or
    *     with another code if the release failed

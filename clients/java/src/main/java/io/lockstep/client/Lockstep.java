@@ -5,6 +5,7 @@ import io.lockstep.client.internal.Settings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * A client of a Lockstep cluster. It is thread-safe: create one and share it.
@@ -16,8 +17,8 @@ import java.util.List;
 public interface Lockstep extends AutoCloseable {
   /**
    * Creates a client from the environment variables {@code LOCKSTEP_ENDPOINTS} (URLs, separated by
-   * commas; by default the three nodes of {@code lockstep up}), {@code LOCKSTEP_AUTH_TOKEN} and
-   * {@code LOCKSTEP_CERTS}.
+   * commas; by default the three nodes of {@code lockstep up}), {@code LOCKSTEP_AUTH_TOKEN} or
+   * {@code LOCKSTEP_AUTH_TOKEN_FILE}, and {@code LOCKSTEP_CERTS}.
    *
    * @param endpoints URLs of nodes, which replace {@code LOCKSTEP_ENDPOINTS}
    * @throws IllegalArgumentException if a setting is not valid
@@ -99,14 +100,15 @@ public interface Lockstep extends AutoCloseable {
   /**
    * Closes the connections and ends all waits. Close your grants and leases first: the client does
    * not release open ones, because their work may still run. It reports them as lost, and they
-   * expire after their ttl.
+   * expire after their ttl. If a release or a failed acquire is not finished yet, this method waits
+   * up to 2 s for it.
    */
   @Override
   void close();
 
   /** The settings of a client. Its methods throw IllegalArgumentException for invalid values. */
   final class Builder {
-    private final Settings.Builder settings = Settings.builder();
+    private final Settings.Builder settings = Settings.builder().logging();
 
     private Builder() {}
 
@@ -123,7 +125,8 @@ public interface Lockstep extends AutoCloseable {
 
     /**
      * Sets the folder that {@code lockstep certs user} wrote. A client with a token needs only
-     * {@code ca.crt} in it. Without a folder, the client trusts the authorities of the JVM.
+     * {@code ca.crt} in it. Without a folder, the client trusts the authorities of the JVM. The
+     * client follows changes of the files.
      */
     public Builder certificates(Path folder) {
       settings.certificates(folder);
@@ -133,6 +136,26 @@ public interface Lockstep extends AutoCloseable {
     /** Sets the token that authenticates the client. */
     public Builder token(String token) {
       settings.token(token);
+      return this;
+    }
+
+    /**
+     * Takes the token from a file, in place of a fixed one. The client follows changes of the file,
+     * and keeps the last token while the file is missing or empty.
+     */
+    public Builder tokenFile(Path file) {
+      settings.tokenFile(file);
+      return this;
+    }
+
+    /**
+     * Takes the token from a function, in place of a fixed one. The client calls it on a thread of
+     * its own: once a second while the client is in use, and after the cluster has refused a token.
+     * So the function should cache a token that is costly to get. While it blocks or throws, the
+     * client uses the last token.
+     */
+    public Builder tokenSupplier(Supplier<String> supplier) {
+      settings.tokenSupplier(supplier);
       return this;
     }
 

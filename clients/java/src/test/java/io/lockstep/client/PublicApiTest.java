@@ -27,7 +27,7 @@ class PublicApiTest {
   private static final Pattern ALLOWED_PACKAGE =
       Pattern.compile(
           "(javax?|com\\.fasterxml\\.jackson\\.core"
-              + "|org\\.jspecify|io\\.lockstep\\.client)(\\..+)?");
+              + "|org\\.apache\\.hc\\.core5|org\\.jspecify|io\\.lockstep\\.client)(\\..+)?");
 
   @Test
   void signaturesShowNoInternalOrTransportType() throws Exception {
@@ -46,7 +46,7 @@ class PublicApiTest {
 
   /** The annotations of JSpecify need not be present at run time. */
   @Test
-  void clientUsesOnlyTheJdkAndJacksonCore() throws Exception {
+  void clientUsesOnlyTheJdkJacksonCoreAndHttpCore() throws Exception {
     String report = run("jdeps", List.of("-verbose:package", classes().toString()));
 
     List<String> packages =

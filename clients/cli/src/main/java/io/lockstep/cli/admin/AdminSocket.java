@@ -20,7 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a request to a node's Unix socket, which {@code java.net.http} cannot reach. */
+/** Sends a request to a node's Unix socket, which the client library cannot reach. */
 record AdminSocket(Path file, Duration timeout) {
   private static final Pattern HEAD =
       Pattern.compile("HTTP/1\\.1 (\\d{3}) .*?\r\n\r\n", Pattern.DOTALL);

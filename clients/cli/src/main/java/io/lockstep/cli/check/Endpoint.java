@@ -9,7 +9,6 @@ import io.lockstep.client.internal.Settings;
 import io.lockstep.linearizability.VersionedModel.Call;
 import io.lockstep.linearizability.VersionedModel.Condition;
 import io.lockstep.linearizability.VersionedModel.Response;
-import java.util.List;
 
 /**
  * Sends calls to one endpoint, with one attempt each. A failover would hide a node that is cut off
@@ -24,10 +23,7 @@ final class Endpoint implements AutoCloseable {
   Endpoint(Settings all, String url, String lease) {
     this.url = url;
     this.lease = lease;
-    this.api =
-        new Api(
-            new Settings(
-                List.of(url), all.certificates(), all.token(), all.timeout(), null, all.clock()));
+    this.api = new Api(all.withEndpoint(url));
   }
 
   static String path(String key) {

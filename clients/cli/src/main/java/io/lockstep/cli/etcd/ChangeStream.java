@@ -4,7 +4,7 @@ import io.lockstep.client.internal.Json;
 import io.lockstep.client.internal.ResponseStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.http.HttpTimeoutException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ final class ChangeStream implements AutoCloseable {
     byte[] bytes;
     try {
       bytes = open.read(wait);
-    } catch (HttpTimeoutException idle) {
+    } catch (SocketTimeoutException idle) {
       return List.of();
     } catch (IOException broken) {
       bytes = null;

@@ -3,12 +3,10 @@ package io.lockstep.client.internal;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +17,14 @@ import org.jspecify.annotations.Nullable;
 public final class Api implements AutoCloseable {
   private static final int ASYNC_CALLS_MAX = 64;
 
-  final Transport transport;
+  final ConnectionPool connections = new ConnectionPool();
   final IdempotencyKeys keys = new IdempotencyKeys();
   final Counters counters = new Counters();
+  final Log log;
+  final Routes routes;
+  final Credentials credentials;
+  final Cleanups cleanups;
   private final Settings settings;
-  private final AtomicInteger current = new AtomicInteger();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final ExecutorService asyncCalls = Threads.pool("call", ASYNC_CALLS_MAX);
 
@@ -35,7 +36,10 @@ public final class Api implements AutoCloseable {
   /** Uses {@code context}, if there is one, in place of the folder of certificates. */
   public Api(Settings settings, @Nullable SSLContext context) {
     this.settings = settings;
-    this.transport = new Transport(settings, context);
+    this.log = new Log(settings.logger());
+    this.routes = new Routes(settings, log);
+    this.credentials = new Credentials(settings, context, log);
+    this.cleanups = new Cleanups(this);
   }
 
   /** Returns the settings. */
@@ -59,18 +63,42 @@ public final class Api implements AutoCloseable {
     return new Call(this, request).response();
   }
 
-  /** Makes a short call on another thread. Up to 64 run at once, and the others queue. */
+  /** Makes a call without a key, and continues it after an interrupt, which stays set. */
+  Response callUninterruptibly(Request request) {
+    Call call = new Call(this, request);
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          return call.response();
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /**
+   * Makes a short call on another thread. Up to 64 run at once, and the others queue. The timeout
+   * includes the time in the queue. A cancellation prevents further attempts.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // A cancellation cannot fail.
   public CompletableFuture<Response> callAsync(Request request) {
     Call call = new Call(this, request);
     CompletableFuture<Response> result = new CompletableFuture<>();
+    result.whenComplete((response, failure) -> call.cancel());
+    // The program's callbacks may block, also for another call, so they get threads of their own.
     asyncCalls.execute(
         () -> {
           try {
-            if (!result.isDone()) {
-              result.complete(call.response());
-            }
+            Response response = call.response();
+            Threads.unlimited().execute(() -> result.complete(response));
           } catch (InterruptedException | RuntimeException e) {
-            result.completeExceptionally(e);
+            Threads.unlimited().execute(() -> result.completeExceptionally(e));
           }
         });
     return result;
@@ -81,13 +109,9 @@ public final class Api implements AutoCloseable {
     return new Call(this, request).stream();
   }
 
-  /** Moves to the next endpoint, unless another call has already left this one. */
-  public void failOver(String endpoint) {
-    List<String> endpoints = settings.endpoints();
-    int index = current.get();
-    if (endpoints.get(index).equals(endpoint)) {
-      current.compareAndSet(index, (index + 1) % endpoints.size());
-    }
+  /** Leaves the node of a response, unless another call has left it already. */
+  void failOver(ResponseStream response, String reason) {
+    routes.failOver(response.route, reason);
   }
 
   /** Returns whether {@link #close} was called. */
@@ -100,17 +124,27 @@ public final class Api implements AutoCloseable {
     closed.await(time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  int currentEndpoint() {
-    return current.get();
-  }
-
   static LockstepException closedError(Outcome outcome) {
     return new LockstepException("closed", outcome, "The client is closed. Create a new one.");
   }
 
+  /** Ends all calls but the clean-ups. */
+  void stopCalls() {
+    if (!isClosed()) {
+      closed.countDown();
+      connections.close();
+    }
+  }
+
+  /** Ends all calls, and gives their clean-ups a short time. */
   @Override
   public void close() {
-    closed.countDown();
-    transport.close();
+    stopCalls();
+    cleanups.close();
+    try {
+      log.flush();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

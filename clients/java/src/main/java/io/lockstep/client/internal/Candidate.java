@@ -65,7 +65,7 @@ record Candidate(GrantClient grants, GrantRequest request) implements Election {
       try {
         return campaign(GrantClient.FOREVER);
       } catch (LockstepException e) {
-        if (!Call.isTemporary(e)) {
+        if (!Failures.isTemporary(e)) {
           throw e;
         }
         grants.api.pause(RETRY_PAUSE);

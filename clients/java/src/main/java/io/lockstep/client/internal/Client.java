@@ -41,6 +41,11 @@ public final class Client implements Lockstep {
     return api;
   }
 
+  /** Runs the listener, on the caller's thread, when an acquire has to wait for other holders. */
+  public void onQueued(Runnable listener) {
+    grants.onQueued = listener;
+  }
+
   @Override
   public LockBuilder lock(String name, String... moreNames) {
     List<String> names = Stream.concat(Stream.of(name), Stream.of(moreNames)).distinct().toList();
@@ -112,7 +117,7 @@ public final class Client implements Lockstep {
     Response response = api.call(Request.get("/v1/cluster"));
     ClusterStatus status = new StatusResponse(response.json());
     if (status.leader().isEmpty()) {
-      api.failOver(response.endpoint());
+      api.failOver(response.head, "it knows no leader");
     }
     return status;
   }
@@ -131,8 +136,8 @@ public final class Client implements Lockstep {
   @Override
   public void close() {
     watches.close();
-    grants.close();
-    api.close();
+    api.stopCalls();
     leases.close();
+    api.close();
   }
 }

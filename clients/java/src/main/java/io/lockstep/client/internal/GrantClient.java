@@ -10,9 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Acquires grants of every kind. */
@@ -25,10 +22,7 @@ final class GrantClient {
   final Api api;
   final LeaseClient leases;
 
-  /** The leases of the calls that wait in a queue. */
-  final Set<String> waiting = ConcurrentHashMap.newKeySet();
-
-  volatile boolean closing;
+  volatile Runnable onQueued = () -> {};
 
   GrantClient(Api api, LeaseClient leases) {
     this.api = api;
@@ -42,7 +36,7 @@ final class GrantClient {
   }
 
   Optional<Acquired> tryAcquire(GrantRequest request) {
-    return unlessBusy(() -> acquireNow(request));
+    return unlessBusy(() -> acquireNow(request, Duration.ZERO));
   }
 
   /** Returns the result of an acquire, or nothing if another client has the grant. */
@@ -50,67 +44,56 @@ final class GrantClient {
     try {
       return Optional.of(acquire.get());
     } catch (LockstepException e) {
-      if (BUSY.contains(e.code())) {
+      if (isBusy(e)) {
         return Optional.empty();
       }
       throw e;
     }
   }
 
-  /** Asks for the grant without waiting, and without renewing it. */
-  Response send(GrantRequest request) {
+  static boolean isBusy(LockstepException refusal) {
+    return BUSY.contains(refusal.code());
+  }
+
+  /** Asks for the grant without a queue, and without renewing it. */
+  Response send(GrantRequest request, Duration outageMax) {
     return api.call(
         request
             .immediate()
-            .afterInterrupt(late -> leases.cleanUp(request.granted(late.json()).release())));
+            .outlastsOutage(outageMax)
+            .undoIfUnknown(request.subject(), late -> request.granted(late.json()).release()));
   }
 
-  Acquired acquireNow(GrantRequest request) {
-    Response response = send(request);
+  Acquired acquireNow(GrantRequest request, Duration outageMax) {
+    Response response = send(request, outageMax);
     Json body = response.json();
     GrantId id = request.granted(body);
     LeaseTimer timer = leases.startRenewing(id.lease(), id, Expiry.of(body, response.sentAt()));
     return new Acquired(id, timer, false, id.kind() == Kind.SEMAPHORE);
   }
 
+  /** Waits for other holders, and for a cluster that is unreachable or has no leader. */
   Acquired acquire(GrantRequest request, Duration wait) throws InterruptedException {
     if (wait.isNegative()) {
       throw new IllegalArgumentException("The wait is negative. Give zero or more.");
     }
-    long end =
-        api.settings().clock().nanos() + (wait.compareTo(FOREVER) > 0 ? FOREVER : wait).toNanos();
+    Duration limited = wait.compareTo(FOREVER) > 0 ? FOREVER : wait;
+    Waiter waiter = new Waiter(this, request, api.settings().clock().nanos() + limited.toNanos());
     try {
       try {
-        return acquireNow(request);
+        return acquireNow(request, limited);
       } catch (LockstepException e) {
-        if (wait.isZero() || !(e.code().equals("lock-held") || LeaseClient.hasEnded(e))) {
+        if (wait.isZero() || !waiter.continuesAfter(e)) {
           throw e;
         }
       }
-      return new Waiter(this, request, end).await();
+      return waiter.await();
     } catch (LockstepException e) {
       if (e.code().equals("interrupted") && Thread.interrupted()) {
         throw new InterruptedException("The wait for " + request.names() + " was interrupted.");
       }
       throw e;
     }
-  }
-
-  /** Takes the waiting calls out of their queues, so that they do not delay other clients. */
-  void close() {
-    closing = true;
-    if (waiting.isEmpty()) {
-      return;
-    }
-    CompletableFuture<?>[] deletions =
-        waiting.stream()
-            .map(lease -> LeaseClient.deletion(lease).timeout(LeaseClient.CLEANUP_TIMEOUT))
-            .map(api::callAsync)
-            .toArray(CompletableFuture<?>[]::new);
-    CompletableFuture.allOf(deletions)
-        .orTimeout(LeaseClient.CLEANUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .handle((done, failure) -> true)
-        .join();
   }
 
   /** The default owner. It avoids a lookup in the DNS, which can take seconds. */

@@ -28,6 +28,10 @@ record GrantId(Kind kind, List<String> names, long token, String lease) {
     return noun + String.join("', '", names) + "'";
   }
 
+  String subject() {
+    return subject(kind, names);
+  }
+
   /** Renews the grant itself, because its lease can outlive a forced release. */
   Request renewal() {
     return kind == Kind.ONCE ? LeaseClient.renewal(lease) : byLease("renew");

@@ -29,6 +29,11 @@ record GrantRequest(Kind kind, List<String> names, Duration ttl, Map<String, Obj
     return "shared".equals(fields.get("mode"));
   }
 
+  /** Returns the beginning of a sentence about the object. */
+  String subject() {
+    return GrantId.subject(kind, names);
+  }
+
   String path() {
     return GrantId.path(kind, names.get(0));
   }

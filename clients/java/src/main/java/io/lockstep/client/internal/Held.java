@@ -9,6 +9,7 @@ abstract class Held {
 
   Held(LeaseTimer timer) {
     this.timer = timer;
+    timer.warnIfUnreachable(this);
   }
 
   public Duration ttl() {

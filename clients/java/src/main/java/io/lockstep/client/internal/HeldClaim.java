@@ -5,12 +5,10 @@ import io.lockstep.client.LockstepException;
 
 /** The grant for the work of one period. */
 final class HeldClaim extends HeldGrant implements Claim {
-  private final LeaseClient leases;
   private final String period;
 
   HeldClaim(LeaseClient leases, Acquired acquired, String period) {
     super(leases, acquired);
-    this.leases = leases;
     this.period = period;
   }
 
@@ -28,7 +26,7 @@ final class HeldClaim extends HeldGrant implements Claim {
     closed.set(true);
     Request done = id.post("done", Json.object().put("token", token()));
     try {
-      leases.release(done.retry(Request.Retry.REPEATABLE));
+      cleanups.release(id.subject(), () -> done.retry(Request.Retry.REPEATABLE));
     } catch (LockstepException e) {
       if (LeaseClient.hasEnded(e)) {
         timer.lostBeforeRelease(e.getMessage());

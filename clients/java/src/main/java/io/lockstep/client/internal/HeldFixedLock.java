@@ -28,14 +28,13 @@ final class HeldFixedLock implements FixedLock {
   }
 
   static FixedLock acquire(GrantClient grants, GrantRequest request, Duration time) {
-    Response response = grants.send(request.withTtl(wholeMillis(time)));
+    Response response = grants.send(request.withTtl(wholeMillis(time)), Duration.ZERO);
     GrantId id = request.granted(response.json());
     HeldFixedLock lock = new HeldFixedLock(grants, id, Expiry.of(response).deadline());
     if (lock.remaining().isZero()) {
-      grants.leases.cleanUp(id.release());
+      grants.api.cleanups.run(id.subject(), id.release());
       String message = " ended before the response arrived. Acquire it for a longer time.";
-      throw new LockstepException(
-          "grant-lost", Outcome.APPLIED, GrantId.subject(id.kind(), id.names()) + message);
+      throw new LockstepException("grant-lost", Outcome.APPLIED, id.subject() + message);
     }
     return lock;
   }
@@ -91,12 +90,11 @@ final class HeldFixedLock implements FixedLock {
   @Override
   public boolean releaseAfter(Duration delay) {
     ended = true;
-    Json body = Json.object().put("lease", id.lease());
-    if (delay.compareTo(Duration.ZERO) > 0) {
-      body.put("after", delay.compareTo(DELAY_MAX) > 0 ? DELAY_MAX : wholeMillis(delay));
-    }
+    Duration positive = delay.isNegative() ? Duration.ZERO : delay;
+    Duration limited = positive.compareTo(DELAY_MAX) > 0 ? DELAY_MAX : positive;
+    long start = now();
     try {
-      grants.leases.release(id.post("release", body).retry(Request.Retry.REPEATABLE));
+      grants.api.cleanups.release(id.subject(), () -> release(limited.minusNanos(now() - start)));
       return true;
     } catch (LockstepException e) {
       if (!LeaseClient.hasEnded(e)) {
@@ -105,6 +103,14 @@ final class HeldFixedLock implements FixedLock {
       // After an attempt without a response, that attempt may have released the lock.
       return e.outcome() == Outcome.UNKNOWN && !e.code().equals("grant-lost");
     }
+  }
+
+  private Request release(Duration delay) {
+    Json body = Json.object().put("lease", id.lease());
+    if (delay.compareTo(Duration.ZERO) > 0) {
+      body.put("after", wholeMillis(delay));
+    }
+    return id.post("release", body).retry(Request.Retry.REPEATABLE);
   }
 
   private long now() {

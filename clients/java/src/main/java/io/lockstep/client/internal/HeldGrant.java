@@ -19,13 +19,13 @@ public class HeldGrant extends Held implements Grant {
 
   final GrantId id;
   final AtomicBoolean closed = new AtomicBoolean();
-  private final LeaseClient leases;
+  final Cleanups cleanups;
   private final Acquired acquired;
 
   HeldGrant(LeaseClient leases, Acquired acquired) {
     super(acquired.timer);
     this.id = acquired.id;
-    this.leases = leases;
+    this.cleanups = leases.api.cleanups;
     this.acquired = acquired;
   }
 
@@ -66,27 +66,42 @@ public class HeldGrant extends Held implements Grant {
     }
     if (timer.release() == State.LOST) {
       // The cluster may count the grant as held for a little longer than the client does.
-      leases.cleanUp(acquired.separateLease ? LeaseClient.deletion(id.lease()) : id.release());
+      cleanups.run(id.subject(), acquired.separateLease ? leaseDeletion() : id.release());
       throw timer.lostError();
     }
+    cleanups.beginCall();
     try {
-      leases.release(id.release());
-    } catch (LockstepException e) {
-      if (!LeaseClient.hasEnded(e)) {
-        throw e;
+      release();
+      if (acquired.separateLease) {
+        cleanups.run(LeaseClient.subject(id.lease()), leaseDeletion());
       }
-      // After an attempt without a response, that attempt may have ended the grant.
-      boolean certain = e.outcome() != Outcome.UNKNOWN || e.code().equals("grant-lost");
-      if (certain) {
-        timer.lostBeforeRelease(e.getMessage());
-      }
-    }
-    if (acquired.separateLease) {
-      leases.cleanUp(LeaseClient.deletion(id.lease()));
+    } finally {
+      cleanups.endCall();
     }
     if (state() == State.LOST) {
       throw timer.lostError();
     }
+  }
+
+  private void release() {
+    try {
+      cleanups.release(id.subject(), id::release);
+    } catch (LockstepException e) {
+      if (!LeaseClient.hasEnded(e)) {
+        if (acquired.separateLease) {
+          cleanups.runLater(LeaseClient.subject(id.lease()), leaseDeletion());
+        }
+        throw e;
+      }
+      // After an attempt without a response, that attempt may have ended the grant.
+      if (e.outcome() != Outcome.UNKNOWN || e.code().equals("grant-lost")) {
+        timer.lostBeforeRelease(e.getMessage());
+      }
+    }
+  }
+
+  private Request leaseDeletion() {
+    return LeaseClient.deletion(id.lease());
   }
 
   @Override

@@ -24,10 +24,10 @@ final class HeldLease extends Held implements Lease {
   public void close() {
     State before = timer.release();
     if (before == State.LOST) {
-      leases.cleanUp(LeaseClient.deletion(id));
+      leases.api.cleanups.run(LeaseClient.subject(id), LeaseClient.deletion(id));
     } else if (before != State.RELEASED) {
       try {
-        leases.release(LeaseClient.deletion(id));
+        leases.api.cleanups.release(LeaseClient.subject(id), () -> LeaseClient.deletion(id));
       } catch (LockstepException e) {
         if (!LeaseClient.hasEnded(e)) {
           throw e;

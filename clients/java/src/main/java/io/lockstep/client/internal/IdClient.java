@@ -22,7 +22,10 @@ record IdClient(Api api, LeaseClient leases) implements Ids {
     Response response =
         api.call(
             Request.post("/v1/worker-ids/" + Request.escape(pool) + ":lease")
-                .body(Json.object().put("bits", bits).put("ttl", ttl)));
+                .body(Json.object().put("bits", bits).put("ttl", ttl))
+                .undoIfUnknown(
+                    "A worker id of '" + pool + "'",
+                    late -> LeaseClient.deletion(late.json().text("lease"))));
     Json json = response.json();
     return new WorkerId(
         (int) json.number("id"), json.number("min_timestamp_ms"), leases.adopt(response));

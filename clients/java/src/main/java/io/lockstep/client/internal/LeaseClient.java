@@ -10,10 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Grants leases, and starts and ends their renewal. */
 public final class LeaseClient implements Leases {
-  static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(2);
   private static final int RENEWALS_BEFORE_USE_MAX = 3;
 
-  private final Api api;
+  final Api api;
   private final Renewer renewer;
 
   LeaseClient(Api api) {
@@ -24,7 +23,7 @@ public final class LeaseClient implements Leases {
   @Override
   public Lease grant(Duration ttl, Map<String, String> labels) {
     Json body = Json.object().put("ttl", ttl).put("labels", labels.isEmpty() ? null : labels);
-    Response response = api.call(Request.post("/v1/leases").body(body));
+    Response response = api.call(creation(body));
     return hold(response.json().text("id"), Expiry.of(response));
   }
 
@@ -39,8 +38,16 @@ public final class LeaseClient implements Leases {
 
   /** Returns a timer in the state HELD. After a slow response, that needs a renewal first. */
   LeaseTimer startRenewing(String lease, @Nullable GrantId grant, Expiry granted) {
-    String subject =
-        grant == null ? "The lease " + lease : GrantId.subject(grant.kind(), grant.names());
+    return startRenewing(lease, grant, granted, api.log);
+  }
+
+  /** Renews the lease of a waiter. The program does not rely on it, so its doubt is not logged. */
+  LeaseTimer startRenewingPosition(String lease, Expiry granted) {
+    return startRenewing(lease, null, granted, Log.NONE);
+  }
+
+  private LeaseTimer startRenewing(String lease, @Nullable GrantId grant, Expiry granted, Log log) {
+    String subject = grant == null ? subject(lease) : grant.subject();
     Clock clock = api.settings().clock();
     Expiry expiry = granted;
     try {
@@ -51,38 +58,16 @@ public final class LeaseClient implements Leases {
         }
         expiry = Expiry.of(api.call(grant == null ? renewal(lease) : grant.renewal()));
       }
+      if (api.isClosed()) {
+        throw Api.closedError(Outcome.APPLIED);
+      }
     } catch (LockstepException e) {
-      cleanUp(grant == null ? deletion(lease) : grant.release());
+      api.cleanups.run(subject, grant == null ? deletion(lease) : grant.release());
       throw new LockstepException(e.code(), Outcome.APPLIED, e.status(), e.getMessage(), e);
     }
-    LeaseTimer timer = new LeaseTimer(subject, clock, expiry);
+    LeaseTimer timer = new LeaseTimer(subject, clock, expiry, log);
     renewer.add(timer, lease, grant);
     return timer;
-  }
-
-  /** Sends a release, also on an interrupted thread. */
-  void release(Request request) {
-    boolean interrupted = Thread.interrupted();
-    try {
-      api.call(request);
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
-  }
-
-  /** Ends something that nobody uses or renews. The caller waits only briefly for that. */
-  @SuppressWarnings("FutureReturnValueIgnored") // If that fails too, the lease expires.
-  void cleanUp(Request request) {
-    try {
-      release(request.timeout(CLEANUP_TIMEOUT));
-    } catch (LockstepException e) {
-      if (Call.isTemporary(e)) {
-        // An abandoned position in a queue could get the grant, and block others for its ttl.
-        api.callAsync(request.timeout(api.settings().timeout()));
-      }
-    }
   }
 
   long heldGrants() {
@@ -92,6 +77,17 @@ public final class LeaseClient implements Leases {
   /** Marks all leases and grants as lost, because nothing renews them any more. */
   void close() {
     renewer.loseAll();
+  }
+
+  /** Returns the beginning of a sentence about a lease. */
+  static String subject(String lease) {
+    return "The lease " + lease;
+  }
+
+  static Request creation(Json body) {
+    return Request.post("/v1/leases")
+        .body(body)
+        .undoIfUnknown("A new lease", late -> deletion(late.json().text("id")));
   }
 
   static Request renewal(String lease) {

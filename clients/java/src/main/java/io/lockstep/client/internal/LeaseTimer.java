@@ -3,6 +3,7 @@ package io.lockstep.client.internal;
 import io.lockstep.client.Grant.State;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -15,6 +16,7 @@ final class LeaseTimer {
 
   private final String subject;
   private final Clock clock;
+  private final Log log;
   private final ReentrantLock lock = new ReentrantLock();
   private final Listeners listeners = new Listeners();
   private volatile Expiry expiry;
@@ -24,9 +26,14 @@ final class LeaseTimer {
   private long renewAt;
   private boolean renewing;
   private @Nullable String renewalFailure;
+  private volatile @Nullable Handle handle;
+
+  /** The object that the program got, and the stack of the call that returned it. */
+  private record Handle(WeakReference<Object> object, Throwable origin) {}
 
   /** The subject begins messages, such as "The lock 'backup'". */
-  LeaseTimer(String subject, Clock clock, Expiry expiry) {
+  LeaseTimer(String subject, Clock clock, Expiry expiry, Log log) {
+    this.log = log;
     this.subject = subject;
     this.clock = clock;
     this.expiry = expiry;
@@ -64,8 +71,11 @@ final class LeaseTimer {
   }
 
   LockstepException lostError() {
-    String message = subject + " was lost: " + lossReason;
-    return new LockstepException("grant-lost", Outcome.NOT_APPLIED, message);
+    return new LockstepException("grant-lost", Outcome.NOT_APPLIED, lossMessage());
+  }
+
+  private String lossMessage() {
+    return subject + " was lost: " + lossReason;
   }
 
   void onDoubt(Runnable listener) {
@@ -92,9 +102,31 @@ final class LeaseTimer {
     change(() -> listeners.renewed.add(listener));
   }
 
+  /**
+   * Logs a warning if the program drops this object without closing it. The renewals continue,
+   * because a program may hold a lock for its whole life without a reference.
+   */
+  void warnIfUnreachable(Object object) {
+    if (log.isEnabled()) {
+      handle = new Handle(new WeakReference<>(object), new Throwable("It was acquired here"));
+    }
+  }
+
   /** Brings the state up to this time. Returns false if the lease has ended. */
   boolean tick(long now) {
-    return readAt(now, this::isLive);
+    return readAt(
+        now,
+        () -> {
+          Handle present = handle;
+          if (present != null && present.object.refersTo(null) && isLive()) {
+            handle = null;
+            String message =
+                " is still held, but the program has no reference to it. The client renews it until"
+                    + " the client is closed. Close each grant and lease after its work.";
+            log.warn(subject + message, present.origin);
+          }
+          return isLive();
+        });
   }
 
   boolean isDue(long now) {
@@ -127,8 +159,9 @@ final class LeaseTimer {
           renewalFailure = null;
           expiry = next;
           renewAt = next.renewAt();
-          if (!next.isInDoubt(clock.nanos())) {
+          if (state == State.IN_DOUBT && !next.isInDoubt(clock.nanos())) {
             state = State.HELD;
+            log.info(subject + " is held again, because a renewal has succeeded.");
           }
           listeners.reportRenewal();
         });
@@ -167,6 +200,7 @@ final class LeaseTimer {
           state = State.LOST;
           doubted = true;
           lossReason = reason;
+          log.warn(lossMessage());
         });
   }
 
@@ -176,11 +210,15 @@ final class LeaseTimer {
 
   private void advance(long now) {
     if (isLive() && expiry.deadline() - now <= 0) {
-      String cause = renewalFailure == null ? "" : " The last one failed: " + renewalFailure;
-      markLost("no renewal succeeded in time." + cause);
-    } else if (expiry.isInDoubt(now)) {
+      markLost("no renewal succeeded in time." + lastFailure());
+    } else if (state == State.HELD && expiry.isInDoubt(now)) {
       markInDoubt();
+      log.warn(subject + " is in doubt: no renewal succeeded in time." + lastFailure());
     }
+  }
+
+  private String lastFailure() {
+    return renewalFailure == null ? "" : " The last one failed: " + renewalFailure;
   }
 
   private void markInDoubt() {
@@ -197,6 +235,7 @@ final class LeaseTimer {
       state = State.LOST;
       lossReason = reason;
       listeners.warn(listeners.lost);
+      log.warn(lossMessage());
     }
   }
 

@@ -4,14 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 
 /** The listeners of one lease. The lease calls these methods while it holds its lock. */
 final class Listeners {
-  /** The pool has no limit, so a blocked listener does not delay those of other leases. */
-  private static final Executor THREADS =
-      Executors.newCachedThreadPool(task -> Threads.daemon("listener", task));
-
   // Starting thousands of listeners takes time, so these threads do it and the renewals continue.
   private static final Executor WARNING_STARTER = Threads.pool("warnings", 1);
   private static final Executor RENEWAL_STARTER = Threads.pool("renewed", 1);
@@ -48,6 +43,9 @@ final class Listeners {
             done.complete(true);
           }
         };
-    return earlier.thenRunAsync(() -> THREADS.execute(task), starter).thenCompose(started -> done);
+    // The pool has no limit, so a blocked listener does not delay those of other leases.
+    return earlier
+        .thenRunAsync(() -> Threads.unlimited().execute(task), starter)
+        .thenCompose(started -> done);
   }
 }

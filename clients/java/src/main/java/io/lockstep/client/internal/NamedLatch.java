@@ -1,6 +1,8 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Latch;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -23,11 +25,19 @@ record NamedLatch(Api api, String name) implements Latch {
     long start = clock.nanos();
     long total = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
     long left = total;
+    Outcome earlier = Outcome.NOT_APPLIED;
     do {
       Duration round = Duration.ofNanos(Math.min(left, ROUND_NANOS));
-      if (stateOf(api.callInterruptibly(arrival(id, parties, round))).isOpen()) {
-        return true;
+      Duration outage = Duration.ofNanos(Math.min(left, GrantClient.FOREVER.toNanos()));
+      try {
+        if (stateOf(api.callInterruptibly(arrival(id, parties, round).outlastsOutage(outage)))
+            .isOpen()) {
+          return true;
+        }
+      } catch (LockstepException e) {
+        throw earlier == Outcome.APPLIED ? Failures.withOutcome(e, earlier) : e;
       }
+      earlier = Outcome.APPLIED;
       left = total - (clock.nanos() - start);
     } while (TimeUnit.NANOSECONDS.toMillis(left) > 0);
     return false;

@@ -32,6 +32,7 @@ record OnceRequest(GrantClient grants, GrantRequest request, Supplier<String> pe
   @Override
   public Claim claim() {
     String period = periods.get();
-    return new HeldClaim(grants.leases, grants.acquireNow(request.with("period", period)), period);
+    return new HeldClaim(
+        grants.leases, grants.acquireNow(request.with("period", period), Duration.ZERO), period);
   }
 }

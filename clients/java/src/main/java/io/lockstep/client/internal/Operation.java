@@ -35,7 +35,7 @@ final class Operation<T> {
     CompletableFuture<Response> call = api.callAsync(request);
     CompletableFuture<T> result =
         call.handle((response, e) -> e == null ? convert.apply(response) : recover(e));
-    // A call that is still queued does not start after its cancellation.
+    // A call makes no further attempt after its cancellation.
     result.whenComplete((value, e) -> call.cancel(false));
     return result;
   }

@@ -2,6 +2,7 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
+import java.util.StringJoiner;
 
 /** An error response, with the fields of its body. */
 public final class ProblemException extends LockstepException {
@@ -38,10 +39,29 @@ public final class ProblemException extends LockstepException {
           case "not_applied" -> Outcome.NOT_APPLIED;
           default -> Outcome.UNKNOWN;
         };
-    String message = problem.text("detail", problem.text("title", problem.text("code")));
+    return new ProblemException(response, problem, outcome, describe(problem));
+  }
+
+  /** Returns the text of a problem for a caller that sees none of its other fields. */
+  static String describe(Json problem) {
+    Json needs = problem.get("needs");
+    if (needs.isObject()) {
+      StringJoiner names = new StringJoiner(" ", " for the ", "").setEmptyValue("");
+      needs
+          .fields()
+          .forEach(
+              (field, value) -> {
+                if (!field.equals("on") && !field.equals("may")) {
+                  names.add(field + " '" + value.asText() + "'");
+                }
+              });
+      return "your user lacks the permission %s:%s%s: ask an administrator to grant it"
+          .formatted(needs.text("on", ""), needs.text("may", ""), names);
+    }
     // The client manages the keys, so this advice means nothing to its user.
-    message = message.replace("; a new attempt needs a new Idempotency-Key", "");
-    return new ProblemException(response, problem, outcome, message);
+    return problem
+        .text("detail", problem.text("title", problem.text("code")))
+        .replace("; a new attempt needs a new Idempotency-Key", "");
   }
 
   ProblemException withOutcome(Outcome outcome) {

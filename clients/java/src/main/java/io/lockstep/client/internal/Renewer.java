@@ -144,7 +144,7 @@ final class Renewer {
         apply(batch.get(i), i < results.size() ? results.get(i) : Json.NULL, response.sentAt());
       }
     } catch (LockstepException e) {
-      if (Call.isTemporary(e)) {
+      if (Failures.isTemporary(e) || e.status() == 401) {
         batch.forEach(entry -> entry.timer.renewalFailed(e.getMessage()));
       } else {
         // A user who may renew its locks may still lack the permission for leases.

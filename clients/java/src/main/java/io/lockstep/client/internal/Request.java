@@ -9,7 +9,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +32,9 @@ public final class Request {
     NEVER
   }
 
+  /** Names the thing that a request creates, and makes the request that ends it. */
+  record Undo(String subject, Function<Response, Request> request) {}
+
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   final String method;
@@ -42,7 +45,9 @@ public final class Request {
   Duration wait = Duration.ZERO;
   @Nullable Duration timeout;
   @Nullable Duration attemptTimeout;
-  @Nullable Consumer<Response> afterInterrupt;
+  Duration outageMax = Duration.ZERO;
+  @Nullable Undo undo;
+  boolean cleanup;
 
   private Request(String method, String path, Retry retry) {
     this.method = method;
@@ -88,6 +93,13 @@ public final class Request {
 
   /** Adds a header. A second value of the same name is appended after a comma. */
   public Request header(String name, String value) {
+    for (int i = 0; i < value.length(); i++) {
+      char c = value.charAt(i);
+      if ((c < ' ' && c != '\t') || c == 0x7f || c > 0xff) {
+        throw new IllegalArgumentException(
+            "The value of " + name + " has a character that HTTP does not allow. Use ASCII.");
+      }
+    }
     String earlier = headers.get(name);
     headers.put(name, earlier == null ? value : earlier + ", " + value);
     return this;
@@ -129,9 +141,21 @@ public final class Request {
     return this;
   }
 
-  /** Lets an interrupted request with a key finish in the background, to undo its success. */
-  Request afterInterrupt(Consumer<Response> undo) {
-    this.afterInterrupt = undo;
+  /** Lets the client retry for this long, even beyond the timeout. */
+  Request outlastsOutage(Duration time) {
+    this.outageMax = time;
+    return this;
+  }
+
+  /** Lets the client undo this request in the background if the caller gets no outcome. */
+  Request undoIfUnknown(String subject, Function<Response, Request> opposite) {
+    this.undo = new Undo(subject, opposite);
+    return this;
+  }
+
+  /** Lets the client send the request also after it is closed. */
+  Request asCleanup() {
+    this.cleanup = true;
     return this;
   }
 

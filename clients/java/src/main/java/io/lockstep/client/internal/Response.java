@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** A complete response. */
 public final class Response {
-  private final ResponseStream head;
+  final ResponseStream head;
   private final byte[] body;
   private final long sentAt;
 

@@ -2,44 +2,67 @@ package io.lockstep.client.internal;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.http.HttpResponse;
+import java.io.InputStream;
+import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.impl.DefaultConnectionReuseStrategy;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
 import org.jspecify.annotations.Nullable;
 
 /** A response whose body is still arriving. One thread reads it, and any thread may close it. */
 public final class ResponseStream implements AutoCloseable {
   private static final int BODY_BYTES_MAX = 64 << 20;
+  private static final int BUFFER_BYTES = 32 << 10;
 
-  private final String endpoint;
-  private final HttpResponse<BodyQueue> response;
+  final Route route;
+  private final ConnectionPool pool;
+  private final Connection connection;
+  private final ClassicHttpResponse response;
+  private final InputStream body;
+
+  /** Whether this response has given up its connection, which may then serve another call. */
+  private final AtomicBoolean detached = new AtomicBoolean();
+
   private ByteBuffer unread = ByteBuffer.allocate(0);
+  private boolean complete;
 
-  ResponseStream(String endpoint, HttpResponse<BodyQueue> response) {
-    this.endpoint = endpoint;
+  ResponseStream(ConnectionPool pool, Connection connection, ClassicHttpResponse response)
+      throws IOException {
+    HttpEntity entity = response.getEntity();
+    this.route = connection.route;
+    this.pool = pool;
+    this.connection = connection;
     this.response = response;
+    this.body = entity == null ? InputStream.nullInputStream() : entity.getContent();
   }
 
   /** Returns the HTTP status. */
   public int status() {
-    return response.statusCode();
+    return response.getCode();
   }
 
   /** Returns the first value of a header. */
   public Optional<String> header(String name) {
-    return response.headers().firstValue(name);
+    return Optional.ofNullable(response.getFirstHeader(name)).map(Header::getValue);
   }
 
   /** Returns the endpoint that responded. */
   public String endpoint() {
-    return endpoint;
+    return route.endpoint().url;
   }
 
   /**
    * Returns the next bytes, or null at the end of the body.
    *
-   * @throws IOException if the connection broke, was closed, or was silent for this long
+   * @throws SocketTimeoutException if the connection was silent for this long; it stays open
+   * @throws IOException if the connection broke or was closed
    */
   public byte @Nullable [] read(Duration silence) throws IOException, InterruptedException {
     if (!fill(silence)) {
@@ -70,35 +93,64 @@ public final class ResponseStream implements AutoCloseable {
     return null;
   }
 
-  /** Reads the rest of the body until a deadline of {@link System#nanoTime}. */
-  byte[] readAll(long deadline) throws IOException, InterruptedException {
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
-    while (true) {
-      byte[] bytes = read(Duration.ofNanos(deadline - System.nanoTime()));
-      if (bytes == null) {
-        return body.toByteArray();
+  /** Reads the whole body, within the deadline of the attempt. */
+  byte[] readAll() throws IOException, InterruptedException {
+    long length = response.getEntity() == null ? 0 : response.getEntity().getContentLength();
+    try {
+      byte[] bytes =
+          body.readNBytes(length < 0 || length > BODY_BYTES_MAX ? BODY_BYTES_MAX : (int) length);
+      if (body.read() >= 0) {
+        throw new ProtocolException("the response has more than 64 MiB");
       }
-      body.writeBytes(bytes);
-      if (body.size() > BODY_BYTES_MAX) {
-        throw new IOException("the response has more than 64 MiB");
-      }
+      finish();
+      return bytes;
+    } catch (IOException e) {
+      throw connection.failed(e);
     }
   }
 
+  /** Lets the body last for any time. Each read then has its own limit on silence. */
+  ResponseStream withoutDeadline() {
+    connection.clearDeadline();
+    unread = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
+    return this;
+  }
+
   private boolean fill(Duration silence) throws IOException, InterruptedException {
-    while (!unread.hasRemaining()) {
-      byte[] bytes = response.body().take(silence);
-      if (bytes == null) {
-        return false;
-      }
-      unread = ByteBuffer.wrap(bytes);
+    if (unread.hasRemaining() || complete) {
+      return unread.hasRemaining();
     }
-    return true;
+    try {
+      connection.limitSilence(
+          silence.compareTo(Duration.ZERO) > 0 ? silence : Duration.ofMillis(1));
+      int count = body.read(unread.array());
+      unread.clear().limit(Math.max(count, 0));
+      if (count < 0) {
+        connection.limitSilence(Duration.ZERO);
+        finish();
+      }
+      return count > 0;
+    } catch (SocketTimeoutException e) {
+      throw e;
+    } catch (IOException e) {
+      throw connection.failed(e);
+    }
+  }
+
+  private void finish() {
+    complete = true;
+    if (!DefaultConnectionReuseStrategy.INSTANCE.keepAlive(null, response, new HttpCoreContext())) {
+      close();
+    } else if (detached.compareAndSet(false, true)) {
+      pool.giveBack(connection);
+    }
   }
 
   /** Closes the connection if the body is incomplete, and wakes the reader. */
   @Override
   public void close() {
-    response.body().cancel();
+    if (detached.compareAndSet(false, true)) {
+      connection.close();
+    }
   }
 }

@@ -184,10 +184,13 @@ public final class ResumingWatch implements AutoCloseable {
     try {
       line = current.readLine(SILENCE_MAX);
     } catch (IOException e) {
+      if (!closed) {
+        api.connections.closeIdle();
+      }
       line = null;
     }
     if (line == null) {
-      leaveNode(current);
+      leaveNode(current, "a watch lost its connection");
       pauseBriefly();
       return null;
     }
@@ -226,14 +229,22 @@ public final class ResumingWatch implements AutoCloseable {
         reset("compacted");
       }
       case "diverged" -> {
-        leaveNode(current);
+        leaveNode(current, "its state has diverged");
         reset("diverged");
       }
       case "goodbye" -> {
-        leaveNode(current);
+        leaveNode(current, "it ended a watch");
         api.pause(Duration.ofMillis(frame.number("retry_ms", 0)));
       }
-      case "denied" -> throw denied(frame);
+      case "denied" -> {
+        LockstepException denial = denied(frame);
+        if (denial.status() != 401 || !api.credentials.areRenewable()) {
+          throw denial;
+        }
+        // The next connection has renewed credentials, or fails for good.
+        disconnect(current);
+        pauseBriefly();
+      }
       default -> {
         // A newer node may send frames that this client does not need.
       }
@@ -249,10 +260,10 @@ public final class ResumingWatch implements AutoCloseable {
     }
   }
 
-  private void leaveNode(ResponseStream current) {
+  private void leaveNode(ResponseStream current, String reason) {
     disconnect(current);
     if (!closed) {
-      api.failOver(current.endpoint());
+      api.failOver(current, reason);
     }
   }
 
@@ -270,8 +281,7 @@ public final class ResumingWatch implements AutoCloseable {
 
   private static LockstepException denied(Json frame) {
     String code = frame.text("code");
-    String message =
-        "The watch has ended: " + frame.text("detail", "the client has lost its access") + ".";
+    String message = "The watch has ended: " + ProblemException.describe(frame) + ".";
     return new LockstepException(
         code, Outcome.NOT_APPLIED, code.equals("forbidden") ? 403 : 401, message, null);
   }

@@ -3,28 +3,55 @@ package io.lockstep.client.internal;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The validated settings of a client. Each endpoint has the form {@code scheme://host:port}. */
+/**
+ * The validated settings of a client.
+ *
+ * @param endpoints each has the form {@code scheme://host:port}
+ * @param token the token at the start
+ * @param tokenSource gives the present token, if that can change
+ * @param logger null if the client logs nothing
+ */
 public record Settings(
     List<String> endpoints,
     @Nullable Path certificates,
     @Nullable String token,
+    @Nullable Supplier<String> tokenSource,
     Duration timeout,
     @Nullable String owner,
-    Clock clock) {
+    Clock clock,
+    Resolver resolver,
+    System.@Nullable Logger logger) {
   private static final List<String> DEFAULT_ENDPOINTS =
       List.of("127.0.0.1:8400", "127.0.0.1:8401", "127.0.0.1:8402");
 
   /** Returns a builder without any setting. */
   public static Builder builder() {
     return new Builder();
+  }
+
+  /** Returns the same settings for only one endpoint. */
+  public Settings withEndpoint(String url) {
+    return new Settings(
+        List.of(url), certificates, token, tokenSource, timeout, owner, clock, resolver, logger);
+  }
+
+  boolean usesTls() {
+    for (String endpoint : endpoints) {
+      if (endpoint.startsWith("https:")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Omits the token. */
@@ -38,9 +65,13 @@ public record Settings(
     private @Nullable List<String> endpoints;
     private @Nullable Path certificates;
     private @Nullable String token;
+    private @Nullable Path tokenFile;
+    private @Nullable Supplier<String> tokenSupplier;
     private Duration timeout = Duration.ofSeconds(10);
     private @Nullable String owner;
     private Clock clock = Clock.system();
+    private Resolver resolver = Resolver.system();
+    private System.@Nullable Logger logger;
 
     private Builder() {}
 
@@ -59,9 +90,26 @@ public record Settings(
       return this;
     }
 
-    /** Sets the bearer token. */
+    /** Sets the bearer token. This and the next two methods replace each other. */
     public Builder token(String token) {
-      this.token = token;
+      return tokenFrom(token, null, null);
+    }
+
+    /** Sets the file with the token. The client follows a regular file, and reads a pipe once. */
+    public Builder tokenFile(Path file) {
+      return tokenFrom(null, file, null);
+    }
+
+    /** Sets the function that returns the present token. */
+    public Builder tokenSupplier(Supplier<String> supplier) {
+      return tokenFrom(null, null, supplier);
+    }
+
+    private Builder tokenFrom(
+        @Nullable String text, @Nullable Path file, @Nullable Supplier<String> supplier) {
+      this.token = text;
+      this.tokenFile = file;
+      this.tokenSupplier = supplier;
       return this;
     }
 
@@ -90,30 +138,66 @@ public record Settings(
       return this;
     }
 
+    /** Replaces the look-up of host names, for tests. */
+    public Builder resolver(Resolver resolver) {
+      this.resolver = resolver;
+      return this;
+    }
+
+    /** Lets the client log to the logger {@code io.lockstep.client}. */
+    public Builder logging() {
+      return logging(System.getLogger("io.lockstep.client"));
+    }
+
+    Builder logging(System.Logger logger) {
+      this.logger = logger;
+      return this;
+    }
+
     /** Validates the settings, and takes the missing ones from the environment variables. */
     public Settings build(Map<String, String> environment) {
-      String folderVariable = environment.getOrDefault("LOCKSTEP_CERTS", "");
-      Path folder =
-          certificates != null || folderVariable.isBlank() ? certificates : Path.of(folderVariable);
-      String tokenVariable = environment.getOrDefault("LOCKSTEP_AUTH_TOKEN", "");
-      String secret = token != null || tokenVariable.isBlank() ? token : tokenVariable;
-      String urlVariable = environment.getOrDefault("LOCKSTEP_ENDPOINTS", "");
+      Path folder = certificates != null ? certificates : path(environment, "LOCKSTEP_CERTS");
+      String secret = token;
+      Path file = tokenFile;
+      if (token == null && tokenFile == null && tokenSupplier == null) {
+        secret = variable(environment, "LOCKSTEP_AUTH_TOKEN");
+        file = secret == null ? path(environment, "LOCKSTEP_AUTH_TOKEN_FILE") : null;
+      }
+      secret = file == null ? secret : TokenFile.read(file);
       List<String> urls = endpoints;
       if (urls == null) {
-        urls = urlVariable.isBlank() ? DEFAULT_ENDPOINTS : List.of(urlVariable);
+        String listed = variable(environment, "LOCKSTEP_ENDPOINTS");
+        urls = listed == null ? DEFAULT_ENDPOINTS : List.of(listed);
       }
       return new Settings(
           parseEndpoints(urls, folder == null ? "http" : "https"),
           folder,
           secret == null ? null : parseToken(secret),
+          file == null ? tokenSupplier : following(file),
           timeout,
           owner,
-          clock);
+          clock,
+          resolver,
+          logger);
     }
   }
 
-  private static String parseToken(String text) {
-    String token = text.replace("\uFEFF", "").strip();
+  private static @Nullable Supplier<String> following(Path file) {
+    return Files.isRegularFile(file) ? () -> TokenFile.read(file) : null;
+  }
+
+  private static @Nullable String variable(Map<String, String> environment, String name) {
+    String value = environment.get(name);
+    return value == null || value.isBlank() ? null : value;
+  }
+
+  private static @Nullable Path path(Map<String, String> environment, String name) {
+    String value = variable(environment, name);
+    return value == null ? null : Path.of(value);
+  }
+
+  static String parseToken(@Nullable String text) {
+    String token = text == null ? "" : text.replace("\uFEFF", "").strip();
     boolean valid = !token.isEmpty();
     for (int i = 0; i < token.length(); i++) {
       valid &= token.charAt(i) > ' ' && token.charAt(i) <= '~';

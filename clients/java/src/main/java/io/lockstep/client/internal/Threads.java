@@ -1,12 +1,22 @@
 package io.lockstep.client.internal;
 
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** Creates the client's threads. They are daemons, so they never keep a program running. */
 public final class Threads {
+  private static final Executor UNLIMITED =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          10,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          t -> daemon("task", t));
+
   private Threads() {}
 
   /** Returns a thread named {@code lockstep-NAME} that has not started. */
@@ -16,8 +26,13 @@ public final class Threads {
     return thread;
   }
 
+  /** Returns the shared pool for tasks that may block. It starts a thread if none is idle. */
+  static Executor unlimited() {
+    return UNLIMITED;
+  }
+
   /** Returns a pool that queues tasks while all its threads are busy, and ends idle threads. */
-  static ExecutorService pool(String name, int size) {
+  static ThreadPoolExecutor pool(String name, int size) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
             size, size, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), t -> daemon(name, t));

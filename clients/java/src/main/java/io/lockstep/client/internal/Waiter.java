@@ -26,6 +26,7 @@ final class Waiter {
   private final long end;
   private @Nullable Position position;
   private @Nullable String ticket;
+  private boolean announced;
 
   Waiter(GrantClient grants, GrantRequest request, long end) {
     this.grants = grants;
@@ -34,7 +35,19 @@ final class Waiter {
     this.end = end;
   }
 
+  /** Returns whether waiting in the queue can help after the first request has failed. */
+  boolean continuesAfter(LockstepException failure) {
+    if (failure.code().equals("lock-held")) {
+      announce();
+      return true;
+    }
+    // With the outcome APPLIED, the outage began before the client could renew the grant.
+    return LeaseClient.hasEnded(failure)
+        || (Failures.isTemporary(failure) && failure.outcome() == Outcome.APPLIED && left() > 0);
+  }
+
   Acquired await() throws InterruptedException {
+    api.cleanups.beginCall();
     try {
       do {
         try {
@@ -45,7 +58,7 @@ final class Waiter {
         } catch (LockstepException e) {
           if (LeaseClient.hasEnded(e)) {
             leave();
-          } else if (!Call.isTemporary(e) || left() <= 0) {
+          } else if (!Failures.isTemporary(e) || left() <= 0) {
             throw e;
           }
           api.pause(RETRY_PAUSE);
@@ -53,16 +66,16 @@ final class Waiter {
       } while (left() > 0);
     } finally {
       leave();
+      api.cleanups.endCall();
     }
     String message =
-        GrantId.subject(request.kind(), request.names())
-            + " did not become free in time. Wait longer, or try again later.";
+        request.subject() + " did not become free in time. Wait longer, or try again later.";
     throw new LockstepException("lock-held", Outcome.NOT_APPLIED, 423, message, null);
   }
 
   /** Enters the queue or polls the ticket. Returns null while the grant is not there. */
   private @Nullable Acquired step() throws InterruptedException {
-    if (grants.closing) {
+    if (api.isClosed()) {
       throw Api.closedError(Outcome.NOT_APPLIED);
     }
     if (position != null && position.timer.state() == State.LOST) {
@@ -77,23 +90,38 @@ final class Waiter {
     Response response = api.callInterruptibly(next);
     if (response.status() == 202) {
       ticket = response.json().text("ticket");
+      announce();
       return null;
     }
-    GrantId id = request.granted(response.json());
+    return accept(request.granted(response.json()), present);
+  }
+
+  private Acquired accept(GrantId id, Position present) throws InterruptedException {
     boolean guardWithLease =
         id.kind() == Kind.SEMAPHORE || (request.isShared() && guardsAcceptLease(id.lease()));
-    LeaseTimer timer = grants.leases.startRenewing(id.lease(), id, present.timer.expiry());
-    forget(present);
-    return new Acquired(id, timer, true, guardWithLease);
+    try {
+      LeaseTimer timer = grants.leases.startRenewing(id.lease(), id, present.timer.expiry());
+      forget(present);
+      return new Acquired(id, timer, true, guardWithLease);
+    } finally {
+      // After a failure a release may be on its way, which would end a second grant on this lease.
+      leave();
+    }
   }
 
   private Position grantLease() throws InterruptedException {
-    Json body = Json.object().put("ttl", request.ttl());
-    Response response = api.callInterruptibly(Request.post("/v1/leases").body(body));
+    Request creation = LeaseClient.creation(Json.object().put("ttl", request.ttl()));
+    Response response = api.callInterruptibly(creation.outlastsOutage(Duration.ofNanos(left())));
     String lease = response.json().text("id");
-    position = new Position(lease, grants.leases.startRenewing(lease, null, Expiry.of(response)));
-    grants.waiting.add(lease);
+    position = new Position(lease, grants.leases.startRenewingPosition(lease, Expiry.of(response)));
     return position;
+  }
+
+  private void announce() {
+    if (!announced) {
+      announced = true;
+      grants.onQueued.run();
+    }
   }
 
   /** Guards accept a lease from level 3 on, which is also when renewals begin to have "lost". */
@@ -105,13 +133,12 @@ final class Waiter {
     Position present = position;
     if (present != null) {
       forget(present);
-      grants.leases.cleanUp(LeaseClient.deletion(present.lease));
+      api.cleanups.run(request.subject(), LeaseClient.deletion(present.lease));
     }
   }
 
   private void forget(Position present) {
     present.timer.release();
-    grants.waiting.remove(present.lease);
     position = null;
     ticket = null;
   }

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import static io.lockstep.client.internal.ScriptedNode.Reply.granted;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -56,10 +57,6 @@ class GrantStatesTest {
   void stop() {
     client.close();
     node.close();
-  }
-
-  private static Reply granted(String lease) {
-    return Reply.ok("{'token':7,'id':'%s','lease':'%s',%s}".formatted(lease, lease, TIMES));
   }
 
   private void advance(int seconds) {
@@ -182,7 +179,8 @@ class GrantStatesTest {
   @Test
   void renewalThatArrivesAfterTheDeadlineDoesNotReviveTheLease() {
     long ttl = SECONDS.toNanos(120);
-    LeaseTimer timer = new LeaseTimer("The lease", now::get, new Expiry(ttl, ttl / 3, ttl));
+    LeaseTimer timer =
+        new LeaseTimer("The lease", now::get, new Expiry(ttl, ttl / 3, ttl), Log.NONE);
     advance(120);
 
     timer.renewed(new Expiry(ttl, 2 * ttl, 3 * ttl));

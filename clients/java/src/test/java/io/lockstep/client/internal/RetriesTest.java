@@ -143,7 +143,7 @@ class RetriesTest {
     second.script = _ -> Reply.problem(412, "key-exists", "not_applied");
     assertEquals(Outcome.NOT_APPLIED, failure(write()).outcome());
 
-    api.failOver(second.endpoint());
+    api.routes.failOver(api.routes.current(), "the test returns to the first node");
     second.script = _ -> Reply.problem(403, "forbidden", "not_applied");
     assertEquals(Outcome.UNKNOWN, failure(write()).outcome());
   }

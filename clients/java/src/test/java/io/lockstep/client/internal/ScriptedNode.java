@@ -9,16 +9,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /** An HTTP server that records requests and responds as a test tells it to. */
 final class ScriptedNode implements AutoCloseable {
   /** The line has the method and the target, such as {@code GET /v1/kv/a}. */
-  record Seen(String line, Headers headers, String body) {
+  record Seen(String line, Headers headers, String body, int clientPort) {
     String key() {
       return headers.getFirst("Idempotency-Key");
     }
@@ -30,6 +32,19 @@ final class ScriptedNode implements AutoCloseable {
 
     static Reply ok(String body) {
       return new Reply(200, body.replace('\'', '"'), true);
+    }
+
+    /** Returns a grant with a ttl of 120 s. */
+    static Reply granted(String lease) {
+      return ok(
+          "{'token':7,'id':'%s','lease':'%s','ttl_ms':120000,'expires_in_ms':120000,'renew_after_ms':40000}"
+              .formatted(lease, lease));
+    }
+
+    /** Blocks until the node closes. */
+    static Reply never() throws InterruptedException {
+      new CountDownLatch(1).await();
+      return DROP;
     }
 
     static Reply problem(int status, String code, String outcome) {
@@ -62,7 +77,20 @@ final class ScriptedNode implements AutoCloseable {
   }
 
   String endpoint() {
-    return "http://127.0.0.1:" + server.getAddress().getPort();
+    return "http://127.0.0.1:" + port();
+  }
+
+  int port() {
+    return server.getAddress().getPort();
+  }
+
+  /** Returns settings for a client of this node, whose timeout no test reaches by accident. */
+  Settings.Builder settings() {
+    return Settings.builder().endpoints(List.of(endpoint())).timeout(Duration.ofMinutes(10));
+  }
+
+  void awaitRequest(String line) {
+    Waits.until(() -> lines().contains(line));
   }
 
   List<String> lines() {
@@ -74,7 +102,8 @@ final class ScriptedNode implements AutoCloseable {
         new Seen(
             exchange.getRequestMethod() + " " + exchange.getRequestURI(),
             exchange.getRequestHeaders(),
-            new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+            new String(exchange.getRequestBody().readAllBytes(), UTF_8),
+            exchange.getRemoteAddress().getPort());
     Script present = script;
     seen.add(request);
     Reply reply;

@@ -1,0 +1,94 @@
+package io.lockstep.client.internal;
+
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** Sends a request once over one route: look-up, connection, request and the response's headers. */
+final class Attempt {
+  /** The range of {@code Request-Timeout}. */
+  private static final long LIMIT_MIN = Duration.ofMillis(100).toNanos();
+
+  private static final long LIMIT_MAX = Duration.ofMinutes(1).toNanos();
+
+  /** The client gives up a little later than the node, so that the node's reason still arrives. */
+  private static final long RESPONSE_MARGIN = Duration.ofMillis(100).toNanos();
+
+  /** Linux repeats a lost SYN after 1 s. */
+  private static final long CONNECT_MIN = Duration.ofMillis(1200).toNanos();
+
+  private final Api api;
+  private final long share;
+  private final LongSupplier timeLeft;
+  private Route route;
+  private boolean sent;
+  private long sentAt;
+
+  /**
+   * Prepares an attempt.
+   *
+   * @param share the time to get a connection, and again the time for the request, in nanoseconds
+   * @param timeLeft the remaining time of the call, which limits both
+   */
+  Attempt(Api api, Route route, long share, LongSupplier timeLeft) {
+    this.api = api;
+    this.route = route;
+    this.share = Math.max(LIMIT_MIN, Math.min(share, LIMIT_MAX));
+    this.timeLeft = timeLeft;
+  }
+
+  /** Returns the route, with its address once that is known. */
+  Route route() {
+    return route;
+  }
+
+  /** Returns whether any byte of the request may have left the client. */
+  boolean wasSent() {
+    return sent;
+  }
+
+  /** Returns the time on the client's clock just before the request left. */
+  long sentAt() {
+    return sentAt;
+  }
+
+  ResponseStream send(Request request, Map<String, String> headers, Credentials.Used credentials)
+      throws IOException, InterruptedException {
+    Connection connection = connect(credentials);
+    long left = timeLeft.getAsLong();
+    if (left <= 0) {
+      api.connections.giveBack(connection);
+      throw new SocketTimeoutException("timed out");
+    }
+    long limit = Math.max(LIMIT_MIN, Math.min(share, left));
+    headers.put("Request-Timeout", limit / 1_000_000 + "ms");
+    if (credentials.token() != null) {
+      headers.put("Authorization", "Bearer " + credentials.token());
+    }
+    connection.closeAt(System.nanoTime() + request.wait.toNanos() + limit + RESPONSE_MARGIN);
+    sentAt = api.settings().clock().nanos();
+    sent = true;
+    try {
+      return new ResponseStream(api.connections, connection, connection.send(request, headers));
+    } catch (IOException e) {
+      throw connection.failed(e);
+    }
+  }
+
+  private Connection connect(Credentials.Used credentials)
+      throws IOException, InterruptedException {
+    long limit = Math.min(share, timeLeft.getAsLong());
+    long readyBy = System.nanoTime() + limit;
+    Endpoint endpoint = route.endpoint();
+    endpoint.resolve(() -> Math.min(readyBy - System.nanoTime(), timeLeft.getAsLong()));
+    route = route.updated();
+    // With more than three routes, the silent ones must leave time for the others.
+    long connectLimit = Math.max(CONNECT_MIN, 3 * share / api.routes.count());
+    long now = System.nanoTime();
+    long connectBy = now + Math.min(connectLimit, readyBy - now);
+    return api.connections.take(
+        route, api.credentials.context(endpoint, credentials), connectBy, readyBy);
+  }
+}

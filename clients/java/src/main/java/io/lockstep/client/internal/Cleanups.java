@@ -1,0 +1,201 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Ends grants and leases that the program does not have, or no longer has. If the cluster does not
+ * respond, background threads repeat the request: otherwise a lock would stay held for its whole
+ * ttl. Each request names a lease or token that is never used again, so a late one does no harm.
+ */
+final class Cleanups {
+  /** The time for which a clean-up delays its caller, or the closing of the client. */
+  private static final Duration DELAY_MAX = Duration.ofSeconds(2);
+
+  /**
+   * The longest ttl. Time without a leader does not count against a lease, so the ttl itself is too
+   * short.
+   */
+  private static final Duration AGE_MAX = Duration.ofHours(24);
+
+  private static final Duration TURN_MAX = Duration.ofSeconds(10);
+  private static final Duration REFUSAL_PAUSE = Duration.ofMillis(500);
+  private static final int TASKS_MAX = 10_000;
+  private static final int THREADS_MAX = 16;
+
+  /** The subject begins a sentence, such as "The lock 'backup'". Tasks compare by identity. */
+  private static final class Task {
+    final String subject;
+    final Supplier<Request> request;
+    final Consumer<Response> onSuccess;
+    final long startedAt = System.nanoTime();
+
+    Task(String subject, Supplier<Request> request, Consumer<Response> onSuccess) {
+      this.subject = subject;
+      this.request = request;
+      this.onSuccess = onSuccess;
+    }
+  }
+
+  private final Api api;
+  private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
+  private final ExecutorService threads = Threads.pool("cleanup", THREADS_MAX);
+
+  /** The calls that would need a clean-up if the client closed now. */
+  private final AtomicInteger openCalls = new AtomicInteger();
+
+  Cleanups(Api api) {
+    this.api = api;
+  }
+
+  /** Marks the start of a call that can leave something behind. {@link #close} waits for it. */
+  void beginCall() {
+    openCalls.incrementAndGet();
+  }
+
+  void endCall() {
+    openCalls.decrementAndGet();
+  }
+
+  /**
+   * Sends a release that the program has asked for. An interrupt does not end the call, and stays
+   * set. If no node decides the request, this throws, and the release continues in the background.
+   */
+  void release(String subject, Supplier<Request> request) {
+    beginCall();
+    try {
+      api.callUninterruptibly(request.get().asCleanup());
+    } catch (LockstepException e) {
+      if (!canSucceedLater(e)) {
+        throw e;
+      }
+      boolean continues = start(new Task(subject, request, response -> {}), e.getMessage());
+      throw continues ? Failures.withOutcome(e, Outcome.UNKNOWN) : e;
+    } finally {
+      endCall();
+    }
+  }
+
+  /** Like {@link #release}, but it waits only briefly, and it logs a failure. */
+  void run(String subject, Request request) {
+    try {
+      release(subject, () -> request.timeout(DELAY_MAX));
+    } catch (LockstepException e) {
+      if (!canSucceedLater(e) && !LeaseClient.hasEnded(e)) {
+        giveUp(subject, e.getMessage());
+      }
+    }
+  }
+
+  /** Sends the request only in the background. */
+  void runLater(String subject, Request request) {
+    start(new Task(subject, () -> request, response -> {}), "A release has failed.");
+  }
+
+  /**
+   * Repeats a request whose outcome is unknown, with its idempotency key, and undoes its success.
+   * Reading the outcome would not be enough, because the first attempt may still be on its way.
+   */
+  void undo(Request request, Request.Undo undo) {
+    request.retry(Request.Retry.REPEATABLE).outlastsOutage(Duration.ZERO);
+    Consumer<Response> revert = response -> run(undo.subject(), undo.request().apply(response));
+    start(new Task(undo.subject(), () -> request, revert), "The request has an unknown outcome.");
+  }
+
+  /** Gives the open calls and clean-ups a short time to finish, and then stops the clean-ups. */
+  void close() {
+    boolean interrupted = false;
+    long end = System.nanoTime() + DELAY_MAX.toNanos();
+    while ((openCalls.get() > 0 || !tasks.isEmpty()) && end - System.nanoTime() > 0) {
+      try {
+        TimeUnit.MILLISECONDS.sleep(5);
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    threads.shutdownNow();
+    tasks.forEach(task -> abandon(task, "The client is closed."));
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns false if the client takes no more tasks. */
+  private boolean start(Task task, String cause) {
+    if (tasks.size() >= TASKS_MAX) {
+      giveUp(task.subject, "The client has " + TASKS_MAX + " open clean-ups.");
+      return false;
+    }
+    tasks.add(task);
+    boolean queued = enqueue(task);
+    if (queued) {
+      api.log.info(task.subject + " may be held. The client ends it in the background. " + cause);
+    }
+    return queued;
+  }
+
+  private boolean enqueue(Task task) {
+    try {
+      threads.execute(() -> takeTurn(task));
+      return true;
+    } catch (RejectedExecutionException e) {
+      abandon(task, "The client is closed.");
+      return false;
+    }
+  }
+
+  /** Makes one call. After a failure the task queues again, so that all tasks get their turn. */
+  private void takeTurn(Task task) {
+    Duration timeout = api.settings().timeout();
+    Request request = task.request.get().asCleanup();
+    request.timeout(timeout.compareTo(TURN_MAX) < 0 ? timeout : TURN_MAX);
+    try {
+      try {
+        task.onSuccess.accept(api.callInterruptibly(request));
+        tasks.remove(task);
+      } catch (LockstepException e) {
+        retryOrEnd(task, e);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // The client is closed, and has reported the task.
+    } catch (RuntimeException e) {
+      abandon(task, "The response was not valid: " + e.getMessage());
+    }
+  }
+
+  private void retryOrEnd(Task task, LockstepException failure) throws InterruptedException {
+    if (canSucceedLater(failure) && System.nanoTime() - task.startedAt < AGE_MAX.toNanos()) {
+      TimeUnit.MILLISECONDS.sleep(REFUSAL_PAUSE.toMillis());
+      enqueue(task);
+    } else if (LeaseClient.hasEnded(failure) || GrantClient.isBusy(failure)) {
+      tasks.remove(task);
+    } else {
+      abandon(task, failure.getMessage());
+    }
+  }
+
+  private boolean canSucceedLater(LockstepException failure) {
+    return Failures.isTemporary(failure)
+        || (failure.status() == 401 && api.credentials.areRenewable());
+  }
+
+  private void abandon(Task task, String reason) {
+    if (tasks.remove(task)) {
+      giveUp(task.subject, reason);
+    }
+  }
+
+  private void giveUp(String subject, String reason) {
+    api.log.warn(
+        subject + " may stay held until its ttl ends, because the clean-up failed. " + reason);
+  }
+}

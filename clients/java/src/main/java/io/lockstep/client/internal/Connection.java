@@ -1,0 +1,202 @@
+package io.lockstep.client.internal;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+import org.apache.hc.core5.http.message.MessageSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One HTTP/1.1 connection. One thread at a time uses it, and blocks in it. The socket belongs to a
+ * channel, so an interrupt ends each blocking step, on platform and on virtual threads. So does a
+ * {@link #close} by another thread, which is how the pool enforces the deadline.
+ */
+final class Connection {
+  private static final long NO_DEADLINE = Long.MAX_VALUE;
+  private static final long EXPIRED = Long.MIN_VALUE;
+
+  /** A request up to the size of the buffer leaves in one write. */
+  private static final Http1Config HTTP =
+      Http1Config.custom()
+          .setChunkSizeHint(8 << 10)
+          .setMaxLineLength(64 << 10)
+          .setMaxHeaderCount(200)
+          .build();
+
+  final Route route;
+  final @Nullable SSLContext tls;
+  private final SocketChannel channel;
+  private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(HTTP);
+  private final AtomicLong deadline = new AtomicLong(NO_DEADLINE);
+
+  Connection(Route route, @Nullable SSLContext tls) throws IOException {
+    this.route = route;
+    this.tls = tls;
+    this.channel = SocketChannel.open();
+  }
+
+  /** Opens the TCP connection. */
+  void connect() throws IOException {
+    InetSocketAddress proxy = route.endpoint().proxy;
+    int port = proxy == null ? route.endpoint().port : proxy.getPort();
+    channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    try {
+      channel.connect(new InetSocketAddress(route.address(), port));
+    } catch (UnsupportedAddressTypeException e) {
+      throw new ConnectException("this JVM does not use IPv6");
+    }
+  }
+
+  /** Sets up the tunnel through a proxy and TLS, if the endpoint needs them. */
+  void handshake() throws IOException {
+    Endpoint endpoint = route.endpoint();
+    Socket socket = channel.socket();
+    http.bind(socket);
+    if (tls == null) {
+      return;
+    }
+    if (endpoint.proxy != null) {
+      openTunnel(endpoint);
+    }
+    SSLSocket secure =
+        (SSLSocket) tls.getSocketFactory().createSocket(socket, endpoint.host, endpoint.port, true);
+    SSLParameters parameters = secure.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    secure.setSSLParameters(parameters);
+    secure.startHandshake();
+    http.bind(secure);
+  }
+
+  private void openTunnel(Endpoint endpoint) throws IOException {
+    String host = endpoint.host.contains(":") ? "[" + endpoint.host + "]" : endpoint.host;
+    String target = host + ":" + endpoint.port;
+    ClassicHttpRequest request = new BasicClassicHttpRequest("CONNECT", null, null, target);
+    request.addHeader("Host", target);
+    int status = exchange(request).getCode();
+    if (status >= 300) {
+      throw new ProtocolException("the JVM's proxy refused the connection with status " + status);
+    }
+  }
+
+  /** Sends the request once, and returns when the headers of the response have arrived. */
+  ClassicHttpResponse send(Request request, Map<String, String> headers) throws IOException {
+    Endpoint endpoint = route.endpoint();
+    String origin = endpoint.proxy != null && tls == null ? endpoint.url : "";
+    ClassicHttpRequest message =
+        new BasicClassicHttpRequest(request.method, null, null, origin + request.target());
+    message.addHeader("Host", endpoint.authority);
+    message.addHeader("User-Agent", "lockstep-java");
+    headers.forEach(message::addHeader);
+    if (!request.method.equals("GET")) {
+      message.addHeader("Content-Length", request.body.length);
+      message.setEntity(new ByteArrayEntity(request.body, null));
+    }
+    return exchange(message);
+  }
+
+  private ClassicHttpResponse exchange(ClassicHttpRequest request) throws IOException {
+    try {
+      try {
+        http.sendRequestHeader(request);
+        http.sendRequestEntity(request);
+        http.flush();
+      } catch (IOException e) {
+        // A node may refuse a large request and close the connection before it has read the body.
+        if (!channel.isOpen()) {
+          throw e;
+        }
+      }
+      ClassicHttpResponse response = http.receiveResponseHeader();
+      while (response.getCode() < 200) {
+        response = http.receiveResponseHeader();
+      }
+      if (MessageSupport.canResponseHaveBody(request.getMethod(), response)) {
+        http.receiveResponseEntity(response);
+      }
+      return response;
+    } catch (HttpException e) {
+      throw new ProtocolException("the response is not HTTP; the node may use https");
+    }
+  }
+
+  /** Limits each read. A read that times out leaves the connection usable. Zero is no limit. */
+  void limitSilence(Duration silence) throws IOException {
+    long millis = silence.isZero() ? 0 : Math.max(1, silence.toMillis());
+    channel.socket().setSoTimeout((int) Math.min(millis, Integer.MAX_VALUE));
+  }
+
+  /** Returns false if the other side has closed this idle connection, or has sent something. */
+  boolean isUsable() {
+    try {
+      channel.configureBlocking(false);
+      int count = channel.read(ByteBuffer.allocate(1));
+      channel.configureBlocking(true);
+      return count == 0;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Sets the {@link System#nanoTime} at which the pool closes the connection. */
+  void closeAt(long time) {
+    deadline.updateAndGet(present -> present == EXPIRED ? EXPIRED : time);
+  }
+
+  void clearDeadline() {
+    closeAt(NO_DEADLINE);
+  }
+
+  /** Closes the connection if its deadline has passed. Returns the time until the deadline. */
+  long expireIfDue(long now) {
+    long time = deadline.get();
+    if (time == NO_DEADLINE || time == EXPIRED) {
+      return Long.MAX_VALUE;
+    }
+    if (time - now <= 0 && deadline.compareAndSet(time, EXPIRED)) {
+      close();
+    }
+    return time - now;
+  }
+
+  /** Closes the connection after a failed step. Returns or throws the real cause. */
+  IOException failed(IOException failure) throws InterruptedException {
+    close();
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    return deadline.get() == EXPIRED ? new SocketTimeoutException("timed out") : failure;
+  }
+
+  boolean isOpen() {
+    return deadline.get() != EXPIRED && channel.isOpen();
+  }
+
+  /** Closes the channel and not the TLS socket, whose last message could block. */
+  void close() {
+    try {
+      channel.close();
+    } catch (IOException ignored) {
+      // The channel counts as closed all the same.
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.StringJoiner;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the failed attempts of one call, and makes the call's exception from them. */
+final class Failures {
+  static final String RATE_LIMITED = "rate-limited";
+  private static final String UNTRUSTED = "the client does not trust its certificate";
+
+  private final Map<Route, String> reasons = new LinkedHashMap<>();
+  private @Nullable ProblemException lastProblem;
+  private @Nullable IOException lastFailure;
+
+  /** Returns whether the same request can succeed when the cluster has recovered. */
+  static boolean isTemporary(LockstepException error) {
+    return error.code().equals("unreachable")
+        || error.code().equals("answers-full")
+        || error.code().equals(RATE_LIMITED)
+        || error.code().equals("too-many-connections")
+        || error.status() == 408
+        || (error.status() >= 502 && error.status() <= 504);
+  }
+
+  /** Returns the same error with another outcome. */
+  static LockstepException withOutcome(LockstepException error, Outcome outcome) {
+    if (error instanceof ProblemException problem) {
+      return problem.withOutcome(outcome);
+    }
+    return new LockstepException(
+        error.code(), outcome, error.status(), error.getMessage(), error.getCause());
+  }
+
+  void add(Route route, IOException failure) {
+    lastFailure = failure;
+    reasons.put(route, describe(failure));
+  }
+
+  void add(Route route, ProblemException problem) {
+    lastProblem = problem;
+    reasons.put(route, problem.code());
+  }
+
+  String reason(Route route) {
+    return reasons.getOrDefault(route, "timed out");
+  }
+
+  /** Returns whether each node has a certificate that the client does not trust. */
+  boolean allUntrusted() {
+    return !reasons.isEmpty() && reasons.values().stream().allMatch(UNTRUSTED::equals);
+  }
+
+  LockstepException toException(Outcome outcome, Route next) {
+    if (lastProblem != null) {
+      return lastProblem.withOutcome(outcome);
+    } else if (reasons.isEmpty()) {
+      String message =
+          "The call timed out before the client could send it to "
+              + next
+              + ". Make fewer calls at once, or give a longer timeout.";
+      return new LockstepException("unreachable", outcome, message);
+    }
+    StringJoiner tried = new StringJoiner(", ");
+    reasons.forEach((route, reason) -> tried.add(route + " (" + reason + ")"));
+    String remedy =
+        reasons.containsValue(UNTRUSTED)
+            ? "Give the cluster's ca.crt, and use a host name that the node's certificate has."
+            : "Check the endpoints, and that the nodes run.";
+    String message = "No node responded: " + tried + ". " + remedy;
+    return new LockstepException("unreachable", outcome, 0, message, lastFailure);
+  }
+
+  private static String describe(IOException failure) {
+    if (failure instanceof UnknownHostException || failure instanceof ProtocolException) {
+      return String.valueOf(failure.getMessage());
+    } else if (failure instanceof SocketTimeoutException) {
+      return "timed out";
+    } else if (failure instanceof ConnectException || failure instanceof NoRouteToHostException) {
+      return "cannot connect";
+    } else if (causedBy(failure, CertificateException.class)) {
+      return UNTRUSTED;
+    } else if (failure instanceof SSLHandshakeException) {
+      return "the TLS handshake failed";
+    } else if (causedBy(failure, SSLException.class)) {
+      return "TLS failed; the node may use plain http";
+    }
+    return "the connection closed without a complete response";
+  }
+
+  static boolean causedBy(Throwable failure, Class<? extends Exception> type) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (type.isInstance(cause)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,79 @@
+package io.lockstep.client.internal;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** The order in which a client tries all addresses of all endpoints, and the route that it uses. */
+final class Routes {
+  private final List<Endpoint> endpoints = new ArrayList<>();
+  private final AtomicReference<Route> current;
+  private final Log log;
+
+  /** The first failure since the current route last responded. */
+  private final AtomicReference<@Nullable Failure> unreported = new AtomicReference<>();
+
+  private record Failure(Route route, String reason) {}
+
+  Routes(Settings settings, Log log) {
+    for (String url : settings.endpoints()) {
+      endpoints.add(new Endpoint(url, settings.resolver(), log));
+    }
+    this.current = new AtomicReference<>(new Route(endpoints.get(0), null));
+    this.log = log;
+  }
+
+  Route current() {
+    return current.get();
+  }
+
+  /** Returns the number of attempts in one round. */
+  int count() {
+    int count = 0;
+    for (Endpoint endpoint : endpoints) {
+      count += Math.max(1, endpoint.knownAddresses().size());
+    }
+    return count;
+  }
+
+  /** Returns the next route. The client moves there, unless another call has moved it already. */
+  Route failOver(Route failed, String reason) {
+    failed.endpoint().refresh();
+    Route next = after(failed);
+    Route present = current.get();
+    if (present.updated().equals(failed.updated()) && current.compareAndSet(present, next)) {
+      unreported.compareAndSet(null, new Failure(failed, reason));
+    }
+    return next;
+  }
+
+  /** Logs a change of the route when the new one works, so that an outage causes one line. */
+  void responded(Route route) {
+    Failure failure = unreported.get();
+    if (failure != null
+        && current.get().updated().equals(route)
+        && unreported.compareAndSet(failure, null)
+        && !failure.route.updated().equals(route)) {
+      log.info(
+          "The client changed from "
+              + failure.route
+              + " ("
+              + failure.reason
+              + ") to "
+              + route
+              + ".");
+    }
+  }
+
+  private Route after(Route route) {
+    List<InetAddress> known = route.endpoint().knownAddresses();
+    int next = route.address() == null ? known.size() : known.indexOf(route.address()) + 1;
+    if (next < known.size()) {
+      return new Route(route.endpoint(), known.get(next));
+    }
+    int index = (endpoints.indexOf(route.endpoint()) + 1) % endpoints.size();
+    return new Route(endpoints.get(index), null);
+  }
+}
