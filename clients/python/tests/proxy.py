@@ -4,6 +4,7 @@ import contextlib
 import http.server
 import re
 import socket
+import ssl
 import threading
 from http.client import HTTPConnection
 from urllib.parse import urlsplit
@@ -18,13 +19,18 @@ class Proxy(http.server.ThreadingHTTPServer):
         refuse: these requests get 503.
         drop_response: the node gets these requests, and the proxy then closes the connection.
         delay: the proxy closes the connection, and forwards these requests after `deliver` is set.
+        user: the only token, or common name of a certificate, that does not get 401.
     """
 
     request_queue_size = 64
 
-    def __init__(self, test):
+    def __init__(self, test, tls=None):
         super().__init__(("127.0.0.1", 0), _Handler)
-        self.url = f"http://127.0.0.1:{self.server_port}"
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
+        self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.server_port}"
+        self.user = None
+        self.users = []
         self.refuse = self.drop_response = self.delay = None
         self.deliver = threading.Event()
         self.requests = []
@@ -54,7 +60,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
     def handle(self):
         self.server.connections.append(self)
-        with contextlib.suppress(ConnectionError):
+        with contextlib.suppress(ConnectionError, ssl.SSLError):
             super().handle()
 
     def respond(self):
@@ -63,9 +69,13 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         refuse, drop, delay = (
             _matches(fault, line) for fault in (proxy.refuse, proxy.drop_response, proxy.delay)
         )
+        user = self.user()
+        proxy.users.append(user)
         proxy.requests.append(line)
         if self in proxy.forgotten:
             proxy.swallowed.append(line)
+        elif proxy.user not in (None, user):
+            self.reply(401, b'{"code":"unauthenticated","outcome":"not_applied"}')
         elif refuse:
             self.reply(503, b'{"code":"no-leader","outcome":"not_applied"}')
         elif drop or delay:
@@ -76,6 +86,13 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             self.forward(line, body)
         else:
             self.reply(*self.forward(line, body))
+
+    def user(self):
+        if isinstance(self.connection, ssl.SSLSocket):
+            return self.connection.getpeercert()["subject"][0][0][1]
+        token = self.headers.get("Authorization", "").removeprefix("Bearer ")
+        del self.headers["Authorization"]
+        return token
 
     def forward(self, line, body):
         with contextlib.closing(HTTPConnection(urlsplit(node_url()).netloc)) as node:

@@ -6,6 +6,7 @@ import http.server
 import json
 import logging
 import os
+import re
 import threading
 import time
 import unittest
@@ -74,6 +75,14 @@ class TestCase(unittest.TestCase):
         return client
 
     @contextlib.contextmanager
+    def assert_logged(self, *patterns):
+        """Waits for a line for each pattern, because another thread writes the log."""
+        with self.assertLogs("lockstep") as logs:
+            yield logs.output
+            for pattern in patterns:
+                wait_until(lambda p=pattern: any(re.search(p, line) for line in logs.output))
+
+    @contextlib.contextmanager
     def assert_code(self, code, kind=lockstep.LockstepError):
         with self.assertRaises(kind) as raised:
             yield raised
@@ -125,6 +134,10 @@ class ScriptedNode(http.server.ThreadingHTTPServer):
 
 class _Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+
+    def handle(self):
+        with contextlib.suppress(ConnectionError):
+            super().handle()
 
     def respond(self):
         self.rfile.read(int(self.headers.get("Content-Length", 0)))

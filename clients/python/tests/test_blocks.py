@@ -52,12 +52,47 @@ class BlocksTest(NodeTestCase):
                 self.assertIsInstance(thread.submit(self.enter, held).exception(), RuntimeError)
                 held.check()
 
+    def test_period_is_not_done_if_its_work_was_told_to_stop(self):
+        for doubt_ends in (False, True):
+            self.proxy.refuse = ":renew"
+            with (
+                self.assert_code("grant-in-doubt", lockstep.GrantLostError),
+                self.ls.once(self.name, period="1", ttl=TTL) as claim,
+            ):
+                self.jumped += 0.8 * TTL
+                self.assertTrue(claim.stop.is_set())
+                if doubt_ends:
+                    self.proxy.refuse = None
+                    wait_until(lambda claim=claim: claim.state is GrantState.HELD)
+        self.ls.once(self.name, period="1", ttl=TTL).release()
+
+    def test_finished_work_can_be_completed_in_doubt(self):
+        self.proxy.refuse = ":renew"
+        with self.ls.once(self.name, period="1", ttl=TTL) as claim:
+            self.jumped += 0.8 * TTL
+            claim.complete()
+        with self.assert_code("period-done"):
+            self.ls.once(self.name, period="1", ttl=TTL)
+
+    def test_claim_cannot_be_completed_while_its_release_is_open(self):
+        claim = self.ls.once(self.name, period="1", ttl=TTL)
+        self.proxy.refuse = "^DELETE"
+        with ThreadPoolExecutor(1) as thread:
+            thread.submit(claim.release)
+            wait_until(lambda: self.proxy.count("^DELETE"))
+            try:
+                self.assertRaisesRegex(lockstep.GrantLostError, "released", claim.complete)
+            finally:
+                self.proxy.refuse = None
+
     def test_block_in_a_forked_process_raises_and_the_parent_keeps_the_grant(self):
         def child():
             self.assertRaisesRegex(lockstep.GrantLostError, "parent", self.enter, grant)
+            self.assertTrue(stop.is_set())
             self.ls.close()
 
         grant = self.ls.lock(self.name, ttl=TTL)
+        stop = grant.stop
         process = multiprocessing.get_context("fork").Process(target=child)
         process.start()
         process.join(BOUND)

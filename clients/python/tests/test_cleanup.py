@@ -4,6 +4,7 @@ import os
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 import lockstep
 from proxy import Proxy
@@ -77,10 +78,17 @@ class FailedCallTest(LeasesTestCase):
     def test_close_returns_although_a_cleanup_cannot_finish(self):
         grant = self.acquires()["lock"]()
         self.proxy.refuse = "."
-        with self.assertLogs("lockstep") as logs:
+        with self.assert_logged(f"{self.name}.* until its ttl ends"):
             self.time_out(grant.release)
             self.client.close()
-            wait_until(lambda: any("until its ttl ends" in line for line in logs.output))
+
+    def test_close_waits_for_the_cleanup_of_a_wait(self):
+        with self.ls.lock(self.name, ttl=TTL), ThreadPoolExecutor(1) as thread:
+            thread.submit(self.client.lock, self.name, wait=TTL, ttl=TTL)
+            wait_until(lambda: self.waiters() == 1)
+            with mock.patch("lockstep._cleaner._WAIT_MAX", BOUND):
+                self.client.close()
+            self.assertEqual(0, self.waiters())
 
     def test_program_that_ends_after_an_interrupt_leaves_the_queue(self):
         variables = {**os.environ, "LOCKSTEP_ENDPOINTS": self.proxy.url}

@@ -2,10 +2,11 @@
 
 import dataclasses
 import socket
+import threading
 
 import lockstep
 from lockstep._settings import read_settings
-from support import BOUND, ScriptedNode, TestCase
+from support import BOUND, ScriptedNode, TestCase, wait_until
 
 BUSY = (423, {"code": "lock-held", "outcome": "not_applied"})
 NO_LEADER = (503, {"code": "no-leader", "outcome": "not_applied"})
@@ -26,7 +27,7 @@ class FailuresTest(TestCase):
     def test_unreachable_cluster_names_the_endpoints(self):
         url = self.port_without_listener()
         with self.assert_code("unreachable", lockstep.UnavailableError) as raised:
-            self.connect(url, timeout=0.1).lock("a", wait=BOUND)
+            self.connect(url, timeout=1).lock("a", wait=0.3)
         self.assertIn(url, str(raised.exception))
         self.assertEqual("not_applied", raised.exception.outcome)
 
@@ -37,7 +38,7 @@ class FailuresTest(TestCase):
 
     def test_silent_node_leaves_the_outcome_of_a_write_unknown(self):
         with socket.create_server(("127.0.0.1", 0)) as silent:
-            ls = self.connect(f"127.0.0.1:{silent.getsockname()[1]}", timeout=0.1)
+            ls = self.connect(f"127.0.0.1:{silent.getsockname()[1]}", timeout=1)
             with self.assert_code("unreachable") as raised:
                 ls.kv.put("a", "1")
         self.assertEqual("unknown", raised.exception.outcome)
@@ -101,3 +102,23 @@ class FailuresTest(TestCase):
             with self.assert_code("forbidden"):
                 next(watch)
             self.assertEqual(1, len(node.requests))
+
+    def test_forbidden_names_the_permission(self):
+        needs = {"on": "lock", "may": "write", "name": "a\nb"}
+        node = ScriptedNode(self, (403, {"code": "forbidden", "detail": "see", "needs": needs}))
+        with self.assertRaisesRegex(lockstep.LockstepError, r"write on lock, name 'a\\nb'"):
+            self.connect(node.url).kv.get("a")
+        node.responses = [(200, {"event": "denied", "code": "forbidden", "needs": needs})]
+        with self.assertRaisesRegex(lockstep.LockstepError, "write on lock"):
+            next(self.connect(node.url).watch("a", initial=True))
+
+    def test_close_ends_the_pause_of_a_watch(self):
+        node = ScriptedNode(self, (200, {"event": "goodbye", "retry_ms": 3_600_000}))
+        ls, events = self.connect(node.url), []
+        watch = ls.watch("a", initial=True)
+        reader = threading.Thread(target=events.extend, args=(watch,), daemon=True)
+        reader.start()
+        wait_until(lambda: watch._stream is None)
+        ls.close()
+        reader.join(BOUND)
+        self.assertEqual((False, []), (reader.is_alive(), events))

@@ -33,6 +33,7 @@ class SettingsTest(unittest.TestCase):
         urls = ["ftp://a", "a:b", "a:99999", "a:0", "a/v1", "a b", "a:1\nb", "[::1", "u:p@a", ","]
         wrong = [("LOCKSTEP_ENDPOINTS", url) for url in urls]
         wrong += [("LOCKSTEP_AUTH_TOKEN", "Bearer x"), ("LOCKSTEP_CERTS", "/no/such/folder")]
+        wrong += [("LOCKSTEP_AUTH_TOKEN_FILE", path) for path in ("/no/such/file", "/dev/null")]
         for variable, value in wrong:
             with self.subTest(value), self.assertRaisesRegex(ValueError, f"^{variable}"):
                 read_settings({variable: value})
@@ -42,6 +43,17 @@ class SettingsTest(unittest.TestCase):
         for argument, value in wrong.items():
             with self.subTest(argument), self.assertRaisesRegex(ValueError, f"^{argument}"):
                 read_settings({}, **{argument: value})
+
+    def test_token_file_yields_to_a_token(self):
+        with tempfile.NamedTemporaryFile() as file:
+            Path(file.name).write_bytes(b"\xef\xbb\xbf file\r\n")
+            variables = {"LOCKSTEP_AUTH_TOKEN_FILE": file.name}
+            self.assertEqual("file", read_settings(variables).token.first)
+            variables["LOCKSTEP_AUTH_TOKEN"] = "text"
+            self.assertEqual("text", read_settings(variables).token)
+            self.assertEqual("file", read_settings(variables, token_file=file.name).token.first)
+            with self.assertRaisesRegex(ValueError, "only one"):
+                read_settings({}, token="text", token_file=file.name)
 
     def test_damaged_certificate_is_named(self):
         with tempfile.TemporaryDirectory() as folder:

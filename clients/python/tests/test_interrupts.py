@@ -1,20 +1,25 @@
 """An exception from a signal handler reaches the program, and leaves nothing in the cluster."""
 
 import contextlib
+import errno
 import gc
 import inspect
 import itertools
 import os
+import signal
+import socket
 import sys
+import threading
 import traceback
 import warnings
 from functools import partial
 
 import lockstep
-from support import TTL, LeasesTestCase, acquires, wait_until
+from support import BOUND, TTL, LeasesTestCase, TestCase, acquires, wait_until
 
 # With 1, the tests interrupt each call at every place.
-STEP = int(os.environ.get("LOCKSTEP_TEST_STEP", "13"))
+STEP = int(os.environ.get("LOCKSTEP_TEST_STEP", "29"))
+ERRORS = (KeyboardInterrupt, TimeoutError, SystemExit, RuntimeError)
 
 
 class Interruption:
@@ -45,8 +50,7 @@ class Interruption:
             sys.setprofile(self)
             result = call()
         except BaseException as error:
-            # The look-up of a name wraps the exception in another one of its type.
-            if self.error not in (error, error.__cause__):
+            if error is not self.error:
                 raise
             return None
         finally:
@@ -63,7 +67,7 @@ class InterruptsTest(LeasesTestCase):
         # The garbage collector closes the connection that an interrupted call has just taken.
         warnings.simplefilter("ignore", ResourceWarning)
         for place in itertools.count(0, STEP):
-            interruption = Interruption(place, KeyboardInterrupt())
+            interruption = Interruption(place, ERRORS[place % len(ERRORS)]())
             yield f"{self.name}-{place}", interruption
             if not interruption.stack:
                 self.assertGreater(place, 0)
@@ -98,3 +102,52 @@ class InterruptsTest(LeasesTestCase):
                 held = acquires(self.ls, name)[kind]()
                 interruption.run(partial(held.__exit__, None, None, None))
         wait_until(lambda: not self.leases())
+
+
+class SignalsTest(TestCase):
+    """Sends a real signal while the main thread waits for a node."""
+
+    def interrupt(self, error, scheme, response, call):
+        def handler(*_):
+            raise error
+
+        def serve():
+            with server.accept()[0] as connection:
+                connection.recv(65_536)
+                connection.sendall(response)
+                wait_until(lambda: is_ready.is_set() and _is_waiting())
+                signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)
+                finished.wait(BOUND)
+
+        self.addCleanup(signal.signal, signal.SIGUSR1, signal.signal(signal.SIGUSR1, handler))
+        is_ready, finished = threading.Event(), threading.Event()
+        with socket.create_server(("127.0.0.1", 0)) as server:
+            ls = self.connect(f"{scheme}://127.0.0.1:{server.getsockname()[1]}", timeout=BOUND)
+            threading.Thread(target=serve, daemon=True).start()
+            with self.assertRaises(BaseException) as raised:
+                call(ls, is_ready.set)
+            finished.set()
+        self.assertIs(error, raised.exception)
+
+    def test_exception_that_looks_like_a_network_error_reaches_the_program(self):
+        def get(ls, ready):
+            ready()
+            ls.kv.get("a")
+
+        def watch(ls, ready):
+            with ls.watch("a", initial=True) as events:
+                ready()
+                next(events)
+
+        stream = b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
+        errors = [TimeoutError(errno.ETIME, "alarm"), InterruptedError(errno.EINTR, "stop")]
+        for error in [*errors, ConnectionResetError(), ValueError()]:
+            with self.subTest(repr(error)):
+                self.interrupt(error, "http", b"", get)
+                self.interrupt(error, "http", stream, watch)
+        self.interrupt(errors[0], "https", b"", get)
+
+
+def _is_waiting():
+    """Returns whether the main thread waits for a socket."""
+    return sys._current_frames()[threading.main_thread().ident].f_code.co_name == "_is_ready"

@@ -1,18 +1,25 @@
 """Acquires grants of every kind, at once or after a wait in the queue."""
 
+import math
 import threading
-import time
 from collections.abc import Callable
 from dataclasses import replace
 from typing import TypeVar
 
 from ._cleanup import Cleanup
 from ._encoding import Duration, Json, seconds, ttl_text
-from ._errors import BusyError, GrantLostError, LockstepError, UnavailableError
+from ._errors import (
+    BusyError,
+    GrantLostError,
+    LockstepError,
+    UnavailableError,
+    UntrustedError,
+)
+from ._expiry import Expiry
 from ._grant import Acquired, Target
 from ._leases import Leases, lease_deletion, lease_renewal
 from ._request import Receipt, Request, Response
-from ._timer import Expiry, LeaseTimer
+from ._timer import LeaseTimer
 
 G = TypeVar("G")
 
@@ -42,6 +49,11 @@ class Acquisition:
         self._fields = fields
         self._ttl = ttl_text(ttl)
         self._cancel = cancel
+        self._cancelled = cancel.is_set if cancel else None
+        self._deadline = math.inf
+        self._is_busy = False
+        self._is_in_outage = False
+        self._was_unknown = False
         self._cleanups: list[Cleanup] = []
         self._position: tuple[str, LeaseTimer] | None = None
         self._ticket: str | None = None
@@ -55,33 +67,63 @@ class Acquisition:
     def _acquire(self, cleanups: list[Cleanup], wait: float) -> Acquired:
         self._cleanups = cleanups
         end = self._api.clock() + wait
+        self._deadline = end + self._api.settings.timeout
         try:
-            request = self._target.acquisition({**self._fields, "ttl": self._ttl})
-            response = self._create(request, self._target.release)
-            return self._hold(response, Expiry.of(response), separate_lease=False)
-        except (BusyError, GrantLostError) as error:
-            if wait == 0:
-                error.message = f"{self._target.subject()} was not granted: {error.message}"
-                raise
-        self._leave()
-        return self._wait(end)
+            return self._acquire_if_free(end, wait) or self._wait(end)
+        except LockstepError as error:
+            # The clean-up of an earlier attempt may still be open.
+            is_refusal = isinstance(error, BusyError) or error.outcome == "applied"
+            if self._was_unknown and not is_refusal:
+                error.outcome = "unknown"
+            raise
+
+    def _acquire_if_free(self, end: float, wait: float) -> Acquired | None:
+        """Needs only one request, and no permission for leases. Returns None to wait."""
+        request = self._target.acquisition({**self._fields, "ttl": self._ttl})
+        while True:
+            try:
+                response = self._create(request, self._target.release)
+                return self._hold(response, Expiry.of(response), separate_lease=False)
+            except (BusyError, GrantLostError) as error:
+                if wait == 0:
+                    error.message = f"{self._target.subject()} was not granted: {error.message}"
+                    raise
+                self._is_busy = True
+                return None
+            except UnavailableError as error:
+                self._leave()
+                if isinstance(error, UntrustedError) or not self._await_retry(error, end):
+                    raise
 
     def _wait(self, end: float) -> Acquired:
         while True:
-            failure: LockstepError | None = None
             try:
                 if acquired := self._step(end):
                     return acquired
-            except GrantLostError as error:
-                failure = error
-                self._leave()
-            except UnavailableError as error:
-                failure = error
+            except (GrantLostError, UnavailableError) as error:
+                if isinstance(error, GrantLostError):
+                    self._leave()
+                if not self._await_retry(error, end):
+                    raise
+                continue
+            self._is_in_outage = False
             if self._api.clock() >= end:
                 message = f"{self._target.subject()} did not become free in time. Wait longer."
-                raise failure or BusyError("lock-held", message, status=423)
-            if failure:
-                time.sleep(_RETRY_PAUSE)
+                raise BusyError("lock-held", message, status=423)
+
+    def _await_retry(self, error: LockstepError, end: float) -> bool:
+        """Returns False if the wait is over."""
+        left = end - self._api.clock()
+        if left <= 0:
+            return False
+        if isinstance(error, UnavailableError) and not self._is_in_outage:
+            self._is_in_outage = True
+            message = "%s is not available yet, and the wait goes on. %s"
+            self._api.log.warning(message, self._target.subject(), str(error))
+        self._was_unknown |= error.outcome == "unknown"
+        pause = max(_RETRY_PAUSE, error.problem.get("retry_after_ms", 0) / 1000)
+        self._api.pause(min(pause, left), self._cancelled)
+        return True
 
     def _step(self, end: float) -> Acquired | None:
         """Enters the queue or polls the ticket. Returns None while the grant is not there."""
@@ -92,8 +134,7 @@ class Acquisition:
             request = self._target.acquisition({**self._fields, "lease": lease_id, "keep": True})
         else:
             wait = max(0.0, min(end - self._api.clock(), _POLL_MAX))
-            query = {"ticket": self._ticket, "wait": f"{int(wait * 1000) + 1}ms"}
-            request = Request("GET", self._target.path(), query, wait=wait)
+            request = Request("GET", self._target.path(), {"ticket": self._ticket}, wait=wait)
         response = self._call(request)
         if response.status == 202:
             self._ticket = response.body["ticket"]
@@ -105,7 +146,8 @@ class Acquisition:
         request = Request("POST", "/v1/leases", body={"ttl": self._ttl})
         granted = self._create(request, lease_deletion)
         lease_id, expiry = granted.body["id"], Expiry.of(granted)
-        subject, renewal = f"The lease {lease_id}", lease_renewal(lease_id)
+        subject = f"The position in the queue of {self._target.names[0]!r}"
+        renewal = lease_renewal(lease_id)
         return lease_id, self._leases.start_renewing(self._cleanups[-1], subject, expiry, renewal)
 
     def _hold(self, granted: Response, expiry: Expiry, separate_lease: bool) -> Acquired:
@@ -127,8 +169,13 @@ class Acquisition:
         return self._call(request, cleanup.receipt)
 
     def _call(self, request: Request, receipt: Receipt | None = None) -> Response:
-        cancelled = self._cancel.is_set if self._cancel else None
-        return self._api.call(replace(request, cancelled=cancelled), receipt)
+        request = replace(
+            request,
+            deadline=self._deadline,
+            awaits_credentials=self._is_busy,
+            cancelled=self._cancelled,
+        )
+        return self._api.call(request, receipt)
 
     def _leave(self) -> None:
         """Gives up the lease, and with it the position in the queue."""

@@ -3,7 +3,7 @@
 import os
 import threading
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 
 from ._acquire import Acquisition
@@ -25,7 +25,8 @@ def connect(
     endpoints: str | Iterable[str] | None = None,
     *,
     certificates: str | os.PathLike[str] | None = None,
-    token: str | None = None,
+    token: str | Callable[[], str] | None = None,
+    token_file: str | os.PathLike[str] | None = None,
     timeout: Duration = 10,
     owner: str | None = None,
 ) -> "Client":
@@ -35,11 +36,18 @@ def connect(
         endpoints: the URLs of the nodes, as a list or separated by commas. The default is
             LOCKSTEP_ENDPOINTS, else the three nodes of `lockstep up`.
         certificates: the folder of `lockstep certs user`. The default is LOCKSTEP_CERTS.
-        token: a bearer token. The default is LOCKSTEP_AUTH_TOKEN.
+            The client follows changes of its files.
+        token: a bearer token, or a callable that returns the present one. The default is
+            LOCKSTEP_AUTH_TOKEN. A background thread calls the callable up to once a second while
+            the client sends requests, and after a 401.
+        token_file: a file with the token, whose changes the client follows. The default is
+            LOCKSTEP_AUTH_TOKEN_FILE, unless there is a token.
         timeout: the time for one call with its retries. A wait is added to it.
         owner: the name that others see as the holder of a grant. The default is PID@HOST.
     """
-    return Client(read_settings(os.environ, endpoints, certificates, token, timeout, owner))
+    return Client(
+        read_settings(os.environ, endpoints, certificates, token, timeout, owner, token_file)
+    )
 
 
 class Client:
@@ -63,7 +71,7 @@ class Client:
         """Acquires a lock, or several together. Raises BusyError when the wait is over.
 
         Args:
-            wait: the longest time in the queue; math.inf waits without end.
+            wait: the longest time in the queue or in an outage; math.inf waits without end.
             ttl: the time after which the cluster frees the lock of a failed client.
             shared: other shared holders may have the lock at the same time.
             cancel: ends the wait with CancelledError, and later sets `stop` of the grant.

@@ -1,138 +1,111 @@
-"""HTTP connections whose reads have a deadline and can be cancelled."""
+"""HTTP connections, and the pool of idle ones."""
 
-import contextlib
 import http.client
-import io
-import socket
 import ssl
-import time
 from collections import deque
 from collections.abc import Callable, Mapping
-from typing import Any
+from typing import TypeVar
 
-from ._settings import Endpoint, Settings
+from ._channel import BROKEN, Channel, Interruption, NetworkError
+from ._deadline import Deadline
+from ._routes import Route
 
-NETWORK_ERRORS = (OSError, http.client.HTTPException)
+T = TypeVar("T")
 
-_CHECK_INTERVAL = 0.1
 _IDLE_MAX = 16
 
 
-class _Reader(io.RawIOBase):
-    """Has no `close` in Python, because a finalizer would swallow the exception of a signal."""
-
-    def __init__(self, channel: "_Channel") -> None:
-        self._channel = channel
-
-    def readable(self) -> bool:
-        return True
-
-    def readinto(self, buffer: Any) -> int:
-        return self._channel.readinto(buffer)
-
-
-class _Channel:
-    """The socket as http.client sees it.
-
-    The timeout of a plain socket starts again with each byte, and no other thread can end it.
-    """
-
-    def __init__(self, sock: socket.socket) -> None:
-        self.socket = sock
-        self.deadline = 0.0
-        self.silence_max: float | None = None
-        self.check: Callable[[], None] = lambda: None
-
-    def readinto(self, buffer: Any) -> int:
-        if self.silence_max is not None:
-            self.deadline = time.monotonic() + self.silence_max
-        self.socket.settimeout(_CHECK_INTERVAL)
-        while True:
-            self.check()
-            if time.monotonic() >= self.deadline:
-                raise TimeoutError
-            with contextlib.suppress(TimeoutError):
-                return self.socket.recv_into(buffer)
-
-    def sendall(self, data: bytes) -> None:
-        self.socket.settimeout(max(self.deadline - time.monotonic(), _CHECK_INTERVAL))
-        self.socket.sendall(data)
-
-    def makefile(self, mode: str) -> io.BufferedReader:
-        return io.BufferedReader(_Reader(self))
-
-    def close(self) -> None:
-        """Does nothing, because http.client closes its file after each response."""
-
-
 class Connection:
-    """A connection to one node, for one thread at a time. Deadlines are on time.monotonic."""
+    """A connection to one node, for one thread at a time. Its failures raise NetworkError."""
 
-    def __init__(self, endpoint: Endpoint, tls: ssl.SSLContext | None, deadline: float) -> None:
-        self.endpoint = endpoint
-        timeout = max(deadline - time.monotonic(), _CHECK_INTERVAL)
-        sock = socket.create_connection((endpoint.host, endpoint.port), timeout)
-        sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        if tls is not None and endpoint.secure:
-            sock.settimeout(max(deadline - time.monotonic(), _CHECK_INTERVAL))
-            sock = tls.wrap_socket(sock, server_hostname=endpoint.host)
-        self._channel = _Channel(sock)
-        self._http = http.client.HTTPConnection(endpoint.host, endpoint.port)
-        self._http.sock = self._channel
+    def __init__(self, route: Route, tls: ssl.SSLContext | None, deadline: Deadline) -> None:
+        assert route.address is not None
+        self.route = route
+        self.tls = tls
+        self._response: http.client.HTTPResponse | None = None
+        self._channel = Channel(route.address.family, deadline)
+        try:
+            self._channel.connect(route.address)
+            if tls is not None and route.endpoint.secure:
+                self._channel.start_tls(tls, route.endpoint.host)
+            self._http = http.client.HTTPConnection(route.endpoint.host, route.endpoint.port)
+            self._http.sock = self._channel
+        except BaseException:
+            self.close()
+            raise
 
-    def send(
-        self,
-        method: str,
-        target: str,
-        headers: Mapping[str, str],
-        body: bytes | None,
-        deadline: float,
-        check: Callable[[], None],
-    ) -> http.client.HTTPResponse:
-        """Sends a request and reads the head of the response. `check` raises to end a read."""
+    def limit(self, deadline: Deadline, before_send: Callable[[], None]) -> None:
+        """Sets the limits of the next request and its response."""
         self._channel.deadline = deadline
-        self._channel.check = check
-        # A node refuses a large body before its end. Its response then says why.
-        with contextlib.suppress(BrokenPipeError, ConnectionResetError):
-            self._http.request(method, target, body, headers)
-        return self._http.getresponse()
+        self._channel.before_send = before_send
 
     def stream(self, silence_max: float) -> None:
         """Replaces the deadline by a limit for the time without data."""
         self._channel.silence_max = silence_max
 
-    def is_reusable(self) -> bool:
-        """An idle connection has nothing to read, unless the node has closed it."""
-        if self._http.sock is None:
-            return False
-        self._channel.socket.settimeout(0)
+    def send(self, method: str, target: str, headers: Mapping[str, str], body: bytes | None) -> int:
+        """Sends a request, reads the head of the response, and returns the status."""
         try:
-            self._channel.socket.recv(1)
-        except OSError as error:
-            return isinstance(error, BlockingIOError | ssl.SSLWantReadError)
-        return False
+            self._http.request(method, target, body, headers)
+        except NetworkError as error:
+            # A node refuses a large body before its end. Its response then says why.
+            if str(error) != BROKEN:
+                raise
+        self._response = _receive(self._http.getresponse)
+        return self._response.status
 
-    def close(self) -> None:
-        self._channel.socket.close()
+    def header(self, name: str) -> str | None:
+        assert self._response is not None
+        return self._response.getheader(name)
+
+    def read_body(self) -> bytes:
+        assert self._response is not None
+        with self._response:
+            return _receive(self._response.read)
+
+    def read_line(self) -> bytes:
+        assert self._response is not None
+        line = _receive(self._response.readline)
+        if not line.endswith(b"\n"):
+            raise NetworkError(BROKEN)
+        return line
+
+    def is_reusable(self) -> bool:
+        return self._http.sock is not None and self._channel.is_quiet()
+
+    def close(self, discard_unsent: bool = False) -> None:
+        self._channel.disconnect(discard_unsent)
+        if self._response:
+            self._response.close()
+
+
+def _receive(read: Callable[[], T]) -> T:
+    try:
+        return read()
+    except http.client.HTTPException:
+        raise NetworkError(BROKEN) from None
+    except Interruption as interruption:
+        error = interruption.error
+    raise error
 
 
 class ConnectionPool:
     """Keeps idle connections. It opens a new one if all are in use, so no call ever queues."""
 
-    def __init__(self, settings: Settings) -> None:
-        self._tls = settings.tls
-        self._idle = {endpoint: deque[Connection]() for endpoint in settings.endpoints}
+    def __init__(self) -> None:
+        self._idle: dict[Route, deque[Connection]] = {}
         self._closed = False
 
-    def take(self, endpoint: Endpoint, deadline: float) -> Connection:
-        while connection := self._pop(endpoint):
-            if connection.is_reusable():
+    def take(self, route: Route, tls: ssl.SSLContext | None, deadline: Deadline) -> Connection:
+        """A connection that was opened with other certificates is not used again."""
+        while connection := self._pop(route):
+            if connection.tls is tls and connection.is_reusable():
                 return connection
             connection.close()
-        return Connection(endpoint, self._tls, deadline)
+        return Connection(route, tls, deadline)
 
     def give_back(self, connection: Connection) -> None:
-        idle = self._idle[connection.endpoint]
+        idle = self._idle.setdefault(connection.route, deque())
         if len(idle) < _IDLE_MAX:
             idle.append(connection)
         else:
@@ -146,12 +119,12 @@ class ConnectionPool:
 
     def discard_idle(self) -> None:
         """A NAT or balancer that has forgotten one connection has probably forgotten them all."""
-        for endpoint in self._idle:
-            while connection := self._pop(endpoint):
+        for route in self._idle.copy():
+            while connection := self._pop(route):
                 connection.close()
 
-    def _pop(self, endpoint: Endpoint) -> Connection | None:
+    def _pop(self, route: Route) -> Connection | None:
         try:
-            return self._idle[endpoint].pop()
+            return self._idle[route].pop() if self._idle.get(route) else None
         except IndexError:
-            return None
+            return None  # Another thread was faster.

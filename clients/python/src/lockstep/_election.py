@@ -3,7 +3,6 @@
 import contextlib
 import math
 import threading
-import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
@@ -86,7 +85,7 @@ class Election:
             except CancelledError:
                 return
             except UnavailableError:
-                time.sleep(_RETRY_PAUSE)
+                self._leases.api.pause(_RETRY_PAUSE, cancel.is_set if cancel else None)
                 continue
             try:
                 if _lead(work, leadership):

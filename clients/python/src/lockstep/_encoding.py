@@ -22,7 +22,7 @@ class _ResponseObject(dict[str, Any]):
 def parse_json(body: bytes) -> Json:
     try:
         value = json.loads(body, object_hook=_ResponseObject)
-    except ValueError:
+    except (json.JSONDecodeError, UnicodeDecodeError):
         value = None
     if not isinstance(value, dict):
         raise bad_response("The response is not a JSON object")
@@ -99,6 +99,11 @@ def value_field(value: Data) -> Json:
 
 def read_value(body: Json) -> bytes:
     return to_bytes(body["value"]) if "value" in body else base64.b64decode(body["value_base64"])
+
+
+def trim(text: str) -> str:
+    """Removes what editors add to a setting: blanks, line ends and a byte-order mark."""
+    return text.replace("\ufeff", "").strip()
 
 
 def without_none(fields: Json) -> Json:

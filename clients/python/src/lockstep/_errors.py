@@ -56,6 +56,10 @@ class UnavailableError(LockstepError):
     """No node could serve the call in time. The message names the endpoints tried."""
 
 
+class UntrustedError(UnavailableError):
+    """The client trusts the certificate of no node. That is a wrong setting, not an outage."""
+
+
 def error_type(code: str) -> type[LockstepError]:
     """Returns the exception for an error code of the HTTP API."""
     if code in ("lock-held", "period-running", "period-done"):

@@ -8,9 +8,10 @@ from typing import TypeVar
 
 from ._cleanup import Cleanup, lease_id_of
 from ._errors import GrantLostError, LockstepError
+from ._expiry import Expiry
 from ._leases import Leases, lease_deletion, lease_renewal
 from ._request import Request, Response
-from ._timer import Callback, Expiry, GrantState, LeaseTimer
+from ._timer import Callback, GrantState, LeaseTimer
 
 H = TypeVar("H", bound="Held")
 L = TypeVar("L", bound="Lease")
@@ -24,6 +25,7 @@ class Held(ABC):
         self._cleanup = cleanup
         self._timer = timer
         self._blocks: list[object] = []
+        leases.warn_if_unreachable(timer, self)
 
     @property
     def state(self) -> GrantState:
@@ -37,6 +39,7 @@ class Held(ABC):
     @property
     def stop(self) -> threading.Event:
         """Is set for good when the work must stop: at the first doubt, a release, or `cancel`."""
+        self._timer.state()  # After a suspension, no other thread may have read the clock yet.
         return self._timer.stop
 
     def check(self) -> None:

@@ -9,10 +9,11 @@ from ._cleaner import Cleaner
 from ._cleanup import Cleanup
 from ._encoding import escape
 from ._errors import GrantLostError, LockstepError, UnavailableError
+from ._expiry import Expiry
 from ._process import PerProcess
 from ._renewer import Renewer
 from ._request import Request
-from ._timer import Expiry, LeaseTimer
+from ._timer import LeaseTimer
 
 T = TypeVar("T")
 
@@ -83,9 +84,13 @@ class Leases:
             raise
         if cleanup.timer:
             cleanup.timer.release()
-        cleanup.timer = timer = LeaseTimer(subject, self.api.clock, expiry, cancel)
+        cleanup.timer = timer = LeaseTimer(subject, self.api.clock, self.api.log, expiry, cancel)
         self._renewer.get().add(timer, renewal)
         return timer
+
+    def warn_if_unreachable(self, timer: LeaseTimer, holder: object) -> None:
+        """Logs a warning if the program drops `holder` while the client renews it."""
+        self._renewer.get().watch(timer, holder)
 
     def clean_up(self, cleanup: Cleanup, wait: bool = False) -> None:
         """Ends a lease or grant in the background. `wait` waits briefly for the first attempt."""

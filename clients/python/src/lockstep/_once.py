@@ -22,13 +22,15 @@ def period_at(unix_time: float, every: Duration) -> str:
 class Claim(Grant):
     """The grant for the work of one period.
 
-    A `with` block completes the claim. If the block raises an exception, it only releases the
-    claim, and a client can claim the period again.
+    A `with` block completes the claim. If the block raises an exception, or if `stop` is set at
+    its end, it only releases the claim, and a client can claim the period again. With `stop` set,
+    the end of the block raises GrantLostError.
     """
 
     def __init__(self, leases: Leases, acquired: Acquired, period: str) -> None:
         super().__init__(leases, acquired)
         self.period = period
+        self._is_completing = False
 
     def complete(self) -> None:
         """Marks the period as done and ends the claim. Raises GrantLostError if it was lost.
@@ -52,6 +54,9 @@ class Claim(Grant):
         done = self._acquired.target.repeatable("done", {"token": self.token})
         if self._first_end.acquire(blocking=False):
             self._cleanup.ending = lambda _: done
+            self._is_completing = True
+        if not self._is_completing:
+            raise GrantLostError("grant-lost", f"{self._timer.subject} was released.")
         try:
             self._leases.api.call(done)
         except GrantLostError as error:
@@ -60,5 +65,15 @@ class Claim(Grant):
         self._cleanup.dismiss()
 
     def _finish(self) -> None:
-        if not self._first_end.locked():
+        if self._first_end.locked():
+            return
+        if not (self.stop.is_set() or self._timer.was_doubted):
             self._complete()
+            return
+        # A renewal may have ended the doubt, but the work was told to stop.
+        self._release()
+        message = (
+            f"{self._timer.subject} was told to stop, so the period is not done."
+            " Call complete() in the block when the work is finished."
+        )
+        raise GrantLostError("grant-in-doubt", message)

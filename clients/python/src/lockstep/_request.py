@@ -1,12 +1,11 @@
 """The requests and responses of the HTTP API."""
 
 import json
+import math
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from http.client import HTTPResponse
 from urllib.parse import quote, urlencode
 
-from ._connection import Connection
 from ._encoding import Json, without_none
 
 
@@ -16,9 +15,11 @@ class Request:
 
     Attributes:
         repeatable: a second application does no harm, so the write needs no Idempotency-Key.
-        wait: the wait in the query, which the timeouts allow for.
+        wait: the time for which a node may hold the request back. The timeouts allow for it.
         timeout: the time for all attempts, in place of the client's.
         attempt_timeout: the time for one attempt, in place of a third of the timeout.
+        deadline: ends the call before its timeout, on the client's clock.
+        awaits_credentials: after a 401, the call looks for new credentials until its timeout.
         cancelled: ends the call when it returns True.
         after_close: the call also runs on a closed client.
     """
@@ -32,6 +33,8 @@ class Request:
     wait: float = 0
     timeout: float | None = None
     attempt_timeout: float | None = None
+    deadline: float = math.inf
+    awaits_credentials: bool = False
     cancelled: Callable[[], bool] | None = None
     after_close: bool = False
 
@@ -39,10 +42,12 @@ class Request:
     def needs_key(self) -> bool:
         return self.method != "GET" and not self.repeatable
 
-    def target(self) -> str:
+    def target(self, wait: float) -> str:
+        """`wait` is the part of the request's wait that is left for this attempt."""
+        waiting = {"wait": f"{math.ceil(wait * 1000)}ms"} if wait else {}
         query = {
             name: str(value).lower() if isinstance(value, bool) else value
-            for name, value in without_none(self.query).items()
+            for name, value in without_none({**self.query, **waiting}).items()
         }
         return f"{self.path}?{urlencode(query, quote_via=quote)}" if query else self.path
 
@@ -73,11 +78,3 @@ class Receipt:
     key: str = ""
     maybe_applied: bool = False
     response: Response | None = None
-
-
-@dataclass(frozen=True)
-class Stream:
-    """A successful response whose body is still to be read."""
-
-    connection: Connection
-    response: HTTPResponse

@@ -4,17 +4,19 @@ import os
 import re
 import socket
 import ssl
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
-from pathlib import Path
 from urllib.parse import urlsplit
 
 from ._clock import Clock, system_clock
-from ._encoding import Duration, seconds
+from ._credential_files import CertificateFolder, TokenFile, parse_token
+from ._encoding import Duration, seconds, trim
 
 _DEFAULT_ENDPOINTS = "127.0.0.1:8400,127.0.0.1:8401,127.0.0.1:8402"
 _URL = re.compile(r"https?://([\w-]+(\.[\w-]+)*\.?|\[[\da-f:.]+\])(:\d+)?/?", re.ASCII | re.I)
-_FOLDER_ADVICE = "Give the folder that 'lockstep certs user' wrote."
+
+Token = str | Callable[[], str]
+FilePath = str | os.PathLike[str]
 
 
 @dataclass(frozen=True)
@@ -28,8 +30,8 @@ class Endpoint:
 @dataclass(frozen=True)
 class Settings:
     endpoints: tuple[Endpoint, ...]
-    tls: ssl.SSLContext | None
-    token: str | None = field(repr=False)
+    tls: CertificateFolder | ssl.SSLContext | None
+    token: Token | TokenFile | None = field(repr=False)
     timeout: float
     owner: str | None
     clock: Clock = field(default_factory=system_clock)
@@ -41,48 +43,57 @@ class Settings:
 def read_settings(
     environment: Mapping[str, str],
     endpoints: str | Iterable[str] | None = None,
-    certificates: str | os.PathLike[str] | None = None,
-    token: str | None = None,
+    certificates: FilePath | None = None,
+    token: Token | None = None,
     timeout: Duration = 10,
     owner: str | None = None,
+    token_file: FilePath | None = None,
 ) -> Settings:
     """Raises ValueError with the name of the argument or variable that is wrong."""
-
-    def choose(argument: str, value: str | None, variable: str) -> tuple[str, str | None]:
-        if value is not None:
-            return argument, value
-        return variable, _trim(environment.get(variable, "")) or None
-
     if endpoints is not None and not isinstance(endpoints, str):
         endpoints = ",".join(endpoints)
-    urls_setting, urls = choose("endpoints", endpoints, "LOCKSTEP_ENDPOINTS")
-    folder = None if certificates is None else os.fspath(certificates)
-    folder_setting, folder = choose("certificates", folder, "LOCKSTEP_CERTS")
-    token_setting, token = choose("token", token, "LOCKSTEP_AUTH_TOKEN")
-
+    urls_setting, urls = _choose("endpoints", endpoints, "LOCKSTEP_ENDPOINTS", environment)
+    folder_setting, folder = _choose("certificates", certificates, "LOCKSTEP_CERTS", environment)
     nodes = tuple(
-        _endpoint(urls_setting, _trim(url), "http" if folder is None else "https")
+        _endpoint(urls_setting, trim(url), "http" if folder is None else "https")
         for url in (_DEFAULT_ENDPOINTS if urls is None else urls).split(",")
-        if _trim(url)
+        if trim(url)
     )
     if not nodes:
         raise ValueError(f"{urls_setting} is empty. Give at least one URL.")
-    if token is not None:
-        token = _trim(token)
-        if not re.fullmatch("[!-~]+", token):
-            raise ValueError(f"{token_setting} is not one word of ASCII. Give only the token.")
     timeout = seconds("timeout", timeout)
     if not 0.1 <= timeout <= 86_400:
         raise ValueError(f"timeout is {timeout} s. Give 0.1 s to 24 h.")
     if owner is not None and len(owner.encode()) > 256:
         raise ValueError("owner is too long. Give at most 256 bytes.")
-    needs_tls = folder is not None or any(node.secure for node in nodes)
-    tls = _tls_context(folder_setting, folder) if needs_tls else None
-    return Settings(nodes, tls, token, timeout, owner)
+    tls = _system_tls(nodes) if folder is None else CertificateFolder(folder_setting, folder)
+    return Settings(nodes, tls, _token(token, token_file, environment), timeout, owner)
 
 
-def _trim(text: str) -> str:
-    return text.replace("\ufeff", "").strip()
+def _choose(
+    argument: str, value: FilePath | None, variable: str, environment: Mapping[str, str]
+) -> tuple[str, str | None]:
+    """Returns the name and the value of the argument, or else those of the variable."""
+    if value is not None:
+        return argument, os.fspath(value)
+    return variable, trim(environment.get(variable, "")) or None
+
+
+def _token(
+    token: Token | None, file: FilePath | None, environment: Mapping[str, str]
+) -> Token | TokenFile | None:
+    if token is not None and file is not None:
+        raise ValueError("token and token_file are both set. Give only one.")
+    if token is not None:
+        return token if callable(token) else parse_token("token", token)
+    if file is None and (text := trim(environment.get("LOCKSTEP_AUTH_TOKEN", ""))):
+        return parse_token("LOCKSTEP_AUTH_TOKEN", text)
+    setting, path = _choose("token_file", file, "LOCKSTEP_AUTH_TOKEN_FILE", environment)
+    if path is None:
+        return None
+    source = TokenFile(setting, path)
+    # A pipe can be read only once.
+    return source if source.path.is_file() else source.first
 
 
 def _endpoint(setting: str, text: str, default_scheme: str) -> Endpoint:
@@ -103,20 +114,9 @@ def _endpoint(setting: str, text: str, default_scheme: str) -> Endpoint:
     )
 
 
-def _tls_context(setting: str, folder: str | None) -> ssl.SSLContext:
+def _system_tls(nodes: tuple[Endpoint, ...]) -> ssl.SSLContext | None:
+    if not any(node.secure for node in nodes):
+        return None
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    if folder is None:
-        context.load_default_certs()
-        return context
-    authority, certificate, key = (Path(folder, name) for name in ("ca.crt", "tls.crt", "tls.key"))
-    files = str(authority)
-    try:
-        context.load_verify_locations(authority)
-        if certificate.exists() or key.exists():
-            files = f"{certificate} with {key}"
-            # Without a password, OpenSSL would ask the terminal for that of an encrypted key.
-            context.load_cert_chain(certificate, key, password="")
-    except OSError as error:
-        message = f"{setting}: cannot use {files} ({error.strerror}). {_FOLDER_ADVICE}"
-        raise ValueError(message) from None
+    context.load_default_certs()
     return context

@@ -4,12 +4,12 @@ import enum
 import os
 import threading
 from collections.abc import Callable
-from dataclasses import dataclass
 
 from ._clock import Clock
 from ._errors import GrantLostError
+from ._expiry import Expiry
+from ._log import Log
 from ._process import Flag, start_thread
-from ._request import Response
 
 Callback = Callable[[], object]
 
@@ -27,34 +27,11 @@ class GrantState(enum.Enum):
     """The program has released it."""
 
 
-@dataclass(frozen=True)
-class Expiry:
-    """The times of a lease, in seconds on the client's clock."""
-
-    ttl: float
-    renew_at: float
-    deadline: float
-
-    @staticmethod
-    def of(response: Response) -> "Expiry":
-        """Counts from the moment of sending, because the response may have been slow."""
-        body = response.body
-        start = response.sent_at + body.get("waited_ms", 0) / 1000
-        return Expiry(
-            body["ttl_ms"] / 1000,
-            start + body["renew_after_ms"] / 1000,
-            start + body["expires_in_ms"] / 1000,
-        )
-
-    def is_in_doubt(self, now: float) -> bool:
-        return self.deadline - now <= self.ttl / 4
-
-
 class LeaseTimer:
     """Each method reads the clock itself. Each callback runs on a new thread, so it may block."""
 
     def __init__(
-        self, subject: str, clock: Clock, expiry: Expiry, cancel: threading.Event | None = None
+        self, subject: str, clock: Clock, log: Log, expiry: Expiry, cancel: threading.Event | None
     ) -> None:
         """The subject begins messages, such as "The lock 'backup'"."""
         self.subject = subject
@@ -62,6 +39,7 @@ class LeaseTimer:
         self.stop = Flag()
         self.was_doubted = False
         self._clock = clock
+        self._log = log
         self._cancel = cancel
         self._pid = os.getpid()
         # A signal handler may check a grant while its thread is inside this class.
@@ -85,8 +63,10 @@ class LeaseTimer:
             now = self._clock()
             if now >= self.expiry.deadline:
                 self.lose("no renewal succeeded in time." + self._renewal_failure)
-            elif self.expiry.is_in_doubt(now):
+            elif self._state is GrantState.HELD and self.expiry.is_in_doubt(now):
                 self._doubt()
+                message = "%s is in doubt, because no renewal has succeeded.%s"
+                self._log.warning(message, self.subject, self._renewal_failure)
             if self._cancel and self._cancel.is_set():
                 self.stop.set()
             return self._state
@@ -135,8 +115,9 @@ class LeaseTimer:
             self.expiry = expiry
             self._renew_at = expiry.renew_at
             self._renewal_failure = ""
-            if not expiry.is_in_doubt(self._clock()):
+            if self._state is GrantState.IN_DOUBT and not expiry.is_in_doubt(self._clock()):
                 self._state = GrantState.HELD
+                self._log.info("%s is held again.", self.subject)
             _notify(self._on_renewed)
 
     def renewal_failed(self, error: Exception) -> None:
@@ -148,8 +129,7 @@ class LeaseTimer:
         with self._lock:
             self._doubt()
             if self._state is GrantState.IN_DOUBT:
-                self._state = GrantState.LOST
-                self._loss_reason = reason
+                self._record_loss(reason)
                 _notify(self._on_lost)
 
     def release(self) -> GrantState:
@@ -164,11 +144,18 @@ class LeaseTimer:
     def lost_before_release(self, reason: str) -> None:
         """Records that the release came too late. The work has stopped, so no callback runs."""
         with self._lock:
-            self._state = GrantState.LOST
             self.was_doubted = True
-            self._loss_reason = reason
+            self._record_loss(reason)
+
+    def _record_loss(self, reason: str) -> None:
+        self._state = GrantState.LOST
+        self._loss_reason = reason
+        self._log.warning("%s was lost: %s", self.subject, reason)
 
     def _subscribe(self, callbacks: list[Callback], callback: Callback, *due: GrantState) -> None:
+        if self.is_inherited():
+            _notify([callback] if GrantState.LOST in due else [])
+            return
         with self._lock:
             is_due = self.state() in due
             callbacks.append(callback)
@@ -177,9 +164,9 @@ class LeaseTimer:
 
     def _doubt(self) -> None:
         if self._state is GrantState.HELD:
-            self._state = GrantState.IN_DOUBT
             self.was_doubted = True
             self.stop.set()
+            self._state = GrantState.IN_DOUBT
             _notify(self._on_doubt)
 
 

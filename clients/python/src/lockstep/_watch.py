@@ -1,17 +1,19 @@
 """Watches, which resume across connections and nodes."""
 
+import os
 import random
 import threading
-import time
 from dataclasses import dataclass
 from typing import Literal
 
 from ._api import Api
-from ._connection import NETWORK_ERRORS
+from ._channel import NetworkError
+from ._connection import Connection
 from ._encoding import Data, Json, key_target, parse_json, read_key
 from ._errors import LockstepError, UnavailableError, bad_response
 from ._key_value import KeyValue, read_key_value
-from ._request import Request, Stream
+from ._problem import describe
+from ._request import Request
 
 # A node that is in contact with the majority sends a frame at least every 5 s.
 _SILENCE_MAX = 7.0
@@ -70,16 +72,21 @@ class Watch:
         self._from = from_revision
         self._cluster: Json = {}
         self._items: list[KeyValue] = []
-        self._stream: Stream | None = None
+        self._stream: Connection | None = None
         self._over_quota_since: float | None = None
         self._closed = False
         self._reading = threading.Lock()
+        self._pid = os.getpid()
+        self._is_open = False
         self._reset = self._connect()
+        self._is_open = True
 
     def __iter__(self) -> "Watch":
         return self
 
     def __next__(self) -> Changes | State | Reset:
+        if os.getpid() != self._pid:
+            raise RuntimeError("The watch belongs to the parent process. Open a new one.")
         try:
             with self._reading:
                 while not self._is_closed():
@@ -118,13 +125,11 @@ class Watch:
         if self._stream is None:
             return self._reconnect()
         try:
-            line = self._stream.response.readline()
-        except NETWORK_ERRORS:
-            line = b""
-        if not line.endswith(b"\n"):
+            line = self._stream.read_line()
+        except NetworkError as error:
             self._api.connections.get().discard_idle()
-            self._leave_node()
-            _pause()
+            self._leave_node(str(error))
+            self._pause()
             return None
         return self._handle(parse_json(line))
 
@@ -138,7 +143,7 @@ class Watch:
                 raise
             if error.code == "user-quota-exceeded" and self._stays_over_quota():
                 raise
-        _pause()
+        self._pause()
         return None
 
     def _stays_over_quota(self) -> bool:
@@ -153,7 +158,14 @@ class Watch:
         if self._from is not None and demand_cluster:
             query.update(self._cluster)
         headers = {"Accept": "application/x-ndjson"}
-        request = Request("GET", self._path, query, headers=headers, cancelled=self._is_closed)
+        request = Request(
+            "GET",
+            self._path,
+            query,
+            headers=headers,
+            awaits_credentials=self._is_open,
+            cancelled=self._is_closed,
+        )
         try:
             self._stream = self._api.open(request)
         except LockstepError as error:
@@ -163,16 +175,16 @@ class Watch:
                 # During an upgrade, an older member does not know cluster and epoch.
                 return self._connect(demand_cluster=False)
             raise
-        self._stream.connection.stream(_SILENCE_MAX)
+        self._stream.stream(_SILENCE_MAX)
         self._items, self._over_quota_since = [], None
-        header = self._stream.response.getheader
+        header = self._stream.header
         if self._from is None or not self._cluster.get("cluster"):
             self._cluster = {
                 "cluster": header("Lockstep-Cluster"),
                 "epoch": header("Lockstep-Epoch"),
             }
         if self._from is None and not self._needs_state:
-            revision = header("Lockstep-Revision", "")
+            revision = header("Lockstep-Revision") or ""
             if not revision.isdecimal():
                 self._disconnect()
                 raise bad_response("The response is not a watch")
@@ -198,16 +210,23 @@ class Watch:
                 self._disconnect()
                 return self._start_again("compacted")
             case "diverged":
-                self._leave_node()
+                self._leave_node("diverged")
                 return self._start_again("diverged")
             case "goodbye":
-                self._leave_node()
-                time.sleep(frame.get("retry_ms", 0) / 1000)
+                self._leave_node("it ended the watch")
+                self._api.pause(frame.get("retry_ms", 0) / 1000, self._is_closed)
             case "denied":
-                message = f"The watch has ended: {frame.get('detail', 'access is denied')}."
-                status = 403 if frame["code"] == "forbidden" else 401
-                raise LockstepError(frame["code"], message, status=status)
+                self._denied(frame)
         return None
+
+    def _denied(self, frame: Json) -> None:
+        """After its token has expired, a watch resumes with the next one."""
+        status = 403 if frame["code"] == "forbidden" else 401
+        if status == 403 or not self._api.credentials.is_renewable:
+            message = f"The watch has ended: {describe(frame)}."
+            raise LockstepError(frame["code"], message, status=status, problem=frame)
+        self._disconnect()
+        self._pause()
 
     def _start_again(self, reason: str) -> Reset | None:
         """A reader that already waits for the whole state needs no notice."""
@@ -215,22 +234,21 @@ class Watch:
         self._from, self._needs_state = None, True
         return reset
 
-    def _leave_node(self) -> None:
+    def _leave_node(self, reason: str) -> None:
         if self._stream:
-            self._api.fail_over(self._stream.connection.endpoint)
+            self._api.routes.fail_over(self._stream.route, reason)
         self._disconnect()
 
     def _disconnect(self) -> None:
         stream, self._stream = self._stream, None
         if stream:
-            stream.connection.close()
+            stream.close()
+
+    def _pause(self) -> None:
+        """Keeps a watch from spinning, and spreads the clients of a failed node over time."""
+        self._api.pause(random.uniform(0.05, 0.25), self._is_closed)
 
 
 def _change(event: Json) -> Change:
     current = read_key_value(event) if event["type"] == "put" else None
     return Change(event["type"], read_key(event, "key"), current)
-
-
-def _pause() -> None:
-    """Keeps a watch from spinning, and spreads the clients of a failed node over time."""
-    time.sleep(random.uniform(0.05, 0.25))

@@ -1,0 +1,100 @@
+"""Sends a request once."""
+
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import TypeVar
+
+from ._channel import TIMED_OUT, NetworkError
+from ._connection import Connection
+from ._credentials import Credentials
+from ._deadline import Deadline
+from ._errors import LockstepError
+from ._problem import read_problem
+from ._request import Receipt, Request
+from ._routes import Route
+from ._transport import Transport
+
+T = TypeVar("T")
+Reader = Callable[[Connection, int, float], T]
+"""Makes the result of a call from the connection, the status and the time of sending."""
+
+_LIMIT_MIN = 0.1
+_LIMIT_MAX = 60.0
+# The client gives up a little later than the node, so that the node's reason arrives.
+_GRACE = 0.1
+
+
+@dataclass
+class Attempt:
+    """One deadline covers the look-up, the connection, TLS, the request and the response.
+
+    Attributes:
+        route: gets its address during the attempt.
+        wait_end: the end of the request's wait, on the client's clock.
+        end: the end of the call, on the client's clock. Nothing is sent after it.
+        check: raises an exception to end the call.
+    """
+
+    transport: Transport
+    request: Request
+    receipt: Receipt
+    route: Route
+    credentials: Credentials
+    wait_end: float
+    end: float
+    check: Callable[[], None]
+
+    def run(self, read: Reader[T]) -> T | LockstepError:
+        """Returns the result or the node's refusal, or raises NetworkError."""
+        request, routes, now = self.request, self.transport.routes, time.monotonic()
+        timeout = request.timeout or self.transport.settings.timeout
+        left = self.end - self.transport.clock()
+        limit = max(_LIMIT_MIN, min(request.attempt_timeout or timeout / 3, left, _LIMIT_MAX))
+        wait = max(0.0, self.wait_end - self.transport.clock())
+        deadline = Deadline(now + min(limit + wait, max(left, limit)) + _GRACE, self.check)
+        # Addresses that accept no connection must leave time for the last one.
+        connect_limit = request.attempt_timeout or max(_LIMIT_MIN, timeout / routes.count())
+        connecting = deadline.at_most(now + min(limit, connect_limit) + _GRACE)
+        self.route = routes.resolve(self.route, connecting)
+        pool = self.transport.connections.get()
+        connection = pool.take(self.route, self.credentials.tls, connecting)
+        try:
+            connection.limit(deadline, self._before_send)
+            result = self._exchange(connection, self._headers(limit), wait, read)
+        except BaseException as error:
+            connection.close(discard_unsent=True)
+            if isinstance(error, NetworkError):
+                pool.discard_idle()
+            raise
+        if result is not connection:
+            pool.give_back(connection)
+        return result
+
+    def _exchange(
+        self, connection: Connection, headers: dict[str, str], wait: float, read: Reader[T]
+    ) -> T | LockstepError:
+        request, applied_before = self.request, self.receipt.maybe_applied
+        sent_at = self.transport.clock()
+        status = connection.send(request.method, request.target(wait), headers, request.content())
+        if status < 300:
+            return read(connection, status, sent_at)
+        problem = read_problem(self.route.endpoint.url, status, connection.read_body())
+        self.receipt.maybe_applied = applied_before or problem.outcome != "not_applied"
+        return problem
+
+    def _headers(self, limit: float) -> dict[str, str]:
+        headers = {**self.request.headers, "Request-Timeout": f"{round(limit * 1000)}ms"}
+        if isinstance(self.request.body, dict):
+            headers["Content-Type"] = "application/json"
+        if self.receipt.key:
+            headers["Idempotency-Key"] = self.receipt.key
+        if self.credentials.token:
+            headers["Authorization"] = f"Bearer {self.credentials.token}"
+        return headers
+
+    def _before_send(self) -> None:
+        self.check()
+        if self.transport.clock() >= self.end:
+            raise NetworkError(TIMED_OUT)
+        self.receipt.maybe_applied = True

@@ -1,0 +1,185 @@
+"""Repeats a request until it succeeds, the cluster refuses it, or its deadline passes."""
+
+import math
+import random
+import time
+from typing import TypeVar
+
+from ._attempt import Attempt, Reader
+from ._channel import TIMED_OUT, UNTRUSTED, NetworkError
+from ._credentials import Credentials
+from ._deadline import Deadline
+from ._errors import CancelledError, LockstepError, Outcome, UnavailableError, UntrustedError
+from ._request import Receipt, Request
+from ._routes import Route
+from ._transport import Transport
+
+T = TypeVar("T")
+
+# The cluster keeps a stored response for at least this long.
+_KEYED_CALL_MAX = 60.0
+# A retry with a key gets these statuses only as the stored response to the first attempt.
+_STORED_REFUSALS = (404, 409, 410, 412, 423)
+# After a 401, a file may be only half written.
+_CREDENTIALS_WAIT = 1.0
+_CREDENTIALS_PAUSE = 0.25
+
+
+class Call:
+    """One request with all its attempts."""
+
+    def __init__(self, transport: Transport, request: Request, receipt: Receipt) -> None:
+        self._transport = transport
+        self._request = request
+        self._receipt = receipt
+        self._clock = transport.clock
+        now = self._clock()
+        total = (request.timeout or transport.settings.timeout) + request.wait
+        self._wait_end = now + request.wait
+        self._end = min(
+            now + (min(total, _KEYED_CALL_MAX) if request.needs_key else total), request.deadline
+        )
+        self._route = transport.routes.current
+        self._round: set[Route] = set()
+        self._rounds = self._rate_refusals = 0
+        self._rejected: set[Credentials] = set()
+        self._credentials_end = math.inf
+        self._failures: dict[str, str] = {}
+        self._last_problem: LockstepError | None = None
+
+    def run(self, read: Reader[T]) -> T:
+        while True:
+            self._check()
+            if self._clock() >= self._end:
+                raise self._timed_out()
+            attempt = self._next_attempt()
+            result: T | LockstepError | str
+            try:
+                result = attempt.run(read)
+            except NetworkError as error:
+                result = str(error)
+            self._route = attempt.route
+            if isinstance(result, str):
+                self._move_on(result)
+            elif isinstance(result, LockstepError):
+                self._refused(result, attempt.credentials)
+            else:
+                self._served(attempt.credentials)
+                return result
+
+    def _next_attempt(self) -> Attempt:
+        source = self._transport.credentials
+        credentials = source.get(self._deadline())
+        # A half-written file can look like a token. The previous token may still be valid.
+        if (
+            credentials in self._rejected
+            and source.accepted
+            and source.accepted not in self._rejected
+        ):
+            credentials = source.accepted
+            self._transport.log.warning("A node refused the new credentials. Trying the old ones.")
+        return Attempt(
+            self._transport,
+            self._request,
+            self._receipt,
+            self._route,
+            credentials,
+            self._wait_end,
+            self._end,
+            self._check,
+        )
+
+    def _refused(self, problem: LockstepError, credentials: Credentials) -> None:
+        """Raises the problem, unless another attempt may succeed."""
+        self._last_problem = problem
+        overloaded = problem.code in ("answers-full", "too-many-connections")
+        if problem.code == "rate-limited":
+            self._await_rate(problem)
+        elif overloaded or problem.status in (408, 502, 503, 504):
+            self._move_on(problem.code)
+        elif problem.status != 401:
+            self._served(credentials)
+            raise self._with_outcome(problem)
+        elif not self._await_credentials(credentials):
+            raise self._with_outcome(problem)
+
+    def _served(self, credentials: Credentials) -> None:
+        self._transport.routes.succeeded(self._route)
+        self._transport.credentials.accepted = credentials
+
+    def _move_on(self, reason: str) -> None:
+        failed = self._route
+        if reason != TIMED_OUT or self._clock() < self._end or str(failed) not in self._failures:
+            self._failures[str(failed)] = reason
+        self._round.add(failed)
+        self._route = self._transport.routes.fail_over(failed, reason)
+        if self._route in self._round:
+            if set(self._failures.values()) == {UNTRUSTED}:
+                raise self._unavailable(UntrustedError)
+            self._round.clear()
+            self._rounds += 1
+            backoff = min(1.0, 0.025 * 2 ** min(self._rounds, 6))
+            self._pause(random.uniform(backoff / 2, backoff))
+
+    def _await_rate(self, problem: LockstepError) -> None:
+        """Each node counts its own requests, so a change of nodes would evade the limit."""
+        self._failures[str(self._route)] = problem.code
+        spread = random.uniform(0, 0.01 * 2 ** min(self._rate_refusals, 6))
+        pause = problem.problem.get("retry_after_ms", 0) / 1000 + spread
+        if self._clock() + pause >= self._end:
+            raise self._unavailable()
+        self._rate_refusals += 1
+        self._pause(pause)
+
+    def _await_credentials(self, rejected: Credentials) -> bool:
+        """Reads the credentials again. Returns whether another attempt is worthwhile."""
+        source = self._transport.credentials
+        if not source.is_renewable or time.monotonic() >= self._credentials_end:
+            return False
+        is_first = not self._rejected
+        self._rejected.add(rejected)
+        if not is_first:
+            self._pause(_CREDENTIALS_PAUSE)
+        source.reload(self._rejected, self._deadline())
+        if is_first and not self._request.awaits_credentials:
+            self._credentials_end = time.monotonic() + _CREDENTIALS_WAIT
+        return True
+
+    def _check(self) -> None:
+        if self._transport.closed and not self._request.after_close:
+            message = "The client is closed. Create a new one."
+            raise LockstepError("closed", message, self._outcome())
+        if self._request.cancelled and self._request.cancelled():
+            raise CancelledError("cancelled", "The wait was cancelled.", self._outcome())
+
+    def _deadline(self) -> Deadline:
+        return Deadline(time.monotonic() + self._end - self._clock(), self._check)
+
+    def _pause(self, seconds: float) -> None:
+        self._deadline().at_most(time.monotonic() + seconds).wait(time.sleep)
+
+    def _outcome(self) -> Outcome:
+        is_write = self._request.method != "GET"
+        return "unknown" if is_write and self._receipt.maybe_applied else "not_applied"
+
+    def _with_outcome(self, problem: LockstepError) -> LockstepError:
+        if self._request.needs_key and problem.status in _STORED_REFUSALS:
+            self._receipt.maybe_applied = False
+        elif problem.outcome != "applied":
+            problem.outcome = self._outcome()
+        return problem
+
+    def _timed_out(self) -> LockstepError:
+        last = self._last_problem
+        return self._with_outcome(last) if last and last.status == 401 else self._unavailable()
+
+    def _unavailable(self, kind: type[UnavailableError] = UnavailableError) -> UnavailableError:
+        tried = ", ".join(f"{route} ({reason})" for route, reason in self._failures.items())
+        if last := self._last_problem:
+            message = f"No node could serve the call: {tried}. {last.message}"
+            return kind(last.code, message, self._outcome(), last.status, last.problem)
+        remedy = "Check the endpoints, and that the nodes run."
+        if UNTRUSTED in self._failures.values():
+            remedy = "Give the cluster's ca.crt, and use a host name of the node's certificate."
+        message = f"No node responded: {tried or 'the timeout passed before a request'}. {remedy}"
+        return kind("unreachable", message, self._outcome())
