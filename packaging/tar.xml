@@ -20,6 +20,12 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <directory>${project.basedir}/../bin/include</directory>
+      <outputDirectory>bin/include</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>${project.basedir}/../clients/cli/target/lib</directory>
       <outputDirectory>lib/cli</outputDirectory>
       <fileMode>0644</fileMode>

@@ -11,6 +11,7 @@ import io.lockstep.cli.admin.TokenCommands;
 import io.lockstep.cli.admin.UserCommands;
 import io.lockstep.cli.check.CheckCommand;
 import io.lockstep.cli.common.BaseCommand;
+import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.data.AddCommand;
 import io.lockstep.cli.data.ChangesCommand;
@@ -39,6 +40,7 @@ import io.lockstep.cli.run.ElectCommand;
 import io.lockstep.cli.run.LockCommand;
 import io.lockstep.cli.run.OnceCommand;
 import io.lockstep.cli.run.SemaphoreCommand;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,7 +157,9 @@ final class Commands {
           .setCaseInsensitiveEnumValuesAllowed(true)
           .setUsageHelpWidth(100)
           .setUsageHelpLongOptionsMaxWidth(30)
-          .registerConverter(Duration.class, Commands::duration);
+          .registerConverter(Duration.class, Commands::duration)
+          .registerConverter(String.class, Commands::text)
+          .registerConverter(Path.class, CallerBytes::path);
     }
   }
 
@@ -177,6 +181,13 @@ final class Commands {
       }
     }
     return entries;
+  }
+
+  private static String text(String argument) {
+    if (!CallerBytes.isUtf8(argument)) {
+      throw new TypeConversionException("it has bytes that are not UTF-8, so convert it to UTF-8");
+    }
+    return argument;
   }
 
   private static Duration duration(String text) {

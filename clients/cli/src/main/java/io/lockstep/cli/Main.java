@@ -2,6 +2,7 @@ package io.lockstep.cli;
 
 import io.lockstep.cli.Commands.Entry;
 import io.lockstep.cli.common.BaseCommand;
+import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Failures;
@@ -23,7 +24,7 @@ public final class Main {
 
   public static void main(String[] arguments) {
     skipUnusedPicocliFeatures();
-    System.exit(run(Invocation.ofProcess(), arguments));
+    System.exit(run(Invocation.ofProcess(), CallerBytes.arguments(arguments)));
   }
 
   /** Picocli would load the classes of java.time and java.sql for converters that nothing uses. */

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.cli.Commands.Entry;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,9 +34,15 @@ class LauncherTest {
 
   /** A command that fails early would leave its classes out of the cache. */
   @Test
-  void everyCommandOfTheRehearsalSucceeds() throws IOException {
-    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+  void everyCommandOfTheRehearsalSucceeds() throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    List<String> command = new ArrayList<>(List.of("bash", "../../bin/include/run.bash", java));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(Rehearsal.class.getName(), "--", "echo", "the command ran"));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-    assertEquals(0, Rehearsal.run(errors), () -> errors.toString(StandardCharsets.UTF_8));
+    assertEquals(0, process.waitFor(), output);
+    assertTrue(output.contains("the command ran"), output);
   }
 }

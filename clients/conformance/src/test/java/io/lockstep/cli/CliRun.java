@@ -7,9 +7,12 @@ import io.lockstep.cli.common.Invocation;
 import io.lockstep.client.internal.Json;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 
-/** The result of a run of the command line in this process, without a terminal. */
+/** The result of a run of the command line, without a terminal. Most run in this process. */
 public record CliRun(int status, String out, String err) {
   public static CliRun of(String endpoints, String... arguments) {
     return of(Map.of("LOCKSTEP_ENDPOINTS", endpoints), "", arguments);
@@ -21,6 +24,22 @@ public record CliRun(int status, String out, String err) {
     ByteArrayInputStream in = new ByteArrayInputStream(input.getBytes(UTF_8));
     int status = Main.run(new Invocation(environment, in, out, err, false, false), arguments);
     return new CliRun(status, out.toString(UTF_8), err.toString(UTF_8));
+  }
+
+  /** Runs the launcher, which the commands that run another command need. */
+  static CliRun ofProcess(String endpoints, String... arguments) {
+    ProcessBuilder builder = new ProcessBuilder(Job.LAUNCHER);
+    builder.command().addAll(List.of(arguments));
+    builder.environment().put("LOCKSTEP_ENDPOINTS", endpoints);
+    try {
+      Process process = builder.start();
+      process.getOutputStream().close();
+      String out = new String(process.getInputStream().readAllBytes(), UTF_8);
+      String err = new String(process.getErrorStream().readAllBytes(), UTF_8);
+      return new CliRun(process.onExit().join().exitValue(), out, err);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Asserts that the run succeeded, and returns its output. */

@@ -103,7 +103,8 @@ class CommandOverlapIT {
     List<String> words = new ArrayList<>(List.of("lock", lock, "--wait=30m", "--timeout=1m", "--"));
     words.addAll(holder.probe());
     var run =
-        new FutureTask<>(() -> CliRun.of(join(cluster.endpoints()), words.toArray(String[]::new)));
+        new FutureTask<>(
+            () -> CliRun.ofProcess(join(cluster.endpoints()), words.toArray(String[]::new)));
     Thread.ofPlatform().daemon().start(run);
     Job.until(
         "a waiter for " + lock,

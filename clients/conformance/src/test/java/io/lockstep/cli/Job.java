@@ -1,5 +1,6 @@
 package io.lockstep.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,8 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A process that runs a script under a grant. In the script, {@code cat <&8} blocks until {@link
@@ -21,7 +24,15 @@ import java.util.concurrent.TimeUnit;
  */
 final class Job implements AutoCloseable {
   static final Path HOME = Path.of(System.getProperty("lockstep.home"));
+  static final String LAUNCHER = HOME.resolve("bin/lockstep-cli").toString();
   private static final Duration BOUND = Duration.ofMinutes(2);
+
+  /** The processes of {@code lockstep} beside the command. */
+  enum Role {
+    LAUNCHER,
+    JVM,
+    GUARD
+  }
 
   private final Path folder;
   private final RandomAccessFile pipe;
@@ -48,8 +59,17 @@ final class Job implements AutoCloseable {
     client = builder.start();
   }
 
+  /** Runs a script of bash that finds {@code lockstep} on its PATH. */
+  static Job shell(Path parent, String endpoints, String script, String... arguments)
+      throws Exception {
+    List<String> command = new ArrayList<>(List.of("bash", "-c", script, "script"));
+    command.addAll(List.of(arguments));
+    String path = HOME.resolve("bin") + ":" + System.getenv("PATH");
+    return new Job(parent, Map.of("LOCKSTEP_ENDPOINTS", endpoints, "PATH", path), command);
+  }
+
   private static List<String> commandLine(String script, String... arguments) {
-    List<String> words = new ArrayList<>(List.of(HOME.resolve("bin/lockstep-cli").toString()));
+    List<String> words = new ArrayList<>(List.of(LAUNCHER));
     words.addAll(List.of(arguments));
     words.addAll(List.of("--", "bash", "-c", script));
     return words;
@@ -63,8 +83,31 @@ final class Job implements AutoCloseable {
     return client;
   }
 
+  /** The process that has this role now, if there is one. */
+  Optional<ProcessHandle> process(Role role) {
+    Stream<ProcessHandle> children = client.children();
+    return switch (role) {
+      case LAUNCHER -> Optional.of(client.toHandle());
+      case JVM -> children.filter(Job::isJava).findFirst();
+      case GUARD ->
+          children
+              .filter(Job::isJava)
+              .flatMap(ProcessHandle::children)
+              .filter(child -> child.info().commandLine().orElse("").contains("$GUARD"))
+              .findFirst();
+    };
+  }
+
+  private static boolean isJava(ProcessHandle process) {
+    return process.info().command().orElse("").endsWith("/java");
+  }
+
+  Path file(String name) {
+    return folder.resolve(name);
+  }
+
   String output() throws IOException {
-    return Files.readString(folder.resolve("output"));
+    return new String(Files.readAllBytes(folder.resolve("output")), UTF_8);
   }
 
   Job awaitOutput(String text) throws IOException {
@@ -84,8 +127,22 @@ final class Job implements AutoCloseable {
 
   /** Signals only the client. */
   void signal(String name) throws Exception {
-    String kill = "kill -" + name + " " + client.pid();
-    assertEquals(0, run(List.of("sh", "-c", kill)), output());
+    signal(Role.LAUNCHER, name);
+  }
+
+  void signal(Role role, String name) throws Exception {
+    assertTrue(signal(process(role).orElseThrow(), name), output());
+  }
+
+  /** Returns false if the process has exited. */
+  static boolean signal(ProcessHandle process, String name) throws Exception {
+    return run(List.of("bash", "-c", "kill -" + name + " " + process.pid())) == 0;
+  }
+
+  /** Waits for the status 0, and returns the output. */
+  String ok() throws Exception {
+    assertStatus(0);
+    return output();
   }
 
   void finish() throws IOException {

@@ -115,6 +115,7 @@ class RunCommandsIT {
     try (Grant holder = lockstep.election("run/queue").campaign(Duration.ZERO);
         Job job = job("echo started", "elect run/queue --ttl=1h")) {
       Job.until("a waiter", () -> send("GET", "/v1/elections?waiting").contains("run/queue"));
+      job.awaitOutput("waiting for the leadership of 'run/queue'");
       job.signal("TERM");
       job.assertStatus(143);
       assertFalse(job.output().contains("started"));
@@ -166,16 +167,11 @@ class RunCommandsIT {
   }
 
   @Test
-  void deathOfTheGuardKillsTheCommand() throws Exception {
-    try (Job job = job("setsid cat <&8 & " + BLOCK, "lock run/guard").awaitOutput("started")) {
-      job.client()
-          .children()
-          .filter(child -> child.info().commandLine().orElse("").contains("$GUARD"))
-          .forEach(ProcessHandle::destroyForcibly);
-      job.assertStatus(76);
-      assertFalse(job.hasProcesses());
+  void ownerNamesTheProcessThatTheUserStarted() throws Exception {
+    try (Job job = job(BLOCK, "lock run/owner").awaitOutput("started")) {
+      String error = run("lock run/owner -- true").failed(75);
+      assertTrue(error.contains("held by " + job.client().pid() + "@"), error);
     }
-    run("lock run/guard -- true").ok();
   }
 
   @ParameterizedTest
@@ -191,7 +187,7 @@ class RunCommandsIT {
     "lock run/bad -- /, 126, not an executable"
   })
   void wrongArgumentsGiveOneLine(String arguments, int status, String remedy) {
-    String error = run(arguments).failed(status);
+    String error = CliRun.of(System.getenv(), "", arguments.split(" ")).failed(status);
     assertTrue(error.contains(remedy), error);
     assertEquals(1, error.lines().count(), error);
   }
@@ -201,8 +197,7 @@ class RunCommandsIT {
   }
 
   private CliRun run(String arguments) {
-    var environment = Map.of("LOCKSTEP_ENDPOINTS", endpoint, "PATH", System.getenv("PATH"));
-    return CliRun.of(environment, "", arguments.split(" "));
+    return CliRun.ofProcess(endpoint, arguments.split(" "));
   }
 
   private String send(String method, String target) throws Exception {

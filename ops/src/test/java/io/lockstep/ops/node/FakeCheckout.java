@@ -51,8 +51,8 @@ final class FakeCheckout {
   FakeCheckout(Path directory) throws IOException {
     makeExecutable(directory);
     checkout = Files.createDirectory(directory.resolve("checkout"));
-    Files.createDirectory(checkout.resolve("bin"));
-    for (String script : List.of("bin/lockstep", "bin/lockstep-up")) {
+    Files.createDirectories(checkout.resolve("bin/include"));
+    for (String script : List.of("bin/lockstep", "bin/lockstep-up", "bin/include/locale.bash")) {
       // The tests must not depend on the memory of this machine.
       String text =
           Files.readString(HOME.resolve(script)).replace("< /proc/", "< " + directory + "/proc/");

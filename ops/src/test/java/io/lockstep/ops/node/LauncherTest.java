@@ -88,19 +88,13 @@ class LauncherTest {
     assertTrue(checkout.launch(Map.of(), "certs", "ca").output().contains("bcprov-1.jar"));
   }
 
-  /** In the C locale the JVM cannot open files whose names are not ASCII. */
+  /** In the C locale, and in one that is not installed, the JVM can read only ASCII. */
   @ParameterizedTest
-  @CsvSource({
-    "C,C,C.UTF-8",
-    "'',POSIX,C.UTF-8",
-    "'','',C.UTF-8",
-    "de_DE.UTF-8,C,de_DE.UTF-8",
-    "'',de_DE.UTF-8,''"
-  })
-  void cLocaleIsReplacedByOneThatKnowsAllCharacters(String all, String language, String expected)
+  @CsvSource({"C,C", "'',POSIX", "'',''", "xx_XX.UTF-8,C", "'',xx_XX.UTF-8", "'',xx_XX.ISO-8859-1"})
+  void jvmGetsAnInstalledLocaleThatKnowsAllCharacters(String all, String language)
       throws Exception {
     checkout.build();
     Run node = checkout.launch(Map.of("LC_ALL", all, "LC_CTYPE", "", "LANG", language), "version");
-    assertEquals("locale " + expected, node.last("locale"));
+    assertEquals("locale C.UTF-8", node.last("locale"));
   }
 }

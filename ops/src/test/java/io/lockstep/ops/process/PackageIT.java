@@ -134,14 +134,12 @@ class PackageIT {
         ./lockstep lock archive -- sh -c 'echo "$LC_ALL $0"' $'gr\\xc3\\xbcn'
         [ -s .cache/lockstep/cli-*.classes ]
         JAVA_TOOL_OPTIONS=-Xlog:class+load:file=loaded ./lockstep kv get color 2> /dev/null
-        grep -q 'java.net.http.HttpClient source: shared objects file' loaded
+        grep -q 'io.lockstep.client.internal.Api source: shared objects file' loaded
         ./lockstep node || echo "status $?"
         """;
     Path archive = archive("../clients/cli/target");
     String said = end(0, bash(script, directory.toString(), archive.toString(), node.toString()));
-    // The command reports that it waits if it needs more than a second to get the lock.
-    String waiting = "lockstep: waiting for the lock 'archive' ...\n";
-    assertTrue(said.replace(waiting, "").startsWith("C grün\nblue"), said);
+    assertTrue(said.startsWith("C grün\nblue"), said);
     assertTrue(said.endsWith("Install the server's package for it\nstatus 2\n"), said);
   }
 

@@ -4,6 +4,7 @@ import io.lockstep.client.Lockstep;
 import io.lockstep.client.internal.Api;
 import io.lockstep.client.internal.Client;
 import io.lockstep.client.internal.Settings;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
@@ -11,6 +12,7 @@ import picocli.CommandLine.Mixin;
 public abstract class ClusterCommand extends BaseCommand {
   @Mixin final CommonOptions common = new CommonOptions();
 
+  private @Nullable String owner;
   private @Nullable Settings settings;
   private @Nullable Client client;
 
@@ -27,9 +29,23 @@ public abstract class ClusterCommand extends BaseCommand {
   /** The settings from the options, the environment and the file. */
   protected final Settings settings() {
     if (settings == null) {
-      settings = common.settings(invocation());
+      Settings.Builder builder = common.settings(invocation());
+      if (owner != null) {
+        builder.owner(owner);
+      }
+      settings = builder.build(Map.of());
     }
     return settings;
+  }
+
+  /** Names the holder of grants. Call it before the first use of the client. */
+  protected final void setOwner(String owner) {
+    this.owner = owner;
+  }
+
+  /** Runs the listener when an acquire begins to wait for other holders. */
+  protected final void onQueued(Runnable listener) {
+    client().onQueued(listener);
   }
 
   private Client client() {

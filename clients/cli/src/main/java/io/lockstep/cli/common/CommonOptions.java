@@ -1,12 +1,9 @@
 package io.lockstep.cli.common;
 
-import io.lockstep.client.internal.Json;
 import io.lockstep.client.internal.Settings;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -39,7 +36,7 @@ public final class CommonOptions {
       names = "--auth-token-file",
       paramLabel = "FILE",
       order = 903,
-      description = "A file with the token of a user.")
+      description = "A file with the token of a user. A running command follows its changes.")
   @Nullable Path tokenFile;
 
   @Option(
@@ -63,7 +60,7 @@ public final class CommonOptions {
       description = "table (default) or json.")
   Format format = Format.TABLE;
 
-  Settings settings(Invocation invocation) {
+  Settings.Builder settings(Invocation invocation) {
     SettingsFile file = SettingsFile.find(configFile, invocation);
     Settings.Builder builder = Settings.builder();
     String urls =
@@ -71,23 +68,23 @@ public final class CommonOptions {
     if (urls != null) {
       builder.endpoints(List.of(urls));
     }
-    String certsVariable = invocation.variable("LOCKSTEP_CERTS");
-    Path folder =
-        first(certs, certsVariable == null ? null : Path.of(certsVariable), file.path("certs"));
+    Path folder = first(certs, invocation.path("LOCKSTEP_CERTS"), file.path("certs"));
     if (folder != null) {
       builder.certificates(folder);
     }
     String token = invocation.variable("LOCKSTEP_AUTH_TOKEN");
-    Path tokenPath = tokenFile != null || token != null ? tokenFile : file.path("auth-token-file");
-    token = tokenPath == null ? token : readToken(tokenPath);
-    if (token != null) {
+    Path tokenPath =
+        first(tokenFile, invocation.path("LOCKSTEP_AUTH_TOKEN_FILE"), file.path("auth-token-file"));
+    if (token != null && tokenFile == null) {
       builder.token(token);
+    } else if (tokenPath != null) {
+      builder.tokenFile(tokenPath);
     }
     Duration limit = timeout(invocation, file);
     if (limit != null) {
       builder.timeout(limit);
     }
-    return builder.build(Map.of());
+    return builder;
   }
 
   private @Nullable Duration timeout(Invocation invocation, SettingsFile file) {
@@ -99,29 +96,6 @@ public final class CommonOptions {
       String origin = variable != null ? "LOCKSTEP_TIMEOUT" : "timeout in " + file;
       throw CommandException.usage(origin + ": " + e.getMessage());
     }
-  }
-
-  /** The file holds the token, or the response of the HTTP API that created it. */
-  private static String readToken(Path file) {
-    String text;
-    try {
-      text = SmallFiles.read(file).strip();
-    } catch (IOException e) {
-      throw CommandException.usage("cannot read the token: " + Failures.of(e).getMessage());
-    }
-    if (text.startsWith("{")) {
-      try {
-        Json token = Json.parse(text).get("token");
-        text = token.isText() ? token.asText() : "";
-      } catch (IllegalArgumentException notJson) { // its message could quote the token
-        text = "";
-      }
-    }
-    if (text.isEmpty()) {
-      throw CommandException.usage(
-          file + " holds no token: create one with 'lockstep token create USER --out FILE'");
-    }
-    return text;
   }
 
   private static <T> @Nullable T first(@Nullable T a, @Nullable T b, @Nullable T c) {

@@ -23,7 +23,7 @@ public record Invocation(
   /** The invocation of this process. Unlike {@code System.out}, its streams report errors. */
   public static Invocation ofProcess() {
     return new Invocation(
-        System.getenv(),
+        CallerBytes.environment(),
         System.in,
         new FileOutputStream(FileDescriptor.out),
         new FileOutputStream(FileDescriptor.err),
@@ -35,6 +35,12 @@ public record Invocation(
   public @Nullable String variable(String name) {
     String value = environment.get(name);
     return value == null || value.isBlank() ? null : value.strip();
+  }
+
+  /** The path in an environment variable, or null if it is empty or unset. */
+  @Nullable Path path(String name) {
+    String value = variable(name);
+    return value == null ? null : CallerBytes.path(value);
   }
 
   private static boolean isTerminal(int descriptor) {

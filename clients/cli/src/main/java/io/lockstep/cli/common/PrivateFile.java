@@ -37,13 +37,22 @@ public final class PrivateFile implements AutoCloseable {
     try {
       // Java gives a temporary file the mode 600.
       Path partial = Files.createTempFile(directory, ".lockstep-", ".partial");
-      partial.toFile().deleteOnExit();
+      // File.deleteOnExit would need a name that the locale can spell.
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteQuietly(partial)));
       return new PrivateFile(target, partial);
     } catch (NoSuchFileException e) {
       throw CommandException.usage("the directory " + directory + " does not exist: create it");
     } catch (AccessDeniedException e) {
       throw CommandException.usage(
           "you may not write to the directory " + directory + ": choose another one");
+    }
+  }
+
+  private static void deleteQuietly(Path file) {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException ignored) {
+      // The process is exiting.
     }
   }
 

@@ -25,11 +25,12 @@ final class SettingsFile {
 
   /** Reads the file. A file that the user has named must exist; the default one need not. */
   static SettingsFile find(@Nullable Path option, Invocation invocation) {
-    String variable = invocation.variable("LOCKSTEP_CLIENT_CONFIG");
-    Path named = option != null || variable == null ? option : Path.of(variable);
+    Path named = option != null ? option : invocation.path("LOCKSTEP_CLIENT_CONFIG");
     String home = invocation.variable("HOME");
     String config = invocation.variable("XDG_CONFIG_HOME");
-    Path usual = Path.of(config != null ? config : home + "/.config", "lockstep/client.properties");
+    Path usual =
+        CallerBytes.path(config != null ? config : home + "/.config")
+            .resolve("lockstep/client.properties");
     SettingsFile settings = new SettingsFile(named != null ? named : usual, home);
     if (named != null || ((config != null || home != null) && Files.exists(usual))) {
       settings.read();
@@ -82,9 +83,12 @@ final class SettingsFile {
     if (value == null) {
       return null;
     }
+    if (value.indexOf('\ufffd') >= 0) {
+      throw CommandException.usage(name + " in " + file + " is not UTF-8: save the file as UTF-8");
+    }
     return value.startsWith("~/") && home != null
-        ? Path.of(home, value.substring(2))
-        : file.resolveSibling(value);
+        ? CallerBytes.path(home + value.substring(1))
+        : file.resolveSibling(CallerBytes.path(value));
   }
 
   @Override

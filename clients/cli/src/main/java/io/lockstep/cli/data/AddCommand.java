@@ -1,5 +1,6 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.client.internal.Json;
@@ -21,7 +22,8 @@ public final class AddCommand extends ClusterCommand {
   @Parameters(
       index = "0",
       paramLabel = "KEY",
-      description = "The counter. A key that does not exist counts as 0.")
+      description = "The counter. A key that does not exist counts as 0.",
+      converter = CallerBytes.Any.class)
   String key = "";
 
   @Parameters(index = "1", paramLabel = "DELTA", description = "The number to add, such as -1.")

@@ -1,5 +1,6 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Invocation;
@@ -9,7 +10,6 @@ import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Text;
 import io.lockstep.client.internal.Json;
 import java.io.IOException;
-import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,7 +31,8 @@ public final class ExportCommand extends ClusterCommand {
       paramLabel = "FILE",
       description =
           "Write this file with mode 600, in place of the standard output. The file"
-              + " appears only when it is complete.")
+              + " appears only when it is complete.",
+      converter = CallerBytes.Any.class)
   String file = "-";
 
   @Mixin final ReadOptions state = new ReadOptions();
@@ -43,7 +44,7 @@ public final class ExportCommand extends ClusterCommand {
       return ExitStatus.OK;
     }
     KeyScan scan;
-    try (PrivateFile target = PrivateFile.create(Path.of(file))) {
+    try (PrivateFile target = PrivateFile.create(CallerBytes.path(file))) {
       Invocation caller = invocation();
       scan =
           export(

@@ -1,5 +1,6 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Progress;
@@ -28,7 +29,10 @@ import picocli.CommandLine.Parameters;
     },
     footer = "Example: etcdctl get app/ --prefix -w json | lockstep kv import -")
 public final class ImportCommand extends ClusterCommand {
-  @Parameters(paramLabel = "FILE", description = "The file, or - for the standard input.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The file, or - for the standard input.",
+      converter = CallerBytes.Any.class)
   String file = "";
 
   @Option(names = "--prefix", paramLabel = "PREFIX", description = "Put this text before each key.")

@@ -1,5 +1,6 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Invocation;
 import io.lockstep.cli.common.Text;
@@ -22,16 +23,16 @@ final class Input {
     if (file.equals("-")) {
       return invocation.in();
     }
-    Path path = Path.of(file);
+    Path path = CallerBytes.path(file);
     if (Files.isDirectory(path)) {
       throw CommandException.usage("'" + file + "' is a directory: give a file");
     }
     return Files.newInputStream(path);
   }
 
-  /** Encodes an argument. Java has replaced each byte that is not UTF-8 with U+FFFD. */
+  /** Encodes an argument that may have any bytes, and refuses one that is not UTF-8. */
   static Bytes argument(String text, String remedy) {
-    if (text.indexOf(0xfffd) >= 0) {
+    if (!CallerBytes.isUtf8(text)) {
       throw CommandException.usage("an argument has bytes that are not UTF-8: " + remedy);
     }
     return Bytes.of(text);

@@ -1,5 +1,6 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.client.Bytes;
 import picocli.CommandLine.Option;
@@ -7,7 +8,11 @@ import picocli.CommandLine.Parameters;
 
 /** The argument that names a key. */
 final class KeyArgument {
-  @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+  @Parameters(
+      index = "0",
+      paramLabel = "KEY",
+      description = "The key.",
+      converter = CallerBytes.Any.class)
   String key = "";
 
   @Option(names = "--key-base64", description = "KEY is in base64, for a key that is not text.")

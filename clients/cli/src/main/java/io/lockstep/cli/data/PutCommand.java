@@ -1,5 +1,6 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
@@ -27,7 +28,8 @@ public final class PutCommand extends ClusterCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "VALUE",
-      description = "The value (default: the exact bytes of the standard input).")
+      description = "The value (default: the exact bytes of the standard input).",
+      converter = CallerBytes.Any.class)
   @Nullable String value;
 
   @Option(

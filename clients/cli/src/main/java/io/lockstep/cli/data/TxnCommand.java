@@ -1,5 +1,6 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
@@ -22,7 +23,10 @@ import picocli.CommandLine.Parameters;
     },
     footer = "Example: echo '{\"then\":[{\"add\":\"visits\",\"delta\":1}]}' | lockstep txn -")
 public final class TxnCommand extends ClusterCommand {
-  @Parameters(paramLabel = "FILE", description = "The file, or - for the standard input.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The file, or - for the standard input.",
+      converter = CallerBytes.Any.class)
   String file = "";
 
   @Mixin final GuardOptions guards = new GuardOptions();

@@ -1,6 +1,6 @@
 package io.lockstep.cli.data;
 
-import io.lockstep.cli.common.CallerLocale;
+import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
@@ -77,7 +77,8 @@ public final class WatchCommand extends ClusterCommand {
               + " LOCKSTEP_WATCH_EVENT, LOCKSTEP_WATCH_REVISION, LOCKSTEP_WATCH_NAME"
               + " (if the name is"
               + " text) and LOCKSTEP_WATCH_NAME_BASE64. If it fails, the watch exits"
-              + " with its status.")
+              + " with its status.",
+      converter = CallerBytes.Any.class)
   @Nullable String command;
 
   @Override
@@ -122,9 +123,7 @@ public final class WatchCommand extends ClusterCommand {
 
   private void execute(String script, WatchedEvent event) throws IOException, InterruptedException {
     ProcessBuilder builder =
-        new ProcessBuilder("/bin/sh", "-c", script).inheritIO().redirectInput(Redirect.PIPE);
-    CallerLocale.restore(builder.environment());
-    event.export(builder.environment());
+        ShellCommand.of(script, event.variables()).inheritIO().redirectInput(Redirect.PIPE);
     Process process = builder.start();
     try (OutputStream in = process.getOutputStream()) {
       in.write(event.input());

@@ -7,9 +7,11 @@ import io.lockstep.client.Bytes;
 import io.lockstep.client.internal.Json;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One event of a watch.
@@ -72,17 +74,16 @@ record WatchedEvent(Json json, String kind) {
         : (json + "\n").getBytes(UTF_8);
   }
 
-  /** Sets the variables of a command. */
-  void export(Map<String, String> variables) {
+  /** The variables of a command. A null value removes one that the caller has set. */
+  Map<String, @Nullable String> variables() {
+    Map<String, @Nullable String> variables = new HashMap<>();
     Bytes name = Fields.bytes(json, kind);
     variables.put("LOCKSTEP_WATCH_EVENT", json.text("type"));
     variables.put("LOCKSTEP_WATCH_REVISION", Fields.text(json, "revision"));
     variables.put(NAME_VARIABLE + "_BASE64", Base64.getEncoder().encodeToString(name.toArray()));
-    if (name.isText() && name.text().indexOf('\0') < 0) {
-      variables.put(NAME_VARIABLE, name.text());
-    } else {
-      variables.remove(NAME_VARIABLE);
-    }
+    boolean text = name.isText() && name.text().indexOf('\0') < 0;
+    variables.put(NAME_VARIABLE, text ? name.text() : null);
+    return variables;
   }
 
   /** The option with which a new watch misses nothing from this event on. */

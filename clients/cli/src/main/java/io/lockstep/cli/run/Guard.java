@@ -1,6 +1,7 @@
 package io.lockstep.cli.run;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lockstep.cli.common.CommandException;
 import java.io.BufferedReader;
@@ -10,6 +11,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -27,11 +29,13 @@ final class Guard implements AutoCloseable {
   private static final long TERM_MARGIN_MILLIS = 600;
 
   private final String id;
+  private final Launcher launcher;
   private final Process process;
   private final BufferedReader reports;
 
-  private Guard(String id, Process process) {
+  private Guard(String id, Launcher launcher, Process process) {
     this.id = id;
+    this.launcher = launcher;
     this.process = process;
     this.reports = process.inputReader(US_ASCII);
   }
@@ -41,10 +45,11 @@ final class Guard implements AutoCloseable {
    *
    * @param id a random text that the environment of the command will contain
    */
-  static Guard start(String id) throws IOException {
+  static Guard start(String id, Launcher launcher) throws IOException {
+    String pipe = launcher.resultPipe().toString();
     // The command line avoids the word "lockstep", so that `pkill -f lockstep` spares the guard.
     ProcessBuilder builder =
-        new ProcessBuilder("setsid", "bash", "--norc", "-c", "eval \"$GUARD\"", "guard", id)
+        new ProcessBuilder("setsid", "bash", "--norc", "-c", "eval \"$GUARD\"", "guard", id, pipe)
             .directory(new File("/"))
             .redirectError(ProcessBuilder.Redirect.DISCARD);
     Map<String, String> environment = builder.environment();
@@ -54,7 +59,7 @@ final class Guard implements AutoCloseable {
     }
     Guard guard;
     try {
-      guard = new Guard(id, builder.start());
+      guard = new Guard(id, launcher, builder.start());
     } catch (IOException e) {
       throw cannotStart();
     }
@@ -71,13 +76,9 @@ final class Guard implements AutoCloseable {
             + " bash, awk, grep, cat and sleep on the PATH");
   }
 
-  String id() {
-    return id;
-  }
-
-  /** The pipe from which the command must read a line before it begins. */
-  String startPipe() {
-    return "/proc/" + process.pid() + "/fd/3";
+  /** Starts another guard for the same command. */
+  Guard replace() throws IOException {
+    return start(id, launcher);
   }
 
   /** Passes on the reports of the guard. The last one is {@code Empty} or {@code GuardDied}. */
@@ -119,12 +120,19 @@ final class Guard implements AutoCloseable {
     return Long.parseLong(text.substring(0, text.indexOf(' ')).replace(".", "")) * 10;
   }
 
-  void adopt(Process command) {
-    send("adopt " + command.pid());
+  void adoptCommand() {
+    send("adopt " + launcher.commandPid());
   }
 
-  void startCommand() {
-    send("start");
+  /** Lets the command begin, unless the grant is in doubt. */
+  void startCommand(String name, long token) {
+    String escapedName = HexFormat.of().withPrefix("\\x").formatHex(name.getBytes(UTF_8));
+    send("start " + launcher.startPipe() + " " + token + " " + id + " " + escapedName);
+  }
+
+  /** Sends a signal only to the first process of the command. */
+  void notifyCommand(String signal) {
+    send("notify " + signal);
   }
 
   /** Sends a signal to the process group of the command. */
@@ -140,6 +148,13 @@ final class Guard implements AutoCloseable {
   /** Makes the guard report when no process is left. */
   void drain() {
     send("drain");
+  }
+
+  /** A stopped guard would miss its deadlines. */
+  void continueIfStopped() throws IOException {
+    if (Processes.isStopped(process.pid())) {
+      new ProcessBuilder("bash", "-p", "-c", "kill -CONT " + process.pid()).start();
+    }
   }
 
   private void send(String message) {

@@ -5,6 +5,7 @@ import io.lockstep.cli.common.Failures;
 import io.lockstep.client.Claim;
 import io.lockstep.client.LockstepException;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,13 +48,18 @@ public final class OnceCommand extends RunCommand<Claim> {
   }
 
   @Override
-  Claim acquire() {
-    if (every != null && period == null) {
-      return lockstep().once(name, every).ttl(ttl).claim();
-    } else if (period != null && every == null) {
-      return lockstep().once(name, period).ttl(ttl).claim();
+  void validate() {
+    super.validate();
+    if ((every == null) == (period == null)) {
+      throw CommandException.usage("give either --every, as in --every 24h, or --period");
     }
-    throw CommandException.usage("give either --every, as in --every 24h, or --period");
+  }
+
+  @Override
+  Claim acquire() {
+    return every != null
+        ? lockstep().once(name, every).ttl(ttl).claim()
+        : lockstep().once(name, Objects.requireNonNull(period)).ttl(ttl).claim();
   }
 
   @Override

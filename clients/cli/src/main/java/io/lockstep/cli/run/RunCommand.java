@@ -1,10 +1,10 @@
 package io.lockstep.cli.run;
 
+import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.cli.common.Progress;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.internal.ProblemException;
@@ -13,15 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Acquires a grant, runs the user's command, and releases the grant when all processes of the
+ * Acquires a grant, lets the user's command begin, and releases the grant when all processes of the
  * command have ended.
  */
 abstract class RunCommand<G extends Grant> extends ClusterCommand {
@@ -43,7 +39,8 @@ abstract class RunCommand<G extends Grant> extends ClusterCommand {
       index = "1..*",
       arity = "1..*",
       paramLabel = "COMMAND",
-      description = "The program and its arguments, after --. No shell interprets them.")
+      description = "The program and its arguments, after --. No shell interprets them.",
+      converter = CallerBytes.Any.class)
   List<String> words = new ArrayList<>();
 
   @Option(
@@ -59,12 +56,6 @@ abstract class RunCommand<G extends Grant> extends ClusterCommand {
       description = "The exit status if others hold the grant (default 75).")
   int conflictStatus = ExitStatus.BUSY;
 
-  private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
-  private final ReentrantLock waiterLock = new ReentrantLock();
-
-  /** The thread that waits for the grant, and that a signal interrupts. */
-  private @Nullable Thread waiter;
-
   /** Names the grant in messages: {@code the lock 'backup'}. */
   abstract String subject();
 
@@ -78,29 +69,47 @@ abstract class RunCommand<G extends Grant> extends ClusterCommand {
   void succeeded(G grant) {}
 
   @Override
-  @SuppressWarnings("try") // the signals are caught for the time of the block
   protected final int run() throws IOException, InterruptedException {
     validate();
-    Program program = new Program(words, invocation().environment());
-    program.requireExecutable();
-    try (Guard guard = Guard.start(UUID.randomUUID().toString());
-        Signals signals = new Signals(this::receive, "HUP", "INT", "TERM")) {
-      G grant;
-      try {
-        grant = acquireUntilSignal();
-      } catch (InterruptedException | LockstepException e) {
-        if (events.peek() instanceof Event.Signal signal) {
-          return signal.exitStatus();
-        } else if (e instanceof LockstepException refusal) {
-          return refused(refusal);
-        }
-        throw e;
-      }
-      return runAndRelease(program, guard, grant);
+    new Program(words, invocation().environment()).requireExecutable();
+    Launcher launcher = Launcher.ofProcess();
+    setOwner(launcher.owner());
+    Waiter waiter = new Waiter(output(), subject());
+    launcher.listen(waiter::receive);
+    try (Guard guard = Guard.start(UUID.randomUUID().toString(), launcher)) {
+      onQueued(waiter::showProgress);
+      return acquireAndRun(waiter, guard, launcher);
+    } finally {
+      launcher.reportDone();
     }
   }
 
-  private void validate() {
+  private int acquireAndRun(Waiter waiter, Guard guard, Launcher launcher)
+      throws IOException, InterruptedException {
+    G grant;
+    try {
+      grant = waiter.acquire(this::acquire);
+    } catch (InterruptedException | LockstepException e) {
+      Integer status = waiter.cancellation();
+      if (status != null) {
+        return status;
+      } else if (e instanceof LockstepException refusal) {
+        return refused(refusal);
+      }
+      throw e;
+    }
+    Integer status = waiter.cancellation();
+    if (status != null) {
+      release(grant);
+      return status;
+    }
+    launcher.reportStarted();
+    var supervisor = new Supervisor(waiter.events(), output(), subject(), guard, launcher);
+    return runAndRelease(supervisor, grant);
+  }
+
+  /** Checks the arguments before anything starts. */
+  void validate() {
     int separator = arguments().indexOf("--");
     if (separator < 0 || arguments().size() - separator - 1 != words.size()) {
       throw CommandException.usage(
@@ -111,42 +120,6 @@ abstract class RunCommand<G extends Grant> extends ClusterCommand {
     }
     if (conflictStatus < 0 || conflictStatus > 255) {
       throw CommandException.usage("--conflict-exit-code is " + conflictStatus + ": give 0 to 255");
-    }
-  }
-
-  private void receive(Event.Signal signal) {
-    waiterLock.lock();
-    try {
-      events.add(signal);
-      if (waiter != null) {
-        waiter.interrupt();
-        waiter = null;
-      }
-    } finally {
-      waiterLock.unlock();
-    }
-  }
-
-  private void setWaiter(@Nullable Thread thread) {
-    waiterLock.lock();
-    try {
-      waiter = thread;
-    } finally {
-      waiterLock.unlock();
-    }
-  }
-
-  @SuppressWarnings("try") // the progress is shown for the time of the block
-  private G acquireUntilSignal() throws InterruptedException {
-    setWaiter(Thread.currentThread());
-    try (Progress progress = output().progress(() -> "waiting for " + subject())) {
-      if (!events.isEmpty()) {
-        throw new InterruptedException();
-      }
-      return acquire();
-    } finally {
-      setWaiter(null);
-      Thread.interrupted(); // The signal is among the events.
     }
   }
 
@@ -170,19 +143,9 @@ abstract class RunCommand<G extends Grant> extends ClusterCommand {
     return status;
   }
 
-  @SuppressWarnings("try") // the signals are caught for the time of the block
-  private int runAndRelease(Program program, Guard guard, G grant)
+  private int runAndRelease(Supervisor supervisor, G grant)
       throws IOException, InterruptedException {
-    if (events.peek() instanceof Event.Signal signal) {
-      release(grant);
-      return signal.exitStatus();
-    }
-    Process command = program.spawn(guard, name, grant.token());
-    Supervisor supervisor = new Supervisor(events, output(), subject(), guard, command);
-    int status;
-    try (Signals terminal = new Signals(events::add, "TSTP", "WINCH")) {
-      status = supervisor.run(grant, ttl);
-    }
+    int status = supervisor.run(name, grant, ttl);
     String failure = supervisor.failure();
     if (failure == null && status == ExitStatus.OK && !supervisor.wasInterrupted()) {
       succeeded(grant);

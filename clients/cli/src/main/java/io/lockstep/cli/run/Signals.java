@@ -5,7 +5,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * Catches signals until it is closed. It calls {@code sun.misc.Signal} by reflection, because the
@@ -15,17 +14,16 @@ public final class Signals implements AutoCloseable {
   private final Map<Object, Object> previousHandlers = new LinkedHashMap<>();
   private final Method handle;
 
-  Signals(Consumer<Event.Signal> listener, String... names) {
+  private Signals(Runnable action, String... names) {
     try {
       Class<?> signalType = Class.forName("sun.misc.Signal");
       Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
       handle = signalType.getMethod("handle", signalType, handlerType);
       for (String name : names) {
         Object signal = signalType.getConstructor(String.class).newInstance(name);
-        var event = new Event.Signal(name, (int) signalType.getMethod("getNumber").invoke(signal));
         InvocationHandler call =
             (proxy, method, arguments) -> {
-              listener.accept(event);
+              action.run();
               return null;
             };
         Object handler =
@@ -42,7 +40,7 @@ public final class Signals implements AutoCloseable {
 
   /** Runs {@code action} on another thread for each of these signals. */
   public static Signals catching(Runnable action, String... names) {
-    return new Signals(signal -> action.run(), names);
+    return new Signals(action, names);
   }
 
   @Override

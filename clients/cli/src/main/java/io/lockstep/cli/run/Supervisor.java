@@ -1,6 +1,7 @@
 package io.lockstep.cli.run;
 
 import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Output;
 import io.lockstep.client.Grant;
 import java.io.IOException;
@@ -15,12 +16,20 @@ final class Supervisor {
   /** The time between SIGTERM and SIGKILL for processes that outlive an interrupted command. */
   private static final int GRACE_SECONDS = 5;
 
+  /** The time between two checks for a stopped launcher or guard. */
+  private static final int CHECK_MILLIS = 200;
+
+  private static final String STOPPED =
+      "was stopped for too long, so it has ended the command and given up %s: run it again";
+
   private final BlockingQueue<Event> events;
   private final Output output;
   private final String subject;
-  private final Process command;
+  private final Launcher launcher;
   private Guard guard;
-  private boolean exited;
+  private Event.@Nullable Exited exit;
+  private boolean renewed;
+  private boolean empty;
   private boolean terminating;
   private Event.@Nullable Signal interruption;
   private @Nullable String failure;
@@ -31,34 +40,50 @@ final class Supervisor {
    * @param subject names the grant in messages
    */
   Supervisor(
-      BlockingQueue<Event> events, Output output, String subject, Guard guard, Process command) {
+      BlockingQueue<Event> events, Output output, String subject, Guard guard, Launcher launcher) {
     this.events = events;
     this.output = output;
     this.subject = subject;
     this.guard = guard;
-    this.command = command;
+    this.launcher = launcher;
   }
 
-  /** Lets the command begin, and returns its exit status when all its processes have ended. */
-  @SuppressWarnings("FutureReturnValueIgnored") // adding an event cannot fail
-  int run(Grant grant, Duration ttl) throws IOException, InterruptedException {
-    guard.adopt(command);
+  /**
+   * Lets the command begin, and returns its exit status when all its processes have ended. The
+   * status has no meaning after a {@link #failure}.
+   */
+  int run(String name, Grant grant, Duration ttl) throws IOException, InterruptedException {
+    guard.adoptCommand();
     guard.listen(events::add);
     grant.onRenewed(() -> events.add(new Event.Renewed()));
     grant.onLost(() -> events.add(new Event.Lost()));
-    command.onExit().thenRun(() -> events.add(new Event.Exited()));
     guard.setDeadline(grant::remaining, ttl);
-    guard.startCommand();
-    for (Event event = events.take(); !(event instanceof Event.Empty); event = events.take()) {
-      if (event instanceof Event.Renewed) {
-        guard.setDeadline(grant::remaining, ttl);
-      } else {
+    guard.startCommand(name, grant.token());
+    while (!empty || (exit == null && failure == null)) {
+      Event event = events.poll(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      if (event != null) {
         handle(event);
       }
+      checkProcesses(grant, ttl);
     }
-    int status = command.waitFor();
+    int status = exit == null ? ExitStatus.LOST : exit.status();
     // A command is not a success if a signal has ended the work that it left to its children.
     return status == 0 && terminating && interruption != null ? interruption.exitStatus() : status;
+  }
+
+  /**
+   * A stopped launcher passes on no signal and no exit status. The guard then gets no new deadline,
+   * so that the command ends and the grant becomes free.
+   */
+  private void checkProcesses(Grant grant, Duration ttl) throws IOException {
+    guard.continueIfStopped();
+    if (renewed && !Processes.isStopped(launcher.pid())) {
+      renewed = false;
+      guard.setDeadline(grant::remaining, ttl);
+    }
+    if (empty && exit == null && Processes.isStopped(launcher.pid())) {
+      fail(STOPPED);
+    }
   }
 
   /** The reason for which the command was stopped, if the grant was not safe. */
@@ -74,40 +99,58 @@ final class Supervisor {
   private void handle(Event event) throws IOException {
     if (event instanceof Event.Signal signal) {
       handleSignal(signal);
-    } else if (event instanceof Event.Exited) {
-      exited = true;
+    } else if (event instanceof Event.Renewed) {
+      renewed = true;
+    } else if (event instanceof Event.Empty) {
+      empty = true;
+    } else if (event instanceof Event.Exited exited) {
+      exit = exited;
       guard.drain();
     } else if (event instanceof Event.Waiting waiting) {
       handleLeftovers(waiting.processes());
     } else if (event instanceof Event.GraceOver) {
       guard.kill();
-    } else if (event instanceof Event.Expired) {
+    } else {
+      handleFailure(event);
+    }
+  }
+
+  private void handleFailure(Event event) throws IOException {
+    if (event instanceof Event.Expired) {
       fail(
-          "could not renew %s in time, and stopped the command: check the cluster and the network,"
-              + " or give a longer --ttl");
+          renewed
+              ? STOPPED
+              : "could not renew %s in time, and stopped the command: check the cluster and the"
+                  + " network, or give a longer --ttl");
     } else if (event instanceof Event.Lost) {
       // After a forced release, the next holder may already work.
       guard.kill();
       fail("lost %s, and killed the command: it expired, or somebody released it by force");
+    } else if (event instanceof Event.LauncherDied) {
+      guard.kill();
+      fail("was killed while it held %s, so the command was killed too");
     } else if (event instanceof Event.GuardDied) {
       fail("the guard process of %s has died, so the command was killed: run it again");
       killWithNewGuard();
     }
   }
 
+  /**
+   * The signals that a terminal sends go to the whole process group. The others have a meaning only
+   * for the program itself, and would end its children.
+   */
   private void handleSignal(Event.Signal signal) {
-    switch (signal.name()) {
-      case "TSTP" ->
-          output.note("cannot suspend while it holds " + subject + ": end it with Ctrl-C");
-      case "WINCH" -> guard.forward(signal.name());
-      default -> {
-        interruption = signal;
-        if (exited) {
-          terminateLeftovers();
-        } else {
-          guard.forward(signal.name());
-        }
-      }
+    if (signal.isInterruption()) {
+      interruption = signal;
+    }
+    if (signal.name().equals("TSTP")) {
+      output.note("cannot suspend while it holds " + subject + ": end it with Ctrl-C");
+    } else if (signal.isInterruption() && exit != null) {
+      terminateLeftovers();
+    } else if (signal.isInterruption() || signal.name().equals("WINCH")) {
+      guard.forward(signal.name());
+    } else if (exit == null) {
+      guard.notifyCommand(signal.name());
     }
   }
 
@@ -132,15 +175,21 @@ final class Supervisor {
 
   private void killWithNewGuard() throws IOException {
     try {
-      guard = Guard.start(guard.id());
+      guard = guard.replace();
     } catch (IOException | CommandException e) {
-      command.descendants().forEach(ProcessHandle::destroyForcibly);
-      command.destroyForcibly();
+      ProcessHandle.of(launcher.commandPid())
+          .filter(command -> exit == null)
+          .ifPresent(Supervisor::killTree);
       throw e;
     }
-    guard.adopt(command);
+    guard.adoptCommand();
     guard.listen(events::add);
     guard.kill();
+  }
+
+  private static void killTree(ProcessHandle command) {
+    command.descendants().forEach(ProcessHandle::destroyForcibly);
+    command.destroyForcibly();
   }
 
   private void fail(String format) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +32,8 @@ class CommonOptionsTest {
     OutputStream none = OutputStream.nullOutputStream();
     return CommandLine.populateCommand(new CommonOptions(), arguments)
         .settings(
-            new Invocation(environment, InputStream.nullInputStream(), none, none, false, false));
+            new Invocation(environment, InputStream.nullInputStream(), none, none, false, false))
+        .build(Map.of());
   }
 
   private Path write(String name, String text) throws IOException {
@@ -92,13 +94,38 @@ class CommonOptionsTest {
   @CsvSource({
     "endpoint=a:1, did you mean endpoints?",
     "endpoints, has no '='",
-    "timeout=5, client.properties: '5' is not a duration",
-    "auth-token-file=missing, missing does not exist"
+    "timeout=5, client.properties: '5' is not a duration"
   })
   void wrongLineIsNamed(String line, String expected) throws Exception {
     write("client.properties", line);
     String message = assertThrows(CommandException.class, this::settings).getMessage();
     assertTrue(message.contains(expected), message);
+  }
+
+  @Test
+  void missingTokenFileIsNamed() throws Exception {
+    write("client.properties", "auth-token-file=missing");
+    String message = assertThrows(IllegalArgumentException.class, this::settings).getMessage();
+    assertTrue(message.contains("missing does not exist"), message);
+  }
+
+  @Test
+  void tokenFileOfTheVariableRanksBetweenTheTokenAndTheSettings() throws Exception {
+    write("client.properties", "auth-token-file=" + write("first", "from-settings"));
+    assertFollowed(write("first", "from-settings"));
+
+    environment.put("LOCKSTEP_AUTH_TOKEN_FILE", write("second", "from-variable").toString());
+    assertFollowed(write("second", "from-variable"));
+
+    environment.put("LOCKSTEP_AUTH_TOKEN", "itself");
+    assertEquals("itself", settings().token());
+  }
+
+  private void assertFollowed(Path file) throws Exception {
+    Settings settings = settings();
+    assertEquals(Files.readString(file), settings.token());
+    Files.writeString(file, "renewed");
+    assertEquals("renewed", Objects.requireNonNull(settings.tokenSource()).get());
   }
 
   @Test

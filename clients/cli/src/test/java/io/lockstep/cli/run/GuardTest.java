@@ -1,5 +1,6 @@
 package io.lockstep.cli.run;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -37,30 +37,39 @@ class GuardTest {
 
   @Test
   void commandDoesNotBeginIfTheClientDiesBeforeItTellsTheGuard() throws Exception {
-    Process command;
-    try (Guard guard = Guard.start(UUID.randomUUID().toString())) {
-      command = spawn(guard);
-    }
-    command.waitFor();
+    Process process = launch();
+    Guard.start(UUID.randomUUID().toString(), launcherOf(process)).close();
+    process.getOutputStream().close();
+    process.waitFor();
     assertFalse(Files.exists(folder.resolve("began")));
   }
 
   private Event firstReport(Duration remaining) throws Exception {
     BlockingQueue<Event> events = new LinkedBlockingQueue<>();
-    try (Guard guard = Guard.start(UUID.randomUUID().toString())) {
-      Process command = spawn(guard);
+    Process process = launch();
+    try (Guard guard = Guard.start(UUID.randomUUID().toString(), launcherOf(process))) {
       guard.listen(events::add);
-      guard.adopt(command);
+      guard.adoptCommand();
       guard.setDeadline(() -> remaining, TTL);
-      guard.startCommand();
-      command.waitFor();
+      guard.startCommand("name", 1);
       guard.drain();
-      return events.take();
+      Event event = events.take();
+      return event instanceof Event.Waiting ? events.take() : event;
+    } finally {
+      process.getOutputStream().close();
+      process.waitFor();
     }
   }
 
-  private Process spawn(Guard guard) throws IOException {
-    List<String> words = List.of("touch", folder.resolve("began").toString());
-    return new Program(words, System.getenv()).spawn(guard, "name", 1);
+  /** Starts the launcher. In place of the JVM, a shell prints its variable and waits. */
+  private Process launch() throws IOException {
+    String jvm = "echo $LOCKSTEP_LAUNCHER; read -r _";
+    String began = folder.resolve("began").toString();
+    String script = "../../bin/include/run.bash";
+    return new ProcessBuilder("bash", script, "sh", "-c", jvm, "--", "touch", began).start();
+  }
+
+  private static Launcher launcherOf(Process process) throws IOException {
+    return Launcher.parse(process.inputReader(US_ASCII).readLine());
   }
 }

@@ -1,0 +1,31 @@
+# Waits for the guard, and then becomes the user's command: start.bash DESCRIPTOR COMMAND...
+# The guard writes "TOKEN RUN NAME" to the descriptor. NAME has escapes for printf.
+
+# Sets `lockstep_changes` to the arguments of env that restore the environment with which the launcher was
+# called. Bash and the launcher have changed some variables. The others stay out of the arguments,
+# which every user can read.
+compare_environments() {
+  local -A present=() original=()
+  local entry removals=(-u _ -u SHLVL) additions=()
+  while IFS= read -r -d '' entry; do present[$entry]=1; done < <(env -0)
+  while IFS= read -r -d '' entry; do
+    [[ $entry == ?*=* ]] || continue
+    original[${entry%%=*}]=1
+    # Bash changes _ and SHLVL again when it starts a program.
+    [[ ${present[$entry]-} && $entry != _=* && $entry != SHLVL=* ]] || additions+=("$entry")
+  done < "/proc/$PPID/environ" || exit 76
+  for entry in "${!present[@]}"; do
+    [[ $entry != ?*=* || ${original[${entry%%=*}]-} ]] || removals+=(-u "${entry%%=*}")
+  done
+  lockstep_changes=("${removals[@]}" -- "${additions[@]}")
+}
+
+lockstep_pipe=$1
+shift
+compare_environments
+read -r lockstep_token lockstep_run lockstep_name <&"$lockstep_pipe" || exit 76
+exec {lockstep_pipe}<&-
+printf -v lockstep_name %b "$lockstep_name"
+[[ $1 != *=* ]] || set -- nice -n 0 -- "$@" # env would take this name for a variable
+exec env "${lockstep_changes[@]}" "LOCKSTEP_LOCK_NAME=$lockstep_name" "LOCKSTEP_LOCK_TOKEN=$lockstep_token" \
+  "LOCKSTEP_RUN=${LOCKSTEP_RUN:+$LOCKSTEP_RUN:}$lockstep_run" "$@"

@@ -1,0 +1,22 @@
+package io.lockstep.cli.run;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads the state of processes from {@code /proc}. */
+final class Processes {
+  private Processes() {}
+
+  /** Whether a signal has stopped the process. One that has exited is not stopped. */
+  static boolean isStopped(long pid) {
+    try {
+      String stat = Files.readString(Path.of("/proc/" + pid + "/stat"), ISO_8859_1);
+      return stat.startsWith(") T", stat.lastIndexOf(')'));
+    } catch (IOException exited) {
+      return false;
+    }
+  }
+}
