@@ -23,17 +23,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Checks that requests and results are encoded as in each release, because a cluster may have
  * members of several versions. Each line of the resource files has a type and the bytes that a
- * release wrote for it. The files of the second release have only the types that it added.
+ * release wrote for it. The files of later releases have only the types and variants that they
+ * added.
  */
 class ReleasedBytesTest {
   @ParameterizedTest
-  @ValueSource(strings = {"requests.txt", "second-requests.txt"})
+  @ValueSource(strings = {"requests.txt", "second-requests.txt", "third-requests.txt"})
   void requestsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> RequestCodec.encode(RequestCodec.decode(bytes)));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"results.txt", "second-results.txt"})
+  @ValueSource(strings = {"results.txt", "second-results.txt", "third-results.txt"})
   void resultsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> ResultCodec.encode(ResultCodec.decode(bytes)));
   }

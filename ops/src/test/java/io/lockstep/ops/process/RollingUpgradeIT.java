@@ -3,10 +3,12 @@ package io.lockstep.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.ops.upgrade.Credentials;
 import io.lockstep.ops.upgrade.Release;
 import io.lockstep.ops.upgrade.Team;
+import io.lockstep.ops.upgrade.ThirdLevelState;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,6 +87,48 @@ class RollingUpgradeIT {
       mixed.assertWorks(n3.clientPort);
       cluster.check();
     }
+  }
+
+  @Test
+  @LongRun
+  void membersOfTheThirdReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
+      throws Exception {
+    try (MixedCluster cluster = MixedCluster.of(Release.THIRD, directory)) {
+      TestNodeProcess n1 = cluster.local.nodes.get(0);
+      TestNodeProcess n2 = cluster.local.nodes.get(1);
+      TestNodeProcess n3 = cluster.local.nodes.get(2);
+      String administrator = enforcePermissions(n1);
+      Team old = createTeamWithThirdLevelState(n1, administrator, "old-");
+      cluster.replaceWithSnapshot(n1, THIS_VERSION);
+      cluster.use(n1, n2);
+      assertWorks(n1, administrator, old);
+      cluster.use(n2, n1);
+      Team mixed = createTeamWithThirdLevelState(n2, administrator, "mixed-");
+      Http.Answer early = Http.send("POST", n1.uri("/v1/cluster:upgrade"), "", PATIENCE);
+      assertEquals("member-too-old", early.text("code"), early::toString);
+      cluster.replace(n2, THIS_VERSION);
+      cluster.replaceWithSnapshot(n2, RELEASE);
+      assertWorks(n2, administrator, mixed);
+      cluster.replace(n2, THIS_VERSION);
+      cluster.replace(n3, THIS_VERSION);
+      assertEquals(Level.THIRD, Http.get(n3.uri("/v1/cluster"), PATIENCE).number("level"));
+      cluster.raiseLevel();
+      assertWorks(n3, administrator, old);
+      assertWorks(n3, administrator, mixed);
+      cluster.check();
+    }
+  }
+
+  private static Team createTeamWithThirdLevelState(
+      TestNodeProcess node, String administrator, String prefix) {
+    Team team = Team.create(node.clientPort, administrator, prefix);
+    ThirdLevelState.write(node.clientPort, administrator, team);
+    return team;
+  }
+
+  private static void assertWorks(TestNodeProcess node, String administrator, Team team) {
+    team.assertWorks(node.clientPort);
+    ThirdLevelState.assertWorks(node.clientPort, administrator, team);
   }
 
   /** The key {@code stamped} was written at the revision {@code before}, below level 3. */

@@ -3,20 +3,26 @@ package io.lockstep.ops.upgrade;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.ChangeAccess;
+import io.lockstep.kv.command.Command.SetQuota;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Principal;
+import io.lockstep.kv.command.Quota;
+import io.lockstep.kv.command.QuotaLimit;
+import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.Role;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /**
- * Generates the changes of users and roles that the second level has, and chooses the client of
- * each request. Permissions are mostly enforced, and the roles allow most but not all requests.
+ * Generates changes of users, roles and quotas, and chooses the client of each request. Permissions
+ * are mostly enforced, and the roles allow most but not all requests.
  */
 final class RandomUsers {
   private static final List<String> USERS = List.of("alice", "alice", "bob", "bob", "anonymous");
@@ -35,6 +41,22 @@ final class RandomUsers {
     long ifVersion = random.nextInt(15) == 0 ? random.nextInt(1, 2_000) : 0;
     String principal = random.nextInt(10) == 0 ? client : Principal.ADMINISTRATOR.text();
     return new Request(principal, null, new ChangeAccess(ifVersion, accessChange()));
+  }
+
+  /** Sets or removes the quota of a prefix or a user. It needs the third level. */
+  Request quotaChange() {
+    QuotaSubject subject =
+        random.nextBoolean()
+            ? QuotaSubject.user(any(USERS))
+            : QuotaSubject.prefix(Bytes.utf8(any(PREFIXES)));
+    SortedMap<QuotaLimit, Long> limits = new TreeMap<>();
+    for (QuotaLimit limit : QuotaLimit.of(subject.kind())) {
+      if (random.nextInt(3) == 0) {
+        limits.put(limit, random.nextLong(1, limit == QuotaLimit.BYTES ? 2_000 : 12));
+      }
+    }
+    return new Request(
+        Principal.ADMINISTRATOR.text(), null, new SetQuota(new Quota(subject, limits)));
   }
 
   /** The same request from another client. A client often sends several requests in a row. */

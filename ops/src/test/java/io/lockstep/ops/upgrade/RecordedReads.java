@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Read requests with their responses: a line with the status and the target, then the indented
@@ -33,6 +34,8 @@ final class RecordedReads {
 
   /** Fields of an error that identify the request or hold human-readable text. */
   private static final Set<String> TEXTS = Set.of("type", "title", "detail", "instance");
+
+  private static final Pattern LARGE_VALUE = Pattern.compile("(?<=\")[^\"]{100000,}");
 
   private RecordedReads() {}
 
@@ -75,10 +78,21 @@ final class RecordedReads {
 
   private static Read send(Client client, String target, int lines) {
     if (target.startsWith("/v1/watch/")) {
-      return new Read(target, 200, client.lines(target, lines, RecordedReads::upToDate));
+      return new Read(target, 200, shorten(client.lines(target, lines, RecordedReads::upToDate)));
     }
     Client.Answer answer = client.send("GET", target, "");
-    return new Read(target, answer.status(), answer.text().lines().toList());
+    return new Read(target, answer.status(), shorten(answer.text().lines().toList()));
+  }
+
+  /** Replaces each large value by its length and hash, to keep the files readable. */
+  private static List<String> shorten(List<String> lines) {
+    return lines.stream()
+        .map(line -> LARGE_VALUE.matcher(line).replaceAll(value -> summary(value.group())))
+        .toList();
+  }
+
+  private static String summary(String value) {
+    return value.length() + " characters with the hash " + value.hashCode();
   }
 
   /** Whether a watch has sent all changes. */

@@ -1,5 +1,6 @@
 package io.lockstep.ops.upgrade;
 
+import io.lockstep.kv.command.Level;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,8 +27,9 @@ import javax.tools.ToolProvider;
 
 /** A released version. The README next to its files describes how they were made. */
 public enum Release {
-  FIRST,
-  SECOND;
+  FIRST(Level.FIRST),
+  SECOND(Level.SECOND),
+  THIRD(Level.THIRD);
 
   /** Matches the file names of this version's own jars. */
   private static final Pattern MODULE =
@@ -53,6 +55,13 @@ public enum Release {
 
   private static final String REPLICA = "io.lockstep.ops.upgrade.ReleasedReplica";
   private static final Map<Release, Class<?>> REPLICA_TYPES = new ConcurrentHashMap<>();
+
+  /** The highest level that the release supports. */
+  final int level;
+
+  Release(int level) {
+    this.level = level;
+  }
 
   /** Opens a file of this release. */
   InputStream open(String name) throws IOException {

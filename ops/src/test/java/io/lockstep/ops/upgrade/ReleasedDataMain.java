@@ -20,6 +20,10 @@ import org.awaitility.Awaitility;
  */
 public final class ReleasedDataMain {
   static final String CLIENT_URL = "http://n1.example:8400";
+  static final String ZONE = "zone-a";
+
+  /** The history begins after this revision, as after a move from etcd. */
+  private static final long FIRST_REVISION = 1_000;
 
   /** Small enough that the second round of writes is in the log only. */
   private static final int SNAPSHOT_ENTRIES = 400;
@@ -59,18 +63,17 @@ public final class ReleasedDataMain {
       String root = Credentials.enforceWithAdministrator(data);
       Client client = node.client.with(root);
       client.post("/v1/cluster/limits", "{\"idle_lock_age_max\":\"20h\"}");
+      client.post("/v1/cluster/revision", "{\"at_least\":" + FIRST_REVISION + "}");
+      client.post("/v1/cluster:configure", "{\"leader_zone\":\"" + ZONE + "\"}");
       Team first;
       try (ServerSocket observer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
         addObserver(client, observer.getLocalPort());
-        reads.addAll(new EveryState(client, "a-").write());
-        first = Team.create(client, "a-");
+        first = writeEveryState(client, "a-", reads);
         long middle = writeUntilSnapshot(client, data.resolve("snapshots"));
         past.add("/v1/kv/?prefix&limit=1000&at_revision=" + middle);
         client.expect(200, "DELETE", "/v1/cluster/members/n2", "");
       }
-      reads.addAll(new EveryState(client, "b-").write());
-      credentials = new Credentials(root, List.of(first, Team.create(client, "b-")));
-      credentials.teams().forEach(team -> reads.addAll(team.reads()));
+      credentials = new Credentials(root, List.of(first, writeEveryState(client, "b-", reads)));
       addSharedReads(reads, past);
       if (!Files.exists(backup)) {
         Files.write(backup, client.expect(200, "GET", "/v1/backup", "").body());
@@ -85,6 +88,15 @@ public final class ReleasedDataMain {
       restore(backup, restored);
       record("chronicle", restored, credentials, reads, "state.backup");
     }
+  }
+
+  /** Adds the targets that read the state to {@code reads}. */
+  private static Team writeEveryState(Client client, String prefix, List<String> reads) {
+    reads.addAll(new EveryState(client, prefix).write());
+    Team team = Team.create(client, prefix);
+    reads.addAll(team.reads());
+    reads.addAll(new ThirdLevelState(client, team).write());
+    return team;
   }
 
   private static void addObserver(Client client, int port) {
@@ -123,7 +135,7 @@ public final class ReleasedDataMain {
     past.add("/.well-known/jwks.json");
     for (String kind : KINDS) {
       reads.add("/v1/watch/?prefix&initial&kind=" + kind);
-      past.add("/v1/watch/?prefix&from=1&kind=" + kind);
+      past.add("/v1/watch/?prefix&from=" + (FIRST_REVISION + 1) + "&kind=" + kind);
     }
   }
 
@@ -180,6 +192,7 @@ public final class ReleasedDataMain {
               "--client-url=" + CLIENT_URL,
               "--peer=" + peer,
               "--cluster=n1=" + peer,
+              "--zone=" + ZONE,
               "--journal=" + journal,
               "--segment-mib=12",
               "--quota-mib=64",

@@ -2,6 +2,7 @@ package io.lockstep.ops.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.kv.command.Level;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * This version opens data of each release, and returns the same responses, also after the level is
@@ -42,11 +44,13 @@ class ReleasedDataTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String BACKUP = "state.backup";
 
+  static final List<String> DATA =
+      List.of("chronicle-stopped", "chronicle-killed", "file-stopped", "file-killed", BACKUP);
+
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"chronicle-stopped", "chronicle-killed", "file-stopped", "file-killed", BACKUP})
+  @FieldSource("DATA")
   void dataOfTheFirstReleaseGivesTheSameResponses(String name) throws Exception {
     NodeConfig config = unpack(Release.FIRST, name);
     String recorded = Release.FIRST.read(name + ".txt");
@@ -62,17 +66,30 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"chronicle-stopped", "chronicle-killed", "file-stopped", "file-killed", BACKUP})
+  @FieldSource("DATA")
   void dataOfTheSecondReleaseWorksAfterTheLevelIsRaised(String name) throws Exception {
-    NodeConfig config = unpack(Release.SECOND, name);
-    String recorded = Release.SECOND.read(name + ".txt");
-    Credentials credentials = Credentials.of(Release.SECOND, name);
+    assertWorksAfterTheLevelIsRaised(Release.SECOND, name, (_, _) -> {});
+  }
+
+  @ParameterizedTest
+  @FieldSource("DATA")
+  void dataOfTheThirdReleaseWorksAfterTheLevelIsRaised(String name) throws Exception {
+    assertWorksAfterTheLevelIsRaised(
+        Release.THIRD,
+        name,
+        (client, credentials) -> assertThirdLevelWorks(client, credentials, name.equals(BACKUP)));
+  }
+
+  private void assertWorksAfterTheLevelIsRaised(
+      Release release, String name, BiConsumer<Client, Credentials> moreChecks) throws Exception {
+    NodeConfig config = unpack(release, name);
+    String recorded = release.read(name + ".txt");
+    Credentials credentials = Credentials.of(release, name);
     run(
         config,
         client -> {
           Client administrator = client.with(credentials.administrator());
-          assertLevel(Level.SECOND, administrator);
+          assertLevel(release.level, administrator);
           assertSameResponses(administrator, recorded);
           administrator.post("/v1/cluster:upgrade", "");
         });
@@ -82,6 +99,7 @@ class ReleasedDataTest {
           Client administrator = client.with(credentials.administrator());
           assertLevel(Level.NEWEST, administrator);
           assertSameResponses(administrator, withLargeValues(recorded));
+          moreChecks.accept(client, credentials);
           // A restore ends all grants.
           assertTeamsWork(client, credentials, !name.equals(BACKUP));
         });
@@ -96,6 +114,29 @@ class ReleasedDataTest {
           assertTeamsWork(client, credentials, true);
           assertLevel(Level.SECOND, client.with(credentials.administrator()));
         });
+  }
+
+  @Test
+  void dataOfTheThirdReleaseWorksBeforeTheLevelIsRaised() throws Exception {
+    Credentials credentials = Credentials.of(Release.THIRD, "file-killed");
+    run(
+        unpack(Release.THIRD, "file-killed"),
+        client -> {
+          assertThirdLevelWorks(client, credentials, false);
+          assertTeamsWork(client, credentials, true);
+          assertLevel(Level.THIRD, client.with(credentials.administrator()));
+        });
+  }
+
+  private static void assertThirdLevelWorks(
+      Client client, Credentials credentials, boolean restored) {
+    Client administrator = client.with(credentials.administrator());
+    for (Team team : credentials.teams()) {
+      new ThirdLevelState(administrator, team).assertWorks();
+    }
+    // A restore removes the zone of the leader.
+    JsonNode cluster = administrator.expect(200, "GET", "/v1/cluster", "").json();
+    assertEquals(restored ? "" : ReleasedDataMain.ZONE, cluster.path("leader_zone").asText());
   }
 
   /** The third level raises the limit for values. */

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.Command.RaiseLevel;
+import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.Result;
@@ -45,6 +47,16 @@ final class ReplicaPair {
     name = "seed " + seed + " of " + profile;
   }
 
+  /** Lets the random entries include the commands and guards of the third level. */
+  ReplicaPair withThirdLevelCommands() {
+    commands.withAllGuards();
+    return this;
+  }
+
+  void raise(int level) throws IOException {
+    apply(new Request(Principal.NODES, null, new RaiseLevel(level)));
+  }
+
   /** Applies a random entry. The function can change the request of a client. */
   Result applyRandom(UnaryOperator<Request> change) throws IOException {
     return switch ((int) (index % ENTRIES_PER_MEMBERSHIP)) {
@@ -61,9 +73,18 @@ final class ReplicaPair {
     return apply(EntryKind.COMMAND, RequestCodec.encode(request), request);
   }
 
+  /** Applies a request at the time of the previous entry. */
+  Result applyAtOnce(Request request) throws IOException {
+    return compare(EntryKind.COMMAND, RequestCodec.encode(request), request);
+  }
+
   private Result apply(EntryKind kind, Bytes payload, Object content) throws IOException {
-    index++;
     now += commands.pauseMillis();
+    return compare(kind, payload, content);
+  }
+
+  private Result compare(EntryKind kind, Bytes payload, Object content) throws IOException {
+    index++;
     Supplier<String> at = () -> name + ", entry " + index + ": " + content;
     long term = 1 + index / 97;
     byte[] expected = other.apply(index, term, now, kind.name(), payload.toArray());

@@ -2,10 +2,7 @@ package io.lockstep.ops.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Level;
-import io.lockstep.kv.command.Principal;
-import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.random.Profile;
 import java.io.IOException;
@@ -43,21 +40,17 @@ class SecondLevelTest {
       ReplicaPair pair = new ReplicaPair(Release.SECOND, seed, profile);
       RandomUsers users = new RandomUsers(seed);
       run(pair, users, ENTRIES_AT_FIRST_LEVEL);
-      raise(pair, Level.SECOND);
+      pair.raise(Level.SECOND);
       for (int i = 0; i < FIRST_ACCESS_CHANGES; i++) {
         pair.apply(users.change());
       }
       results.addAll(run(pair, users, ENTRIES_AT_SECOND_LEVEL));
       pair.upgradeOther();
-      raise(pair, Level.NEWEST);
+      pair.raise(Level.NEWEST);
       run(pair, users, ENTRIES_AT_NEWEST_LEVEL);
     }
     List<String> needed = List.of("AccessChanged", "Forbidden", "LockGranted", "Renewed");
     assertTrue(results.containsAll(needed), results::toString);
-  }
-
-  private static void raise(ReplicaPair pair, int level) throws IOException {
-    pair.apply(new Request(Principal.NODES, null, new RaiseLevel(level)));
   }
 
   /** Returns the types of the results. */
