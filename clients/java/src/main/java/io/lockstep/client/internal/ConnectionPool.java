@@ -59,6 +59,7 @@ final class ConnectionPool {
     }
   }
 
+  @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // Only remove tells which thread won.
   private @Nullable Connection takeIdle(Route route, @Nullable SSLContext tls, long deadline) {
     for (Connection connection : idle) {
       if (connection.route.equals(route) && idle.remove(connection)) {

@@ -12,6 +12,7 @@ import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.internal.ScriptedNode.Reply;
 import io.lockstep.client.internal.ScriptedNode.Seen;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.SocketTimeoutException;
@@ -144,14 +145,12 @@ class ConnectionsTest {
   }
 
   @Test
-  void responseThatArrivesByteByByteTimesOut() throws Exception {
+  void responseThatKeepsArrivingWithoutAnEndTimesOut() throws Exception {
     try (SocketNode node =
             new SocketNode(
                 connection -> {
-                  SocketNode.write(connection, "HTTP/1.1 200 OK\r\nContent-Length: 99999\r\n\r\n");
                   while (true) {
-                    SocketNode.write(connection, " ");
-                    Thread.sleep(10);
+                    SocketNode.write(connection, "HTTP/1.1 100 Continue\r\n\r\n");
                   }
                 });
         Api api = connect("127.0.0.1:" + node.port())) {
@@ -254,7 +253,9 @@ class ConnectionsTest {
               heads.add(SocketNode.readHead(connection));
               SocketNode.write(connection, "HTTP/1.1 407 No\r\nContent-Length: 0\r\n\r\n");
             })) {
-      ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress("127.0.0.1", proxy.port())));
+      ProxySelector.setDefault(
+          ProxySelector.of(
+              new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), proxy.port())));
       try (Api api = connect(scheme + "://127.0.0.9:1")) {
         assertTrue(failure(api, writeOnce()).getMessage().contains("status 407"));
       }

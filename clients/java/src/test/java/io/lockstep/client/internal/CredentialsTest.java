@@ -151,7 +151,6 @@ class CredentialsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"throws", "null", "two secret words"})
-  @SuppressWarnings("NullAway") // The supplier breaks its contract on purpose.
   void supplierWithoutATokenFailsTheCallAndNoMessageHasTheToken(String result) {
     Settings.Builder settings =
         node.settings()

@@ -92,7 +92,8 @@ class LogTest {
     node.script = _ -> new Reply(403, problem.replace('\'', '"'), true);
 
     assertEquals(
-        "your user lacks the permission lock:write for the name 'a': ask an administrator to grant it",
+        "your user lacks the permission lock:write for the name 'a':"
+            + " ask an administrator to grant it",
         assertThrows(LockstepException.class, client.lock("a")::tryAcquire).getMessage());
   }
 }

@@ -36,9 +36,8 @@ final class ScriptedNode implements AutoCloseable {
 
     /** Returns a grant with a ttl of 120 s. */
     static Reply granted(String lease) {
-      return ok(
-          "{'token':7,'id':'%s','lease':'%s','ttl_ms':120000,'expires_in_ms':120000,'renew_after_ms':40000}"
-              .formatted(lease, lease));
+      String times = "'ttl_ms':120000,'expires_in_ms':120000,'renew_after_ms':40000";
+      return ok("{'token':7,'id':'%s','lease':'%s',%s}".formatted(lease, lease, times));
     }
 
     /** Blocks until the node closes. */
