@@ -4,13 +4,17 @@ import base64
 import contextlib
 import dataclasses
 import json
+import logging
+import queue
+import socket
 import sys
 import threading
-import time
 from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 
 import lockstep
+from driver_lookups import Host, hosts, look_up
+from driver_task import SIGNAL_ERRORS, Json, Task, boot_ms, describe
 from lockstep._clock import system_clock
 from lockstep._settings import read_settings
 
@@ -21,10 +25,6 @@ clients = {}
 def write(message):
     with output_lock:
         print(json.dumps(message), flush=True)
-
-
-def boot_ms():
-    return time.clock_gettime(time.CLOCK_BOOTTIME) * 1000
 
 
 def start(target, *arguments):
@@ -42,6 +42,8 @@ class DrivenClient:
         self.name = command["client"]
         self.jumped = 0
         self.grants = {}
+        self.tasks = {}
+        self.host = hosts[command.get("host")] = Host(command.get("addresses", []))
         self.cancels = defaultdict(threading.Event)
         self.work_finished = threading.Event()
         self.closed = threading.Event()
@@ -51,6 +53,7 @@ class DrivenClient:
             command["endpoints"],
             command.get("certificates"),
             timeout=command["timeout_ms"] / 1000,
+            token_file=command.get("token_file"),
         )
         self.ls = lockstep.Client(
             dataclasses.replace(settings, clock=lambda: clock() + self.jumped)
@@ -66,20 +69,44 @@ class DrivenClient:
         self.jumped += command["ms"] / 1000
         return {"state": grant and grant.state.value}
 
+    def do_look_ups(self, command: Json) -> None:
+        self.host.failing = command.get("fail", False)
+        self.host.delay = command.get("delay_ms", 0) / 1000
+
+    def do_use(self, command: Json) -> Json:
+        return self.task(command).run(command)
+
+    def do_inspect(self, command: Json) -> Json:
+        return self.task(command).inspect()
+
+    def do_leave(self, command: Json) -> None:
+        self.task(command).leaves.put(True)
+
+    def do_interrupt(self, command: Json) -> None:
+        self.task(command).interrupt()
+
+    def task(self, command: Json) -> Task:
+        return self.tasks.setdefault(command["handle"], Task(self, command["handle"]))
+
     def do_acquire(self, command):
+        grant = self.acquire(command)
+        self.observe(command["handle"], grant, command.get("block_callbacks"))
+        return {"state": grant.state.value}
+
+    def acquire(self, command: Json) -> lockstep.Grant:
         name, ttl = command["name"], command["ttl_ms"] / 1000
         waiting = {
             "wait": command.get("wait_ms", 0) / 1000,
             "cancel": self.cancels[command["handle"]],
         }
-        grant = {
+        return {
             "lock": lambda: self.ls.lock(name, ttl=ttl, **waiting),
+            "shared": lambda: self.ls.lock(name, ttl=ttl, shared=True, **waiting),
+            "locks": lambda: self.ls.lock(name, f"{name}-2", ttl=ttl, **waiting),
             "semaphore": lambda: self.ls.semaphore(name, limit=1, ttl=ttl, **waiting),
             "election": lambda: self.ls.election(name, ttl=ttl).campaign(**waiting),
-            "once": lambda: self.ls.once(name, every=86_400, ttl=ttl),
+            "once": lambda: self.ls.once(name, period="p", ttl=ttl),
         }[command["kind"]]()
-        self.observe(command["handle"], grant, command.get("block_callbacks"))
-        return {"state": grant.state.value}
 
     def do_state(self, command):
         return {"state": self.grants[command["handle"]].state.value}
@@ -162,7 +189,8 @@ class DrivenClient:
             now, left = boot_ms(), grant.remaining * 1000
             if boot_ms() - now < 2:
                 break
-        self.report(handle, event, at_ms=int(now), deadline_ms=int(now + left))
+        times = {"at_ms": int(now), "deadline_ms": int(now + left)}
+        self.report(handle, event, **times, lease=grant.lease_id)
 
     def report(self, handle, event, **fields):
         source = {"client": self.name, "handle": handle}
@@ -172,18 +200,35 @@ class DrivenClient:
 def serve(command):
     result = None
     try:
-        if command["do"] == "connect":
+        if command["do"] == "ping":
+            result = {"signals": True}
+        elif command["do"] == "connect":
             clients[command["client"]] = DrivenClient(command)
         else:
             result = getattr(clients[command["client"]], f"do_{command['do']}")(command)
     except lockstep.LockstepError as error:
-        code = "busy" if isinstance(error, lockstep.BusyError) else error.code
-        result = {"error": code, "outcome": error.outcome, "detail": error.message}
+        result = describe(error)
     except Exception as error:
         result = {"error": repr(error)}
     write({"id": command["id"], **(result or {})})
 
 
-if __name__ == "__main__":
+def read_commands(for_main_thread: queue.SimpleQueue[Json | None]) -> None:
     for line in sys.stdin.buffer:
-        start(serve, json.loads(line))
+        command = json.loads(line)
+        if command.get("by") in SIGNAL_ERRORS:
+            for_main_thread.put(command)
+        else:
+            start(serve, command)
+    for_main_thread.put(None)
+
+
+if __name__ == "__main__":
+    socket.getaddrinfo = look_up
+    # The faults cause many warnings, and a failure shows the requests anyway.
+    logging.getLogger("lockstep").addHandler(logging.NullHandler())
+    commands = queue.SimpleQueue[Json | None]()
+    start(read_commands, commands)
+    # Python runs signal handlers only on the main thread.
+    while next_command := commands.get():
+        serve(next_command)

@@ -1,20 +1,32 @@
 package io.lockstep.conformance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
 import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** The folders that {@code lockstep certs} writes for the nodes and one user. */
-public record Certificates(Path user, SSLContext trust) {
+/**
+ * The folders that {@code lockstep certs} writes for the nodes and one user.
+ *
+ * @param member has the certificate of a node, which may do everything
+ */
+public record Certificates(Path launcher, Path folder, SSLContext member) {
   static Certificates create(Path launcher, Path folder, int nodes)
       throws IOException, InterruptedException {
     run(launcher, folder, "ca", "--cluster=conformance");
@@ -22,7 +34,24 @@ public record Certificates(Path user, SSLContext trust) {
       run(launcher, folder, "node", Cluster.id(node), "--host=127.0.0.1");
     }
     run(launcher, folder, "user", "alice");
-    return new Certificates(folder.resolve("alice"), trusting(folder.resolve("ca/ca.crt")));
+    Path node = folder.resolve(Cluster.id(0));
+    return new Certificates(launcher, folder, context(node.resolve("ca.crt"), keys(node)));
+  }
+
+  Path user() {
+    return folder.resolve("alice");
+  }
+
+  Path tokenFile() {
+    return folder.resolve("token");
+  }
+
+  /** Writes a new certificate and key for this name into the folder of the user. */
+  void renewUser(String name) throws IOException, InterruptedException {
+    run(launcher, folder, "user", name);
+    for (String file : List.of("tls.key", "tls.crt")) {
+      Files.move(folder.resolve(name).resolve(file), user().resolve(file), ATOMIC_MOVE);
+    }
   }
 
   private static void run(Path launcher, Path folder, String... arguments)
@@ -38,6 +67,28 @@ public record Certificates(Path user, SSLContext trust) {
 
   /** Returns a context that trusts the first certificate of a PEM file. */
   public static SSLContext trusting(Path authority) throws IOException {
+    return context(authority, new KeyManager[0]);
+  }
+
+  private static KeyManager[] keys(Path node) throws IOException {
+    String pem = Files.readString(node.resolve("tls.key")).replaceAll("-----.*-----", "");
+    try (InputStream in = Files.newInputStream(node.resolve("tls.crt"))) {
+      Certificate certificate = CertificateFactory.getInstance("X.509").generateCertificate(in);
+      PrivateKey key =
+          KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())
+              .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem)));
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      store.setKeyEntry("node", key, new char[0], new Certificate[] {certificate});
+      KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
+      factory.init(store, new char[0]);
+      return factory.getKeyManagers();
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot read the key in " + node, e);
+    }
+  }
+
+  private static SSLContext context(Path authority, KeyManager[] keys) throws IOException {
     try (InputStream in = Files.newInputStream(authority)) {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -46,7 +97,7 @@ public record Certificates(Path user, SSLContext trust) {
       TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
       factory.init(store);
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, factory.getTrustManagers(), null);
+      context.init(keys, factory.getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot read " + authority, e);

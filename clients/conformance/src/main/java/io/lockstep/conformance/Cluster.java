@@ -46,7 +46,8 @@ public final class Cluster implements AutoCloseable {
     this.folder = folder;
     this.certificates = certificates;
     HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-    this.http = (certificates == null ? builder : builder.sslContext(certificates.trust())).build();
+    this.http =
+        (certificates == null ? builder : builder.sslContext(certificates.member())).build();
     String scheme = certificates == null ? "http" : "https";
     for (int node = 0; node < size; node++) {
       endpoints.add(URI.create(scheme + "://127.0.0.1:" + freePort()));
@@ -92,9 +93,9 @@ public final class Cluster implements AutoCloseable {
     return List.copyOf(endpoints);
   }
 
-  /** The folder of a client's certificate, if the cluster has TLS. */
-  Optional<Path> userCertificates() {
-    return Optional.ofNullable(certificates).map(Certificates::user);
+  /** The certificates, if the cluster has TLS. */
+  Optional<Certificates> certificates() {
+    return Optional.ofNullable(certificates);
   }
 
   /** Waits until a running node regards itself as the leader, and returns its number. */
@@ -124,6 +125,12 @@ public final class Cluster implements AutoCloseable {
       Await.until(
           "the start of " + id(node) + ": see " + log(node), START_BOUND, () -> isReady(node));
     }
+  }
+
+  /** Kills all nodes, which closes their connections, and starts them with their data. */
+  void restart() throws IOException, InterruptedException {
+    killAll();
+    restartKilled();
   }
 
   /** Replaces the cluster by a new, empty one on the same ports. */

@@ -3,6 +3,7 @@ package io.lockstep.conformance;
 import static io.lockstep.conformance.Expectation.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /** One client object in a driver, with its own proxy and the events that it has reported. */
@@ -17,12 +19,14 @@ final class DrivenClient {
   private static final Pattern ALL = Pattern.compile("");
 
   /** The runner, the driver and the client each read a clock that advances in steps. */
-  private static final long TOLERANCE_MS = 5 * BootClock.RESOLUTION_MS;
+  static final long TOLERANCE_MS = 5 * BootClock.RESOLUTION_MS;
+
+  private static final int IDLE_CONNECTIONS = 16;
 
   final DriverProcess driver;
   final FaultProxy proxy;
-  private final String id;
-  private final Map<String, JsonNode> acquisitions = new HashMap<>();
+  final String id;
+  private final Map<String, JsonNode> acquisitions = new ConcurrentHashMap<>();
   private final Map<String, Integer> eventsTaken = new HashMap<>();
 
   DrivenClient(String id, DriverProcess driver, FaultProxy proxy) {
@@ -36,6 +40,23 @@ final class DrivenClient {
       acquisitions.put(command.required("handle").asText(), command);
     }
     return driver.send(command.put("client", id));
+  }
+
+  static ObjectNode command(String action) {
+    return JsonNodeFactory.instance.objectNode().put("do", action);
+  }
+
+  /** Lets many writes overlap, so that the client keeps many idle connections afterwards. */
+  void fillPool() throws IOException, InterruptedException {
+    Pattern writes = Pattern.compile("^PUT /v1/kv/pool");
+    proxy.add(new Fault(Fault.Action.DELAY_REQUEST, writes, Integer.MAX_VALUE, 0, ""));
+    CompletableFuture<JsonNode> result =
+        send(command("put_many").put("key", "pool").put("count", IDLE_CONNECTIONS));
+    Await.until(
+        "the writes", () -> result.isDone() || proxy.requests(writes).size() >= IDLE_CONNECTIONS);
+    proxy.heal();
+    // With a short timeout the writes can fail on a busy machine. The pool is then smaller.
+    DriverProcess.await(result);
   }
 
   /** Returns the event of a handle that follows the one returned last. */
@@ -102,13 +123,18 @@ final class DrivenClient {
 
   /** The last requests and events, for the report of a failure. */
   String history() {
-    return "\n  client " + id + lastLines(proxy.requests(ALL)) + lastLines(driver.events(id));
+    return history(12);
   }
 
-  private static String lastLines(List<?> items) {
+  String history(int count) {
+    List<ProxiedRequest> requests = proxy.requests(ALL);
+    return "\n  client " + id + lastLines(requests, count) + lastLines(driver.events(id), count);
+  }
+
+  private static String lastLines(List<?> items, int count) {
     StringBuilder lines = new StringBuilder();
     items.stream()
-        .skip(Math.max(0, items.size() - 12))
+        .skip(Math.max(0, items.size() - count))
         .forEach(item -> lines.append("\n    %.200s".formatted(item)));
     return lines.toString();
   }
@@ -121,7 +147,7 @@ final class DrivenClient {
     return command.path("ttl_ms").asLong();
   }
 
-  private List<JsonNode> events(String handle) {
+  List<JsonNode> events(String handle) {
     return driver.events(id).stream()
         .filter(e -> e.path("handle").asText().equals(handle))
         .toList();

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /** The process of the client under test. It serves any number of client objects. */
 final class DriverProcess implements AutoCloseable {
@@ -24,6 +26,7 @@ final class DriverProcess implements AutoCloseable {
   private final AtomicInteger ids = new AtomicInteger();
   private final Map<Integer, CompletableFuture<JsonNode>> results = new ConcurrentHashMap<>();
   private final Map<String, List<JsonNode>> events = new ConcurrentHashMap<>();
+  private final Map<String, Consumer<JsonNode>> observers = new ConcurrentHashMap<>();
   private final CompletableFuture<JsonNode> ended = new CompletableFuture<>();
 
   private DriverProcess(Process process) {
@@ -49,9 +52,31 @@ final class DriverProcess implements AutoCloseable {
     return result.applyToEither(ended, message -> message);
   }
 
+  /** Returns the result of a command, or an error if it takes too long. */
+  static JsonNode await(CompletableFuture<JsonNode> result) {
+    JsonNode none = JSON.createObjectNode().put("error", "no result in time");
+    return result.completeOnTimeout(none, Await.BOUND.toSeconds(), TimeUnit.SECONDS).join();
+  }
+
+  /** Returns the features of the driver. */
+  JsonNode ping() {
+    return await(send(JSON.createObjectNode().put("do", "ping")));
+  }
+
   /** The events of a client. The list grows as they arrive. */
   List<JsonNode> events(String client) {
     return events.computeIfAbsent(client, _ -> new CopyOnWriteArrayList<>());
+  }
+
+  /** Passes each further event of a client to the observer, which must not block. */
+  void observe(String client, Consumer<JsonNode> observer) {
+    observers.put(client, observer);
+  }
+
+  /** Frees the memory of a closed client's events. */
+  void forget(String client) {
+    observers.remove(client);
+    events.remove(client);
   }
 
   void signal(String name) throws IOException, InterruptedException {
@@ -74,7 +99,9 @@ final class DriverProcess implements AutoCloseable {
         JsonNode message = JSON.readTree(line);
         CompletableFuture<JsonNode> result = results.remove(message.path("id").asInt());
         if (result == null) {
-          events(message.path("client").asText()).add(message);
+          String client = message.path("client").asText();
+          events(client).add(message);
+          observers.getOrDefault(client, _ -> {}).accept(message);
         } else {
           result.complete(message);
         }

@@ -11,11 +11,13 @@ import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
 /** Carries one request to a node and its answer back, with at most one fault. */
-record Exchange(ProxiedRequest request, @Nullable Fault fault, Socket client, URI node, Gate link) {
+record Exchange(
+    ProxiedRequest request, @Nullable Fault fault, ProxyConnection client, URI node, Gate link) {
   private static final String REFUSAL =
       """
       {"status":503,"code":"no-leader","title":"No leader","detail":"The proxy refused it.",\
-      "outcome":"not_applied","retryable":true}""";
+      "outcome":"not_applied","retryable":true}\
+      """;
 
   void runAfter(Gate gate) {
     try {
@@ -26,7 +28,7 @@ record Exchange(ProxiedRequest request, @Nullable Fault fault, Socket client, UR
     } catch (InterruptedException cancelled) {
       Thread.currentThread().interrupt();
     } catch (IOException broken) {
-      closeClient();
+      client.close();
     }
   }
 
@@ -59,7 +61,7 @@ record Exchange(ProxiedRequest request, @Nullable Fault fault, Socket client, UR
         Thread.sleep(fault.delayMs);
       }
       link.pass();
-      client.getOutputStream().write(head.bytes(""));
+      client.write(head.bytes(""));
       return forwardBody(in, head);
     }
   }
@@ -75,10 +77,10 @@ record Exchange(ProxiedRequest request, @Nullable Fault fault, Socket client, UR
       String text = tail + new String(buffer, 0, count, ISO_8859_1);
       if (!marker.isEmpty() && text.contains(marker)) {
         int end = text.indexOf(marker) + marker.length() - tail.length();
-        client.getOutputStream().write(buffer, 0, end);
+        client.write(buffer, end);
         return is(Fault.Action.STALL_ANSWER);
       }
-      client.getOutputStream().write(buffer, 0, count);
+      client.write(buffer, count);
       tail = text.substring(Math.max(0, text.length() - marker.length() - 5));
     }
     link.pass();
@@ -100,18 +102,10 @@ record Exchange(ProxiedRequest request, @Nullable Fault fault, Socket client, UR
     String answer =
         "HTTP/1.1 %d Proxy\r\nContent-Type: application/%s\r\nContent-Length: %d\r\n\r\n%s"
             .formatted(status, type, body.length(), body);
-    client.getOutputStream().write(answer.getBytes(ISO_8859_1));
+    client.write(answer.getBytes(ISO_8859_1));
   }
 
   private boolean is(Fault.Action action) {
     return fault != null && fault.action == action;
-  }
-
-  private void closeClient() {
-    try {
-      client.close();
-    } catch (IOException alreadyBroken) {
-      // The client sees the end of the connection in either case.
-    }
   }
 }

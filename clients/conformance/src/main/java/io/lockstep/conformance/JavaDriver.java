@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The driver of the Java client. The README describes the protocol. */
+/**
+ * The driver of the Java client. The README describes the protocol. The suite also compiles the
+ * driver's classes for Java 17.
+ */
 public final class JavaDriver {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -30,26 +33,40 @@ public final class JavaDriver {
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String line; (line = in.readLine()) != null; ) {
       JsonNode command = JSON.readTree(line);
-      Thread.ofPlatform().daemon().start(() -> driver.serve(command));
+      start(() -> driver.serve(command));
     }
+  }
+
+  static Thread start(Runnable action) {
+    Thread thread = new Thread(action);
+    thread.setDaemon(true);
+    thread.start();
+    return thread;
+  }
+
+  /** Adds the fields of a failed call to its result. */
+  static void describe(LockstepException failure, ObjectNode result) {
+    result.put("error", failure.code().equals("interrupted") ? "cancelled" : failure.code());
+    result.put("outcome", failure.outcome().name().toLowerCase(Locale.ROOT));
+    result.put("detail", failure.getMessage());
   }
 
   private void serve(JsonNode command) {
     ObjectNode result = JSON.createObjectNode().set("id", command.get("id"));
-    String client = command.required("client").asText();
+    String client = command.path("client").asText();
     try {
-      if (command.required("do").asText().equals("connect")) {
-        clients.put(
-            client, new JavaDriverClient(command, e -> out.println(e.put("client", client))));
-      } else {
-        Objects.requireNonNull(clients.get(client), "not connected").perform(command, result);
+      switch (command.required("do").asText()) {
+        case "ping" -> result.put("signals", false);
+        case "connect" ->
+            clients.put(
+                client, new JavaDriverClient(command, e -> out.println(e.put("client", client))));
+        default ->
+            Objects.requireNonNull(clients.get(client), "not connected").perform(command, result);
       }
     } catch (InterruptedException e) {
       result.put("error", "cancelled");
     } catch (LockstepException e) {
-      result.put("error", e.code().equals("interrupted") ? "cancelled" : e.code());
-      result.put("outcome", e.outcome().name().toLowerCase(Locale.ROOT));
-      result.put("detail", e.getMessage());
+      describe(e, result);
     } catch (RuntimeException e) {
       result.put("error", e.toString());
     }

@@ -36,17 +36,24 @@ final class JavaDriverClient {
   private final AtomicLong jumpedNanos = new AtomicLong();
   private final Map<String, Grant> grants = new ConcurrentHashMap<>();
   private final Map<String, Thread> callers = new ConcurrentHashMap<>();
+  private final Map<String, JavaDriverTask> tasks = new ConcurrentHashMap<>();
+  private final JavaDriverResolver resolver;
   private final CountDownLatch workFinished = new CountDownLatch(1);
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
   JavaDriverClient(JsonNode connect, Consumer<ObjectNode> events) {
+    this.resolver = new JavaDriverResolver(connect);
     Settings.Builder settings =
         Settings.builder()
             .endpoints(connect.required("endpoints").valueStream().map(JsonNode::asText).toList())
             .timeout(duration(connect, "timeout_ms"))
+            .resolver(resolver)
             .clock(() -> Clock.system().nanos() + jumpedNanos.get());
     if (connect.has("certificates")) {
       settings.certificates(Path.of(connect.get("certificates").asText()));
+    }
+    if (connect.has("token_file")) {
+      settings.tokenFile(Path.of(connect.get("token_file").asText()));
     }
     this.lockstep = new Client(settings.build(Map.of()));
     this.events = events;
@@ -74,13 +81,17 @@ final class JavaDriverClient {
       case "lead" -> lead(handle, command);
       case "finish_work" -> workFinished.countDown();
       case "cancel" -> find(callers, handle).interrupt();
+      case "use" -> task(handle).run(command, result);
+      case "inspect" -> task(handle).inspect(result);
+      case "leave" -> task(handle).leave();
+      case "interrupt" -> task(handle).interrupt();
+      case "look_ups" -> resolver.change(command);
       case "put" -> lockstep.kv().put(bytes(command, "key"), bytes(command, "value"));
       case "put_many" -> putMany(command.required("key").asText(), command.path("count").asInt());
       case "get" -> get(bytes(command, "key"), result);
       case "add" ->
           result.put(
-              "value",
-              lockstep.kv().add(command.required("key").asText(), command.path("delta").asLong()));
+              "value", add(command.required("key").asText(), command.path("delta").asLong()));
       case "watch" -> watch(handle, command.required("prefix").asText());
       case "close" -> {
         closed.complete(true);
@@ -92,13 +103,27 @@ final class JavaDriverClient {
     }
   }
 
-  private Grant acquire(JsonNode command) throws InterruptedException {
+  private JavaDriverTask task(String handle) {
+    return tasks.computeIfAbsent(handle, key -> new JavaDriverTask(this, key));
+  }
+
+  long add(String key, long delta) {
+    return lockstep.kv().add(key, delta);
+  }
+
+  void report(ObjectNode event) {
+    events.accept(event);
+  }
+
+  Grant acquire(JsonNode command) throws InterruptedException {
     String name = command.required("name").asText();
     Duration ttl = duration(command, "ttl_ms");
     Duration wait = Duration.ofMillis(command.path("wait_ms").asLong());
-    return switch (command.required("kind").asText()) {
-      case "lock" -> {
-        var lock = lockstep.lock(name).ttl(ttl);
+    String kind = command.required("kind").asText();
+    return switch (kind) {
+      case "lock", "shared", "locks" -> {
+        var names = kind.equals("locks") ? lockstep.lock(name, name + "-2") : lockstep.lock(name);
+        var lock = (kind.equals("shared") ? names.shared() : names).ttl(ttl);
         yield wait.isZero() ? orBusy(lock.tryAcquire()) : lock.acquire(wait);
       }
       case "semaphore" -> {
@@ -109,12 +134,12 @@ final class JavaDriverClient {
         var election = lockstep.election(name).ttl(ttl);
         yield wait.isZero() ? orBusy(election.tryCampaign()) : election.campaign(wait);
       }
-      case "once" -> orBusy(lockstep.once(name, Duration.ofHours(24)).ttl(ttl).tryClaim());
+      case "once" -> orBusy(lockstep.once(name, "p").ttl(ttl).tryClaim());
       default -> throw new IllegalArgumentException("unknown kind in " + command);
     };
   }
 
-  private void observe(String handle, Grant grant, boolean blockCallbacks) {
+  void observe(String handle, Grant grant, boolean blockCallbacks) {
     grants.put(handle, grant);
     grant.onRenewed(
         () -> {
@@ -141,7 +166,11 @@ final class JavaDriverClient {
       now = BootClock.millis();
       left = grant.remaining().toMillis();
     } while (BootClock.millis() != now);
-    events.accept(event(handle, type).put("at_ms", now).put("deadline_ms", now + left));
+    events.accept(
+        event(handle, type)
+            .put("at_ms", now)
+            .put("deadline_ms", now + left)
+            .put("lease", grant.leaseId()));
   }
 
   private void lead(String handle, JsonNode command) throws InterruptedException {
@@ -177,20 +206,20 @@ final class JavaDriverClient {
 
   private void watch(String handle, String prefix) throws InterruptedException {
     Watch watch = lockstep.watch(prefix).prefix().initial().open();
-    callers.put(handle, Thread.ofPlatform().daemon().start(() -> forward(handle, watch)));
+    callers.put(handle, JavaDriver.start(() -> forward(handle, watch)));
   }
 
   private void forward(String handle, Watch watch) {
     try (watch) {
       while (true) {
-        events.accept(
-            switch (watch.take()) {
-              case WatchEvent.State state ->
-                  withKeys(event(handle, "state"), state.items().stream().map(i -> i.key()));
-              case WatchEvent.Changes frame ->
-                  withKeys(event(handle, "changes"), frame.changes().stream().map(c -> c.key()));
-              case WatchEvent.Reset _ -> event(handle, "reset");
-            });
+        WatchEvent next = watch.take();
+        if (next instanceof WatchEvent.State state) {
+          report(withKeys(event(handle, "state"), state.items().stream().map(i -> i.key())));
+        } else if (next instanceof WatchEvent.Changes frame) {
+          report(withKeys(event(handle, "changes"), frame.changes().stream().map(c -> c.key())));
+        } else {
+          report(event(handle, "reset"));
+        }
       }
     } catch (InterruptedException | LockstepException e) {
       events.accept(event(handle, "ended").put("error", e.toString()));
@@ -203,7 +232,7 @@ final class JavaDriverClient {
     return event;
   }
 
-  private static ObjectNode event(String handle, String type) {
+  static ObjectNode event(String handle, String type) {
     ObjectNode event = JsonNodeFactory.instance.objectNode();
     return event.put("handle", handle).put("event", type).put("at_ms", BootClock.millis());
   }
@@ -216,7 +245,7 @@ final class JavaDriverClient {
     return Objects.requireNonNull(objects.get(handle), "unknown handle");
   }
 
-  private static String state(Grant grant) {
+  static String state(Grant grant) {
     return grant.state().name().toLowerCase(Locale.ROOT);
   }
 

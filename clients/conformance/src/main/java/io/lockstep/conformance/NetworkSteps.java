@@ -11,7 +11,26 @@ import java.util.stream.IntStream;
 
 /** The steps that disturb or inspect the requests of one client. */
 record NetworkSteps(FaultProxy proxy, JsonNode step) {
-  void addFault() {
+  /** Returns false if the step is of another type. */
+  boolean perform() throws IOException, InterruptedException {
+    switch (step.required("do").asText()) {
+      case "fault" -> addFault();
+      case "silence" -> silence();
+      case "listen" -> listen();
+      case "disconnect" -> proxy.disconnect();
+      case "forget_connections" -> proxy.forgetConnections();
+      case "heal" -> proxy.heal();
+      case "await_requests" -> awaitRequests();
+      case "check_requests" -> checkRequests();
+      case "limit_requests" -> limitRequests();
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void addFault() {
     String action = step.required("action").asText().toUpperCase(Locale.ROOT);
     proxy.add(
         new Fault(
@@ -22,15 +41,26 @@ record NetworkSteps(FaultProxy proxy, JsonNode step) {
             step.path("text").asText()));
   }
 
-  void silence() {
-    if (step.has("match")) {
+  private void listen() {
+    String mode = step.required("mode").asText().toUpperCase(Locale.ROOT);
+    for (int node = 0; node < proxy.endpoints().size(); node++) {
+      if (step.path("node").asInt(node) == node) {
+        proxy.listen(node, Listener.Mode.valueOf(mode));
+      }
+    }
+  }
+
+  private void silence() {
+    if (step.has("node")) {
+      proxy.silence(step.get("node").asInt());
+    } else if (step.has("match")) {
       proxy.silence(requests().getLast().node);
     } else {
       proxy.silence();
     }
   }
 
-  void awaitRequests() throws IOException, InterruptedException {
+  private void awaitRequests() throws IOException, InterruptedException {
     boolean answered = step.path("answered").asBoolean();
     int count = step.path("count").asInt(1);
     Await.until(
@@ -38,7 +68,7 @@ record NetworkSteps(FaultProxy proxy, JsonNode step) {
         () -> requests().stream().filter(r -> !answered || r.status() != 0).count() >= count);
   }
 
-  void checkRequests() {
+  private void checkRequests() {
     List<ProxiedRequest> requests = requests();
     require(!requests.isEmpty(), "no request matches");
     for (ProxiedRequest request : requests) {
@@ -55,7 +85,7 @@ record NetworkSteps(FaultProxy proxy, JsonNode step) {
     require(step.path("moves").asLong(moves) == moves, "the endpoint changed " + moves + " times");
   }
 
-  void limitRequests() throws InterruptedException {
+  private void limitRequests() throws InterruptedException {
     int before = requests().size();
     Thread.sleep(step.required("ms").asLong());
     int count = requests().size() - before;

@@ -10,22 +10,28 @@ import java.util.regex.Pattern;
 /** A request that has reached the proxy. */
 final class ProxiedRequest {
   final int node;
-  private final long arrivedMs = BootClock.millis();
+
+  /** The time at which the proxy forgot the request's connection, or 0 if it had not. */
+  final long forgottenMs;
+
+  final long arrivedMs = BootClock.millis();
   private final HttpHead head;
   private final byte[] body;
   private volatile long answeredMs;
   private volatile int status;
 
-  private ProxiedRequest(int node, HttpHead head, byte[] body) {
+  private ProxiedRequest(int node, long forgottenMs, HttpHead head, byte[] body) {
     this.node = node;
+    this.forgottenMs = forgottenMs;
     this.head = head;
     this.body = body;
   }
 
-  static ProxiedRequest read(int node, InputStream in) throws IOException {
+  static ProxiedRequest read(int node, ProxyConnection connection, InputStream in)
+      throws IOException {
     HttpHead head = HttpHead.read(in);
     int length = head.header("Content-Length").map(Integer::parseInt).orElse(0);
-    return new ProxiedRequest(node, head, in.readNBytes(length));
+    return new ProxiedRequest(node, connection.forgottenMs(), head, in.readNBytes(length));
   }
 
   /** Sends the request so that the node closes the connection after its answer. */
@@ -64,6 +70,7 @@ final class ProxiedRequest {
 
   @Override
   public String toString() {
-    return arrivedMs + " node " + node + " " + text().strip() + " -> " + status;
+    String result = forgottenMs == 0 ? Integer.toString(status) : "forgotten connection";
+    return arrivedMs + " node " + node + " " + text().strip() + " -> " + result;
   }
 }

@@ -24,10 +24,16 @@ public final class Runner {
     int separator = arguments.indexOf("--");
     if (separator < 0 || separator == arguments.size() - 1 || !Files.isDirectory(SCENARIOS)) {
       System.err.println(
-          "Usage, in the root of a checkout: Runner [SCENARIO...] -- DRIVER [ARG...]");
+          "Usage, in the root of a checkout: Runner [SCENARIO... | --seeds=FROM..TO] -- DRIVER"
+              + " [ARG...]");
       return 2;
     }
     List<String> prefixes = arguments.subList(0, separator);
+    List<String> driver = arguments.subList(separator + 1, arguments.size());
+    if (prefixes.size() == 1 && prefixes.getFirst().matches("--seeds=\\d+(\\.\\.\\d+)?")) {
+      List<Long> seeds = RandomProgram.seeds(prefixes.getFirst().replace("--seeds=", ""));
+      return run(new Suite.Client("", driver, List.of(), seeds));
+    }
     List<Scenario> all = Scenario.readAll(SCENARIOS, "");
     for (String prefix : prefixes) {
       if (all.stream().noneMatch(scenario -> scenario.name().startsWith(prefix))) {
@@ -39,11 +45,14 @@ public final class Runner {
         all.stream()
             .filter(s -> prefixes.isEmpty() || prefixes.stream().anyMatch(s.name()::startsWith))
             .toList();
+    List<Long> seeds = prefixes.isEmpty() ? RandomProgram.EVERYDAY_SEEDS : List.of();
+    return run(new Suite.Client("", driver, chosen, seeds));
+  }
+
+  private static int run(Suite.Client client) throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("lockstep-conformance");
-    List<String> driver = arguments.subList(separator + 1, arguments.size());
     try {
-      Suite suite = new Suite(Path.of("bin/lockstep"), folder);
-      return report(suite.run(List.of(new Suite.Client(driver, chosen))));
+      return report(new Suite(Path.of("bin/lockstep"), folder).run(List.of(client)));
     } catch (IOException e) {
       System.err.println(e.getMessage());
       return 1;

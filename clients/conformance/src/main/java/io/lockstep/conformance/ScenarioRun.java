@@ -1,20 +1,17 @@
 package io.lockstep.conformance;
 
+import static io.lockstep.conformance.DriverProcess.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Runs the steps of one scenario, and then the checks that apply to every scenario. */
 final class ScenarioRun implements AutoCloseable {
@@ -71,7 +68,11 @@ final class ScenarioRun implements AutoCloseable {
     switch (step.required("do").asText()) {
       case "http" -> new HttpStep(cluster, step).run();
       case "kill_leader" -> cluster.kill(cluster.leader());
+      case "restart_cluster" -> cluster.restart();
       case "recreate_cluster" -> cluster.recreate();
+      case "issue_token" -> new CredentialSteps(cluster, step).issueToken();
+      case "replace_certificate" -> new CredentialSteps(cluster, step).replaceCertificate();
+      case "await_free" -> awaitFree(step);
       case "sleep" -> Thread.sleep(step.required("ms").asLong());
       case "result" -> Expectation.check(step, await(startedCommand(step)));
       default -> perform(step, client(step.path("client").asText("a")));
@@ -80,16 +81,12 @@ final class ScenarioRun implements AutoCloseable {
 
   private void perform(ObjectNode step, DrivenClient client)
       throws IOException, InterruptedException {
-    NetworkSteps network = new NetworkSteps(client.proxy, step);
+    if (new NetworkSteps(client.proxy, step).perform()) {
+      return;
+    }
     String handle = step.path("handle").asText("h");
     switch (step.required("do").asText()) {
-      case "fault" -> network.addFault();
-      case "silence" -> network.silence();
-      case "disconnect" -> client.proxy.disconnect();
-      case "heal" -> client.proxy.heal();
-      case "await_requests" -> network.awaitRequests();
-      case "check_requests" -> network.checkRequests();
-      case "limit_requests" -> network.limitRequests();
+      case "fill_pool" -> client.fillPool();
       case "signal" -> client.driver.signal(step.required("name").asText());
       case "next_event" -> Expectation.check(step, client.nextEvent(handle));
       case "await_event" -> client.awaitEvent(handle, step.required("event").asText());
@@ -107,38 +104,33 @@ final class ScenarioRun implements AutoCloseable {
     }
   }
 
+  private void awaitFree(JsonNode step) throws IOException, InterruptedException {
+    ServerRecord server = new ServerRecord(cluster);
+    String kind = step.required("kind").asText();
+    String name = step.required("name").asText();
+    Await.until("the release of " + name, () -> server.holders(kind, name).isEmpty());
+  }
+
   private CompletableFuture<JsonNode> startedCommand(JsonNode step) {
     return Optional.ofNullable(started.get(step.required("of").asText()))
         .orElseThrow(() -> new IllegalArgumentException("no earlier step has this \"as\""));
   }
 
-  /** Connects a client at its first step. Its first endpoint is the leader. */
+  /** Connects a client at its first step. */
   private DrivenClient client(String name) throws IOException, InterruptedException {
     DrivenClient known = clients.get(name);
     if (known != null) {
       return known;
     }
-    ObjectNode connect = JsonNodeFactory.instance.objectNode();
-    JsonNode options = scenario.content().clients.getOrDefault(name, connect.objectNode());
-    Optional<Path> certificates = cluster.userCertificates();
-    List<URI> nodes = new ArrayList<>(cluster.endpoints());
-    Collections.rotate(nodes, nodes.size() == 1 ? 0 : -cluster.leader());
+    JsonNode options =
+        scenario.content().clients.getOrDefault(name, JsonNodeFactory.instance.objectNode());
     DriverProcess driver =
         options.path("own_process").asBoolean() ? DriverProcess.start(driverCommand) : sharedDriver;
+    Connector connector = new Connector(cluster, options);
     DrivenClient client =
-        new DrivenClient(scenario.name() + "/" + name, driver, FaultProxy.start(nodes));
+        new DrivenClient(scenario.name() + "/" + name, driver, connector.startProxy());
     clients.put(name, client);
-    connect.put("do", "connect").put("timeout_ms", options.path("timeout_ms").asLong(120_000));
-    for (URI endpoint : certificates.isPresent() ? nodes : client.proxy.endpoints()) {
-      connect.withArrayProperty("endpoints").add(endpoint.toString());
-    }
-    certificates.ifPresent(folder -> connect.put("certificates", folder.toString()));
-    Expectation.check(connect, await(client.send(connect)));
+    connector.connect(client);
     return client;
-  }
-
-  private static JsonNode await(CompletableFuture<JsonNode> result) {
-    JsonNode none = JsonNodeFactory.instance.objectNode().put("error", "no result in time");
-    return result.completeOnTimeout(none, Await.BOUND.toSeconds(), TimeUnit.SECONDS).join();
   }
 }

@@ -3,24 +3,27 @@ package io.lockstep.conformance;
 import io.lockstep.conformance.Scenario.ClusterType;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /**
  * Runs scenarios against drivers, concurrently. The timed ones run last, because the others and the
- * starts of nodes would take the processors from their short leases.
+ * starts of nodes would take the processors from their short leases. The random programs follow.
  */
 final class Suite {
-  /** The command of a client's driver, and at least one scenario. No two have the same name. */
-  record Client(List<String> driver, List<Scenario> scenarios) {}
+  /**
+   * One client under test.
+   *
+   * @param prefix begins the names of its scenarios and programs; no two clients have the same
+   * @param driver the command of its driver
+   * @param seeds the seeds of its random programs
+   */
+  record Client(String prefix, List<String> driver, List<Scenario> scenarios, List<Long> seeds) {}
 
   private record Driver(List<String> command, DriverProcess process) {}
 
@@ -45,12 +48,14 @@ final class Suite {
     this.folder = folder;
   }
 
-  /** Returns the name of each scenario with its failure, if it has one. */
+  /** Returns the name of each scenario and program with its failure, if it has one. */
   Map<String, Optional<String>> run(List<Client> clients) throws IOException, InterruptedException {
     List<Scenario> all = clients.stream().flatMap(client -> client.scenarios.stream()).toList();
+    Map<Client, DriverProcess> processes = new LinkedHashMap<>();
     try {
       for (Client client : clients) {
         Driver driver = new Driver(client.driver, DriverProcess.start(client.driver));
+        processes.put(client, driver.process);
         client.scenarios.forEach(scenario -> drivers.put(scenario.name(), driver));
       }
       Map<String, Scenario> firstUsers = new TreeMap<>();
@@ -61,8 +66,11 @@ final class Suite {
         atOnce(client.scenarios.stream().filter(s -> !s.content().timed).toList(), this::perform);
       }
       atOnce(all.stream().filter(s -> s.content().timed).toList(), this::perform);
+      if (clients.stream().anyMatch(client -> !client.seeds.isEmpty())) {
+        failures.putAll(new ProgramBatch(sharedCluster()).run(processes));
+      }
     } finally {
-      drivers.values().forEach(driver -> driver.process.close());
+      processes.values().forEach(DriverProcess::close);
       clusters.values().forEach(Cluster::close);
     }
     return new TreeMap<>(failures);
@@ -77,6 +85,13 @@ final class Suite {
     if (scenario.content().cluster != ClusterType.SHARED) {
       cluster.close();
     }
+  }
+
+  private Cluster sharedCluster() throws IOException, InterruptedException {
+    if (!clusters.containsKey("shared")) {
+      clusters.put("shared", Cluster.start(launcher, folder.resolve("shared"), 3));
+    }
+    return clusters.get("shared");
   }
 
   private Cluster startCluster(Scenario scenario) throws IOException, InterruptedException {
@@ -94,22 +109,6 @@ final class Suite {
 
   private static void atOnce(List<Scenario> scenarios, Task task)
       throws IOException, InterruptedException {
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Future<Scenario>> running =
-          scenarios.stream()
-              .map(
-                  scenario ->
-                      threads.submit(
-                          () -> {
-                            task.run(scenario);
-                            return scenario;
-                          }))
-              .toList();
-      for (Future<Scenario> future : running) {
-        future.get();
-      }
-    } catch (ExecutionException e) {
-      throw new IOException("the suite cannot run: " + e.getCause(), e);
-    }
+    Concurrently.run(scenarios.stream().<Concurrently.Job>map(s -> () -> task.run(s)).toList());
   }
 }

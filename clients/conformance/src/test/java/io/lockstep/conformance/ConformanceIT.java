@@ -14,45 +14,64 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the scenarios against the Java and the Python client. {@code -Dscenarios=REGEX} selects
- * some, by names such as {@code python-failover}.
+ * Runs the scenarios and random programs against the Java and the Python client. {@code
+ * -Dscenarios=REGEX} selects some, by names such as {@code python-failover} or {@code program-7}.
+ * {@code -Dseeds=FROM..TO} sets the seeds of the programs.
  */
 class ConformanceIT {
   private static final Path HOME = Path.of(System.getProperty("lockstep.home"));
+  private static final boolean LONG = Boolean.getBoolean("tests.long");
 
   @TestFactory
-  Stream<DynamicTest> clientsPassEachScenario(@TempDir Path folder) throws Exception {
-    List<String> javaDriver =
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            JavaDriver.class.getName());
+  Stream<DynamicTest> clientsPassEachScenarioAndProgram(@TempDir Path folder) throws Exception {
+    List<Long> seeds = seeds(LONG ? RandomProgram.seeds("1..24") : RandomProgram.EVERYDAY_SEEDS);
     List<Suite.Client> clients = new ArrayList<>();
-    clients.add(new Suite.Client(javaDriver, scenarios("java-")));
+    clients.add(client("java-", JavaDrivers.onThisJava(), seeds));
     Stream<DynamicTest> skipped = Stream.empty();
     if (Python.isInstalled()) {
-      List<String> driver = Python.command(List.of(), Python.CLIENT + "/tests/driver.py");
-      clients.add(new Suite.Client(driver, scenarios("python-")));
+      clients.add(client("python-", Python.driver(Python.interpreter()), seeds));
     } else {
       skipped = Stream.of(dynamicTest("python", Python::interpreter));
     }
-    clients.removeIf(client -> client.scenarios().isEmpty());
-    Assertions.assertFalse(clients.isEmpty(), "no scenario matches");
-    return Stream.concat(
-        skipped,
-        new Suite(HOME.resolve("bin/lockstep"), folder)
-            .run(clients).entrySet().stream()
-                .map(r -> dynamicTest(r.getKey(), () -> r.getValue().ifPresent(Assertions::fail))));
+    return Stream.concat(skipped, run(folder, clients));
   }
 
-  private static List<Scenario> scenarios(String prefix) throws IOException {
+  @LongRun
+  @TestFactory
+  Stream<DynamicTest> clientsPassOnJava17AndTheNewestPython(
+      @TempDir Path folder, @TempDir Path classes) throws Exception {
+    List<Long> seeds = seeds(RandomProgram.seeds("25..36"));
+    return run(
+        folder,
+        List.of(
+            client("java-", JavaDrivers.onJava17(classes), seeds),
+            client("python-", Python.driver(Python.newest()), seeds)));
+  }
+
+  private static Stream<DynamicTest> run(Path folder, List<Suite.Client> all) throws Exception {
+    List<Suite.Client> clients =
+        all.stream().filter(c -> !c.scenarios().isEmpty() || !c.seeds().isEmpty()).toList();
+    Assertions.assertFalse(clients.isEmpty(), "no scenario or program matches");
+    return new Suite(HOME.resolve("bin/lockstep"), folder)
+        .run(clients).entrySet().stream()
+            .map(r -> dynamicTest(r.getKey(), () -> r.getValue().ifPresent(Assertions::fail)));
+  }
+
+  private static List<Long> seeds(List<Long> usual) {
+    String given = System.getProperty("seeds");
+    return given == null ? usual : RandomProgram.seeds(given);
+  }
+
+  private static Suite.Client client(String prefix, List<String> driver, List<Long> seeds)
+      throws IOException {
     String selected = "(" + prefix + ")?(" + System.getProperty("scenarios", ".*") + ")";
-    return Scenario.readAll(HOME.resolve("clients/conformance/scenarios"), prefix).stream()
-        .filter(scenario -> !scenario.content().slow || Boolean.getBoolean("tests.long"))
-        .filter(scenario -> scenario.name().matches(selected))
-        .toList();
+    return new Suite.Client(
+        prefix,
+        driver,
+        Scenario.readAll(HOME.resolve("clients/conformance/scenarios"), prefix).stream()
+            .filter(scenario -> !scenario.content().slow || LONG)
+            .filter(scenario -> scenario.name().matches(selected))
+            .toList(),
+        seeds.stream().filter(seed -> ProgramBatch.name(prefix, seed).matches(selected)).toList());
   }
 }

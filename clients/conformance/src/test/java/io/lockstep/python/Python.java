@@ -19,6 +19,7 @@ public final class Python {
   public static final Path CLIENT = HOME.resolve("clients/python");
 
   private static final String INSTALLED = "/opt/lockstep-tests/python-3.10/bin";
+  private static final Path NEWEST = Path.of("/opt/lockstep-tests/python-3.15/bin/python3");
   private static final Optional<Path> INTERPRETER =
       find("python3")
           .filter(python -> succeeds(python, "import sys; assert sys.version_info >= (3, 10)"))
@@ -35,6 +36,19 @@ public final class Python {
     return INTERPRETER.orElseGet(() -> skip("Python 3.10 or newer"));
   }
 
+  /** The newest stable version. Skips the test if it is missing. */
+  public static Path newest() {
+    if (Files.isExecutable(NEWEST)) {
+      return NEWEST;
+    }
+    return find("python3.15").findFirst().orElseGet(() -> skip("python3.15"));
+  }
+
+  /** Returns the command of the driver for the conformance suite. */
+  public static List<String> driver(Path interpreter) {
+    return command(interpreter, List.of(), CLIENT + "/tests/driver.py");
+  }
+
   /** Skips the test if the tool is missing. */
   static Path tool(String name) {
     return find(name).findFirst().orElseGet(() -> skip(name));
@@ -49,12 +63,16 @@ public final class Python {
 
   /** Returns the command that runs Python with the client's source, and with these variables. */
   public static List<String> command(List<String> variables, String... arguments) {
+    return command(interpreter(), variables, arguments);
+  }
+
+  private static List<String> command(Path python, List<String> variables, String... arguments) {
     List<String> command = new ArrayList<>(List.of("/usr/bin/env"));
     // The settings of a developer's own cluster must not reach the tests.
-    command.addAll(List.of("LOCKSTEP_CERTS=", "LOCKSTEP_AUTH_TOKEN="));
+    command.addAll(List.of("LOCKSTEP_CERTS=", "LOCKSTEP_AUTH_TOKEN=", "LOCKSTEP_AUTH_TOKEN_FILE="));
     command.addAll(List.of("PYTHONPATH=" + CLIENT.resolve("src"), "PYTHONDONTWRITEBYTECODE=1"));
     command.addAll(variables);
-    command.add(interpreter().toString());
+    command.add(python.toString());
     command.addAll(List.of(arguments));
     return command;
   }

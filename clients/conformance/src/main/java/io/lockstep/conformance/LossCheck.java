@@ -1,0 +1,59 @@
+package io.lockstep.conformance;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Checks that a task lost its grant only for a reason outside the client. */
+record LossCheck(TaskRun task, List<Pauses> pauses) {
+  /** After one timeout, a client must distrust the other idle connections of the endpoint. */
+  private static final int DEAD_ATTEMPTS_MAX = 2;
+
+  void run(Violations violations) {
+    long lostMs = lostMs();
+    if (lostMs == 0 || task.client.wasClosedBy(lostMs)) {
+      return;
+    }
+    long deadline = Hold.deadline(task.events());
+    Span lastHalf = new Span(deadline - task.command.required("ttl_ms").asLong() / 2, deadline);
+    String loss = "task " + task.label + " reported a loss at " + lostMs;
+    if (lostMs < deadline - DrivenClient.TOLERANCE_MS) {
+      violations.add(Violations.WRONG_OUTCOME, loss + ", before its deadline " + deadline);
+    } else if (task.client.hadOutage(lastHalf)) {
+      return;
+    } else if (deadAttempts() > DEAD_ATTEMPTS_MAX) {
+      violations.add(
+          Violations.NEEDLESS_LOSS,
+          loss + ", after " + deadAttempts() + " renewals on forgotten connections to one node");
+    } else if (!task.events("lost").isEmpty()
+        && pauses.stream().noneMatch(pause -> pause.overlap(lastHalf))) {
+      violations.add(Violations.NEEDLESS_LOSS, loss + ", with no outage or pause in " + lastHalf);
+    }
+  }
+
+  /** The time of the callback, or of a release that reported the loss. It is 0 without a loss. */
+  private long lostMs() {
+    List<JsonNode> losses = task.events("lost");
+    if (!losses.isEmpty()) {
+      return losses.getFirst().required("at_ms").asLong();
+    }
+    boolean reported = task.result().path("error").asText().equals("grant-lost");
+    // After doubt, a client may refuse to complete a claim with the same error.
+    boolean certain = !task.lease().isEmpty() && task.events("doubt").isEmpty();
+    return reported && certain ? task.result().required("ended_ms").asLong() : 0;
+  }
+
+  /** The most renewals that went to one node on connections that one fault had forgotten. */
+  private long deadAttempts() {
+    Pattern renewals = Pattern.compile(":renew.*" + task.lease() + "|" + task.lease() + ":renew");
+    return task.client.driven.proxy.requests(renewals).stream()
+        .filter(request -> request.forgottenMs != 0)
+        .collect(groupingBy(request -> request.node + "@" + request.forgottenMs, counting()))
+        .values()
+        .stream()
+        .reduce(0L, Math::max);
+  }
+}

@@ -1,0 +1,123 @@
+package io.lockstep.conformance;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** One client of a random program: it starts the tasks, and applies and records the faults. */
+final class ProgramClient implements AutoCloseable {
+  private static final AtomicInteger CLIENTS = new AtomicInteger();
+
+  final DrivenClient driven;
+  final List<TaskRun> tasks = new ArrayList<>();
+  private final List<ObjectNode> faults;
+
+  /** The client adds this to each TTL, so that the server's list shows which leases it created. */
+  private final long markMs = 1 + CLIENTS.getAndIncrement() % 999;
+
+  private final List<Span> outages = new CopyOnWriteArrayList<>();
+  private final List<String> faultTimes = new CopyOnWriteArrayList<>();
+  private final AtomicLong closedMs = new AtomicLong(Long.MAX_VALUE);
+
+  ProgramClient(
+      String program,
+      int number,
+      RandomProgram.Part part,
+      DrivenClient driven,
+      ServerRecord server,
+      Violations violations) {
+    this.driven = driven;
+    this.faults = part.faults();
+    for (ObjectNode task : part.tasks()) {
+      ObjectNode command = task.deepCopy().put("handle", "t" + tasks.size());
+      String label = number + "-t" + tasks.size();
+      String name = program + "." + task.required("name").asText();
+      if (task.has("ttl_ms")) {
+        command.put("name", name).put("ttl_ms", task.get("ttl_ms").asLong() + markMs);
+      } else {
+        command.put("name", name + "-" + label);
+      }
+      tasks.add(new TaskRun(label, command, this, server, violations));
+    }
+  }
+
+  List<Concurrently.Job> jobs() {
+    driven.driver.observe(driven.id, event -> tasks.forEach(task -> task.receive(event)));
+    List<Concurrently.Job> jobs = new ArrayList<>(List.of(this::applyFaults));
+    tasks.forEach(task -> jobs.add(task::run));
+    return jobs;
+  }
+
+  long shortTtlMs() {
+    return RandomProgram.SHORT_TTL_MS + markMs;
+  }
+
+  long longTtlMs() {
+    return RandomProgram.LONG_MS + markMs;
+  }
+
+  boolean hadOutage(Span span) {
+    return outages.stream().anyMatch(span::overlaps);
+  }
+
+  /** Records that the program is about to close the client. */
+  void markClosed() {
+    closedMs.accumulateAndGet(BootClock.millis(), Math::min);
+  }
+
+  boolean wasClosed() {
+    return closedMs.get() != Long.MAX_VALUE;
+  }
+
+  boolean wasClosedBy(long timeMs) {
+    return closedMs.get() <= timeMs + DrivenClient.TOLERANCE_MS;
+  }
+
+  String history() {
+    StringBuilder text = new StringBuilder(driven.history(80));
+    faultTimes.forEach(line -> text.append("\n    ").append(line));
+    tasks.forEach(task -> text.append("\n    ").append(task));
+    return text.toString();
+  }
+
+  @Override
+  public void close() {
+    driven.proxy.heal();
+    DriverProcess.await(driven.send(DrivenClient.command("close")));
+    driven.driver.forget(driven.id);
+    driven.proxy.close();
+  }
+
+  private void applyFaults() throws IOException, InterruptedException {
+    for (ObjectNode fault : faults) {
+      Thread.sleep(fault.required("after_ms").asLong());
+      long start = BootClock.millis();
+      apply(fault);
+      Span span = new Span(start, BootClock.millis() + fault.path("ms").asLong());
+      faultTimes.add(span + " " + fault);
+      if (fault.path("outage").asBoolean()) {
+        outages.add(span);
+      }
+    }
+  }
+
+  private void apply(ObjectNode fault) throws IOException, InterruptedException {
+    boolean inProxy = new NetworkSteps(driven.proxy, fault).perform();
+    if (!inProxy) {
+      Expectation.check(fault, DriverProcess.await(driven.send(fault.deepCopy())));
+    }
+    if (fault.required("do").asText().matches("listen|look_ups")) {
+      // These faults concern only new connections.
+      driven.proxy.disconnect();
+    }
+    Thread.sleep(fault.path("for_ms").asLong());
+    driven.proxy.heal();
+    if (!inProxy) {
+      DriverProcess.await(driven.send(DrivenClient.command("look_ups")));
+    }
+  }
+}

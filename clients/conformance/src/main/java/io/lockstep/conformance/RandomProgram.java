@@ -1,0 +1,133 @@
+package io.lockstep.conformance;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/**
+ * The program of one seed: competing clients, each with its tasks and its faults. The seed fixes
+ * the program, but not the timing of a run.
+ *
+ * @param takenKind the kind of the name "taken", which the runner holds during the whole program
+ */
+record RandomProgram(long seed, String takenKind, List<Part> parts) {
+  static final List<Long> EVERYDAY_SEEDS = seeds("1..12");
+
+  /** No program lasts so long, so only the client can end such a lease or wait. */
+  static final long LONG_MS = 4_000_000;
+
+  static final long SHORT_TTL_MS = 8_000;
+
+  private static final List<String> WAITING_KINDS = List.of("lock", "semaphore", "election");
+
+  /** One client's options, its concurrent tasks, and its faults, which follow one another. */
+  record Part(ObjectNode options, List<ObjectNode> tasks, List<ObjectNode> faults) {}
+
+  /** Parses "7" or "1..200". */
+  static List<Long> seeds(String range) {
+    String[] ends = range.strip().split("\\.\\.", 2);
+    long last = Long.parseLong(ends[ends.length - 1]);
+    return LongStream.rangeClosed(Long.parseLong(ends[0]), last).boxed().toList();
+  }
+
+  static RandomProgram of(long seed) {
+    Dice dice = new Dice(seed);
+    String takenKind = dice.pick(WAITING_KINDS);
+    List<String> kinds = List.of("lock", dice.pick(List.of("semaphore", "election", "once")));
+    List<Part> parts = new ArrayList<>();
+    for (int client = 0; client < 3; client++) {
+      ObjectNode options = options(dice);
+      List<ObjectNode> tasks = new ArrayList<>();
+      if (dice.percent(60)) {
+        tasks.add(longHold(dice, "own-" + client));
+      }
+      for (int count = dice.between(2, 5); count > 0; count--) {
+        tasks.add(task(dice, kinds, takenKind));
+      }
+      parts.add(new Part(options, tasks, RandomFaults.of(dice, options)));
+    }
+    return new RandomProgram(seed, takenKind, parts);
+  }
+
+  @Override
+  public String toString() {
+    StringBuilder text = new StringBuilder("\n  seed " + seed + ", taken " + takenKind);
+    for (int i = 0; i < parts.size(); i++) {
+      Part part = parts.get(i);
+      text.append("\n  client ").append(i).append(' ').append(part.options);
+      for (int task = 0; task < part.tasks.size(); task++) {
+        text.append("\n    t").append(task).append(' ').append(part.tasks.get(task));
+      }
+      part.faults.forEach(fault -> text.append("\n    ").append(fault));
+    }
+    return text.toString();
+  }
+
+  /** One endpoint stands for a balancer. */
+  private static ObjectNode options(Dice dice) {
+    ObjectNode options = JsonNodeFactory.instance.objectNode();
+    int endpoints = dice.pick(List.of(1, 3));
+    options.put("timeout_ms", dice.pick(List.of(1_000, 2_000, 4_000))).put("endpoints", endpoints);
+    options.put("fill_pool", dice.percent(endpoints == 1 ? 80 : 30));
+    if (dice.percent(50)) {
+      if (endpoints == 1 && dice.percent(50)) {
+        options.withArrayProperty("addresses").add(dice.pick(List.of("refusing", "silent")));
+      }
+      options.withArrayProperty("addresses").add("accepting");
+    }
+    return options;
+  }
+
+  /** Holds a grant for longer than its TTL. */
+  private static ObjectNode longHold(Dice dice, String name) {
+    String kind = dice.pick(List.of("lock", "locks", "semaphore", "election", "once"));
+    ObjectNode task = use(dice, kind, name, dice.between(0, 300));
+    if (!kind.equals("once")) {
+      task.put("wait_ms", 30_000);
+    }
+    return task.put("ttl_ms", SHORT_TTL_MS).put("work_ms", SHORT_TTL_MS + dice.between(2000, 4000));
+  }
+
+  private static ObjectNode task(Dice dice, List<String> kinds, String takenKind) {
+    int start = dice.between(0, 8_000);
+    if (dice.percent(15)) {
+      return withStop(dice, use(dice, takenKind, "taken", start).put("wait_ms", LONG_MS));
+    }
+    String kind = dice.percent(20) ? "counter" : dice.pick(kinds);
+    String variant = kind.equals("lock") ? dice.pick(List.of("lock", "shared", "locks")) : kind;
+    ObjectNode task = use(dice, variant, kind, start);
+    if (WAITING_KINDS.contains(kind) && dice.percent(60)) {
+      task.put("wait_ms", dice.between(100, 4_000));
+    }
+    return dice.percent(50) ? withStop(dice, task) : task;
+  }
+
+  private static ObjectNode use(Dice dice, String kind, String name, int startMs) {
+    ObjectNode task = DrivenClient.command("use").put("start_ms", startMs);
+    task.put("kind", kind).put("name", name);
+    if (!kind.equals("counter")) {
+      task.put("ttl_ms", dice.percent(80) ? LONG_MS : SHORT_TTL_MS);
+      task.put("work_ms", dice.between(0, 1_500));
+      task.put("block", dice.pick(List.of("return", "return", "throw", "release", "nest")));
+      task.put("again", dice.pick(List.of("", "enter", "release")));
+    }
+    return task;
+  }
+
+  /** A stop with {@code on} comes when such a request arrives, so that it hits an open call. */
+  private static ObjectNode withStop(Dice dice, ObjectNode task) {
+    ObjectNode stop = task.putObject("stop").put("after_ms", dice.between(0, 3_000));
+    if (dice.percent(10)) {
+      stop.put("do", "close");
+    } else {
+      stop.put("do", "interrupt");
+      task.put("by", dice.pick(List.of("cancel", "cancel", "interrupt", "timeout", "exit")));
+    }
+    if (dice.percent(60)) {
+      stop.put("on", dice.pick(RandomFaults.CALLS));
+    }
+    return task;
+  }
+}
