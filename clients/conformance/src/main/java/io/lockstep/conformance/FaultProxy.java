@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -152,7 +153,7 @@ public final class FaultProxy implements AutoCloseable {
       while (true) {
         open = forward(ProxiedRequest.read(node, client, in), client);
       }
-    } catch (IOException closed) {
+    } catch (IOException | RejectedExecutionException closed) {
       clients.remove(client);
       if (open != null) {
         cancelAfter(links.get(node), open);

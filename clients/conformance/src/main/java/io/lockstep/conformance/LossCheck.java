@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Checks that a task lost its grant only for a reason outside the client. */
@@ -14,24 +15,35 @@ record LossCheck(TaskRun task, List<Pauses> pauses) {
 
   void run(Violations violations) {
     long lostMs = lostMs();
-    if (lostMs == 0 || task.client.wasClosedBy(lostMs)) {
+    // A callback that runs after the end of the grant does not know the deadline.
+    List<JsonNode> deadlines =
+        task.events().stream()
+            .filter(event -> event.path("deadline_ms").asLong() > event.path("at_ms").asLong())
+            .toList();
+    if (lostMs == 0 || deadlines.isEmpty() || task.client.wasClosedBy(lostMs)) {
       return;
     }
-    long deadline = Hold.deadline(task.events());
-    Span lastHalf = new Span(deadline - task.command.required("ttl_ms").asLong() / 2, deadline);
+    long deadline = Hold.deadline(deadlines);
+    Span lastHalf = new Span(deadline - task.command.required("ttl_ms").asLong() / 2, lostMs);
+    boolean heldBefore = deadlines.getFirst().required("at_ms").asLong() <= lastHalf.fromMs();
     String loss = "task " + task.label + " reported a loss at " + lostMs;
     if (lostMs < deadline - DrivenClient.TOLERANCE_MS) {
       violations.add(Violations.WRONG_OUTCOME, loss + ", before its deadline " + deadline);
-    } else if (task.client.hadOutage(lastHalf)) {
-      return;
-    } else if (deadAttempts() > DEAD_ATTEMPTS_MAX) {
-      violations.add(
-          Violations.NEEDLESS_LOSS,
-          loss + ", after " + deadAttempts() + " renewals on forgotten connections to one node");
-    } else if (!task.events("lost").isEmpty()
-        && pauses.stream().noneMatch(pause -> pause.overlap(lastHalf))) {
-      violations.add(Violations.NEEDLESS_LOSS, loss + ", with no outage or pause in " + lastHalf);
+    } else if (heldBefore && !task.client.hadOutage(lastHalf)) {
+      blame(lastHalf).ifPresent(why -> violations.add(Violations.NEEDLESS_LOSS, loss + why));
     }
+  }
+
+  /** Returns the evidence that the speed of the machine has not caused the loss. */
+  private Optional<String> blame(Span lastHalf) {
+    long dead = deadAttempts();
+    if (dead > DEAD_ATTEMPTS_MAX) {
+      return Optional.of(", after " + dead + " renewals on forgotten connections to one node");
+    }
+    boolean paused = pauses.stream().anyMatch(pause -> pause.overlap(lastHalf));
+    return paused || task.events("lost").isEmpty()
+        ? Optional.empty()
+        : Optional.of(", with no outage or pause in " + lastHalf);
   }
 
   /** The time of the callback, or of a release that reported the loss. It is 0 without a loss. */

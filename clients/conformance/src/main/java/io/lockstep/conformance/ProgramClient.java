@@ -16,8 +16,8 @@ final class ProgramClient implements AutoCloseable {
   final List<TaskRun> tasks = new ArrayList<>();
   private final List<ObjectNode> faults;
 
-  /** The client adds this to each TTL, so that the server's list shows which leases it created. */
-  private final long markMs = 1 + CLIENTS.getAndIncrement() % 999;
+  /** Makes the client's TTLs unique, so that the server's list shows which leases it created. */
+  private final long markMs = CLIENTS.incrementAndGet();
 
   private final List<Span> outages = new CopyOnWriteArrayList<>();
   private final List<String> faultTimes = new CopyOnWriteArrayList<>();
@@ -37,7 +37,8 @@ final class ProgramClient implements AutoCloseable {
       String label = number + "-t" + tasks.size();
       String name = program + "." + task.required("name").asText();
       if (task.has("ttl_ms")) {
-        command.put("name", name).put("ttl_ms", task.get("ttl_ms").asLong() + markMs);
+        boolean isShort = task.get("ttl_ms").asLong() == RandomProgram.SHORT_TTL_MS;
+        command.put("name", name).put("ttl_ms", isShort ? shortTtlMs() : longTtlMs());
       } else {
         command.put("name", name + "-" + label);
       }
@@ -53,7 +54,7 @@ final class ProgramClient implements AutoCloseable {
   }
 
   long shortTtlMs() {
-    return RandomProgram.SHORT_TTL_MS + markMs;
+    return RandomProgram.SHORT_TTL_MS + 1 + markMs % 999;
   }
 
   long longTtlMs() {

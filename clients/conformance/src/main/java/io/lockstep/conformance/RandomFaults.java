@@ -32,11 +32,17 @@ final class RandomFaults {
   /** A client gets at most two types, so that one type does not always hide another. */
   static List<ObjectNode> of(Dice dice, JsonNode options) {
     List<Type> possible = new ArrayList<>(List.of(Type.values()));
-    possible.addAll(List.of(Type.LOST_ANSWERS, Type.REQUESTS, Type.FORGOTTEN_CONNECTIONS));
+    possible.addAll(List.of(Type.LOST_ANSWERS, Type.REQUESTS));
     if (!options.has("addresses")) {
       possible.remove(Type.LOOK_UPS);
     }
-    List<Type> types = List.of(dice.pick(possible), dice.pick(possible));
+    // Forgotten connections do the most harm behind a balancer, and with a full pool.
+    boolean exposed =
+        options.path("endpoints").asInt() == 1 && options.path("fill_pool").asBoolean();
+    List<Type> types =
+        exposed && dice.percent(50)
+            ? List.of(Type.FORGOTTEN_CONNECTIONS)
+            : List.of(dice.pick(possible), dice.pick(possible));
     List<ObjectNode> faults = new ArrayList<>();
     for (int time = 0; time < 8_000; ) {
       ObjectNode fault = fault(dice, dice.pick(types), options.path("endpoints").asInt());

@@ -69,7 +69,9 @@ record RandomProgram(long seed, String takenKind, List<Part> parts) {
   private static ObjectNode options(Dice dice) {
     ObjectNode options = JsonNodeFactory.instance.objectNode();
     int endpoints = dice.pick(List.of(1, 3));
-    options.put("timeout_ms", dice.pick(List.of(1_000, 2_000, 4_000))).put("endpoints", endpoints);
+    options
+        .put("timeout_ms", dice.pick(List.of(1_000, 2_000, 4_000, 10_000)))
+        .put("endpoints", endpoints);
     options.put("fill_pool", dice.percent(endpoints == 1 ? 80 : 30));
     if (dice.percent(50)) {
       if (endpoints == 1 && dice.percent(50)) {

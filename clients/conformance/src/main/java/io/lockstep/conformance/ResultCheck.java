@@ -56,7 +56,12 @@ record ResultCheck(TaskRun task, ServerRecord server) {
   /** Only the program can end a wait early. An outage must not. */
   private String waitFault(JsonNode result) {
     boolean gaveUp = result.has("outcome") && !result.has("token");
-    boolean stopped = result.path("error").asText().matches("cancelled|closed|grant-in-doubt");
+    String error = result.path("error").asText();
+    // A pause between the acquire and the block can cost a short grant.
+    boolean expired =
+        error.startsWith("grant-")
+            && task.command.path("ttl_ms").asLong() == task.client.shortTtlMs();
+    boolean stopped = expired || error.equals("cancelled") || task.client.wasClosed();
     long waitedMs = result.path("ended_ms").asLong() - task.startedMs();
     boolean early = waitedMs < task.command.path("wait_ms").asLong() - DrivenClient.TOLERANCE_MS;
     return gaveUp && !stopped && early ? "the wait ended after " + waitedMs + " ms" : "";
