@@ -6,6 +6,7 @@ import re
 import socket
 import ssl
 import threading
+import time
 from http.client import HTTPConnection
 from urllib.parse import urlsplit
 
@@ -19,6 +20,7 @@ class Proxy(http.server.ThreadingHTTPServer):
         refuse: these requests get 503.
         drop_response: the node gets these requests, and the proxy then closes the connection.
         delay: the proxy closes the connection, and forwards these requests after `deliver` is set.
+        latency: the seconds before each response.
         user: the only token, or common name of a certificate, that does not get 401.
     """
 
@@ -30,6 +32,7 @@ class Proxy(http.server.ThreadingHTTPServer):
             self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.server_port}"
         self.user = None
+        self.latency = 0
         self.users = []
         self.refuse = self.drop_response = self.delay = None
         self.deliver = threading.Event()
@@ -102,6 +105,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             return response.status, response.read()
 
     def reply(self, status, content):
+        time.sleep(self.server.latency)
         self.send_response_only(status)
         self.send_header("Content-Length", str(len(content)))
         self.end_headers()

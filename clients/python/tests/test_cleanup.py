@@ -48,6 +48,11 @@ class FailedCallTest(LeasesTestCase):
                 self.proxy.drop_response = self.proxy.refuse = None
                 wait_until(lambda: not self.leases())
 
+    def test_cleanup_succeeds_although_each_response_is_slow(self):
+        self.proxy.drop_response, self.proxy.latency = ":acquire", 0.9
+        self.time_out(self.acquires()["lock"])
+        wait_until(lambda: any(":release" in line for line in self.proxy.forwarded))
+
     def test_acquire_that_arrives_after_its_call_is_released(self):
         self.proxy.delay = ":acquire"
         self.time_out(self.acquires()["lock"])
@@ -62,14 +67,14 @@ class FailedCallTest(LeasesTestCase):
             with self.subTest(kind):
                 held = acquire()
                 self.proxy.refuse = "."
-                self.time_out(held.release)
+                self.assertEqual("unknown", self.time_out(held.release).outcome)
                 self.proxy.refuse = None
                 wait_until(lambda: not self.leases())
 
     def test_failed_completion_is_finished(self):
         claim = self.acquires()["once"]()
         self.proxy.refuse = "."
-        self.time_out(claim.complete)
+        self.assertEqual("unknown", self.time_out(claim.complete).outcome)
         self.proxy.refuse = None
         wait_until(lambda: not self.leases())
         with self.assert_code("period-done"):

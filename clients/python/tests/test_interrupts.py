@@ -118,6 +118,7 @@ class SignalsTest(TestCase):
                 wait_until(lambda: is_ready.is_set() and _is_waiting())
                 signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)
                 finished.wait(BOUND)
+                ls.close()
 
         self.addCleanup(signal.signal, signal.SIGUSR1, signal.signal(signal.SIGUSR1, handler))
         is_ready, finished = threading.Event(), threading.Event()

@@ -6,14 +6,19 @@ import random
 import threading
 import time
 import weakref
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ._api import Api
 from ._cleanup import Cleanup
+from ._encoding import Json
 from ._errors import LockstepError, UnavailableError
 from ._process import Flag, PerProcess, start_thread
+from ._request import Request
 
 _WAIT_MAX = 2.0
+# The timeout starts short and grows, so that a clean-up also succeeds on a slow network.
+_TIMEOUT_MIN = 2.0
+_TIMEOUT_MAX = 16.0
 _TICK = 0.01
 # Time without a leader does not count for a lease, so its own ttl is no limit for a clean-up.
 _AGE_MAX = 24 * 3600.0
@@ -25,7 +30,7 @@ class _Job:
     cleanup: Cleanup
     started_at: float = field(default_factory=time.monotonic)
     tried: Flag = field(default_factory=Flag)
-    has_failed: bool = False
+    failures: int = 0
 
 
 class Cleaner:
@@ -100,25 +105,36 @@ class Cleaner:
             time.sleep(random.uniform(pause / 2, pause))
             pause = min(2 * pause, 0.5)
             for job in jobs:
-                now = time.monotonic()
-                if now >= max(self._closed_at, job.started_at) + _WAIT_MAX:
-                    self._give_up(job, "The client was closed.")
-                elif now >= job.started_at + _AGE_MAX:
+                if time.monotonic() >= job.started_at + _AGE_MAX:
                     self._give_up(job, "No attempt succeeded for a day.")
                 elif job in self._jobs:
                     self._attempt(job)
 
     def _attempt(self, job: _Job) -> None:
+        timeout = min(_TIMEOUT_MIN * (1 + job.failures), _TIMEOUT_MAX)
+
+        def send(request: Request) -> Json:
+            request = replace(
+                request, timeout=timeout, after_close=True, cancelled=lambda: self._is_late(job)
+            )
+            return self._api.call(request).body
+
         try:
-            if job.cleanup.attempt(self._api):
+            if job.cleanup.attempt(send):
                 self._jobs.discard(job)
         except LockstepError as error:
-            if not _may_pass(error):
+            job.failures += 1
+            if self._is_late(job):
+                self._give_up(job, "The client was closed.")
+            elif not _may_pass(error):
                 self._give_up(job, str(error))
-            elif not job.has_failed:
-                job.has_failed = True
+            elif job.failures == 1:
                 message = "%s may still be held. The client keeps trying to release it. %s"
                 self._api.log.warning(message, job.cleanup.subject, str(error))
+
+    def _is_late(self, job: _Job) -> bool:
+        """Returns whether the time that a closed client gives to a clean-up is over."""
+        return time.monotonic() >= max(self._closed_at, job.started_at) + _WAIT_MAX
 
     def _give_up(self, job: _Job, reason: str) -> None:
         if job in self._jobs:

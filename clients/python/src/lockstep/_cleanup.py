@@ -6,15 +6,15 @@ from collections.abc import Callable
 from dataclasses import replace
 from urllib.parse import quote
 
-from ._api import Api
 from ._encoding import Json
 from ._errors import GrantLostError, LockstepError
 from ._request import Receipt, Request
 from ._timer import LeaseTimer
 
+Send = Callable[[Request], Json]
+
 # A request that the cluster has not seen for this long after its call no longer arrives.
 _ARRIVAL_MAX = 120.0
-_REQUEST_TIMEOUT = 2.0
 
 
 class Cleanup:
@@ -40,13 +40,13 @@ class Cleanup:
         """Records that the lease or grant has ended."""
         self.receipt.maybe_applied = False
 
-    def attempt(self, api: Api) -> bool:
+    def attempt(self, send: Send) -> bool:
         """Returns whether nothing is left. A LockstepError means that the cluster did not tell."""
         try:
-            lease_id = self._lease_id or self._find_lease(api)
+            lease_id = self._lease_id or self._find_lease(send)
             if lease_id is not None:
                 self._lease_id = lease_id
-                self._call(api, self.ending(lease_id))
+                send(self.ending(lease_id))
         except GrantLostError:
             pass
         except LockstepError as error:
@@ -56,7 +56,7 @@ class Cleanup:
             return time.monotonic() >= self._arrival_end
         return True
 
-    def _find_lease(self, api: Api) -> str | None:
+    def _find_lease(self, send: Send) -> str | None:
         """Returns None if the cluster has refused the creation.
 
         A plain retry could take a grant that the first attempt never got, so this asks first.
@@ -64,17 +64,14 @@ class Cleanup:
         if self.receipt.response:
             return lease_id_of(self.receipt.response.body)
         key = self.receipt.key
-        stored = self._call(api, Request("GET", f"/v1/requests/{quote(key)}"))
+        stored = send(Request("GET", f"/v1/requests/{quote(key)}"))
         if stored["outcome"] == "not_applied":
             return None
         if "lease" not in stored:
             # The outcome of a claim or worker id lacks the lease. The stored response has it.
             replay = replace(self.creation, repeatable=True, headers={"Idempotency-Key": key})
-            stored = self._call(api, replay)
+            stored = send(replay)
         return lease_id_of(stored)
-
-    def _call(self, api: Api, request: Request) -> Json:
-        return api.call(replace(request, timeout=_REQUEST_TIMEOUT, after_close=True)).body
 
 
 def lease_id_of(granted: Json) -> str:

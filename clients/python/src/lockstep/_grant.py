@@ -105,7 +105,7 @@ class Grant(Held):
             self._leases.clean_up(self._cleanup, wait=True)
             raise self._timer.lost_error()
         try:
-            self._leases.api.call(self._acquired.target.release(self.lease_id))
+            self._send_end(self._acquired.target.release(self.lease_id))
         except GrantLostError as error:
             # After an attempt without a response, that attempt may have ended the grant.
             if error.outcome != "unknown" or error.code == "grant-lost":

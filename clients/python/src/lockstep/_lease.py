@@ -119,6 +119,14 @@ class Held(ABC):
         """Ends a `with` block that has raised no exception."""
         self._release()
 
+    def _send_end(self, request: Request) -> None:
+        try:
+            self._leases.api.call(request)
+        except LockstepError as error:
+            if not isinstance(error, GrantLostError) and error.outcome == "not_applied":
+                error.outcome = "unknown"  # The clean-up may still apply it.
+            raise
+
     def _abandon(self) -> None:
         if not self._timer.is_inherited():
             self._leases.clean_up(self._cleanup)
@@ -141,7 +149,7 @@ class Lease(Held):
             self._leases.clean_up(self._cleanup, wait=True)
         elif before is not GrantState.RELEASED:
             with contextlib.suppress(GrantLostError):
-                self._leases.api.call(lease_deletion(self.id))
+                self._send_end(lease_deletion(self.id))
             self._cleanup.dismiss()
 
 

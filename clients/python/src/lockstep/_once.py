@@ -58,7 +58,7 @@ class Claim(Grant):
         if not self._is_completing:
             raise GrantLostError("grant-lost", f"{self._timer.subject} was released.")
         try:
-            self._leases.api.call(done)
+            self._send_end(done)
         except GrantLostError as error:
             self._timer.lost_before_release(error.message)
             raise

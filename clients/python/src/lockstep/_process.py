@@ -39,19 +39,19 @@ class Flag(threading.Event):
     def __init__(self) -> None:
         super().__init__()
         self._pid = os.getpid()
-        self._is_set = False
+        self._flag = False
         self._waiters: set[queue.SimpleQueue[None]] = set()
 
     def is_set(self) -> bool:
-        return self._is_set or os.getpid() != self._pid
+        return self._flag or os.getpid() != self._pid
 
     def set(self) -> None:
-        self._is_set = True
+        self._flag = True
         for waiter in self._waiters.copy():
             waiter.put(None)
 
     def clear(self) -> None:
-        self._is_set = False
+        self._flag = False
 
     def wait(self, timeout: float | None = None) -> bool:
         waiter = queue.SimpleQueue[None]()
