@@ -18,12 +18,15 @@ import lockstep
 from support import BOUND, TTL, LeasesTestCase, TestCase, acquires, wait_until
 
 # With 1, the tests interrupt each call at every place.
-STEP = int(os.environ.get("LOCKSTEP_TEST_STEP", "29"))
+STEP = int(os.environ.get("LOCKSTEP_TEST_STEP", "47"))
+TESTS = os.path.dirname(__file__)
+# The events of the profiler, and the number of frames that must belong to the client at each.
+DEPTHS = {"c_return": 1, "call": 2, "return": 3}
 ERRORS = (KeyboardInterrupt, TimeoutError, SystemExit, RuntimeError)
 
 
 class Interruption:
-    """Raises at the n-th place where Python runs signal handlers: at a call or after a C call."""
+    """Raises at the n-th place where Python runs signal handlers: before or after a call."""
 
     def __init__(self, place, error):
         self.left = place
@@ -31,12 +34,13 @@ class Interruption:
         self.stack = None
 
     def __call__(self, frame, event, argument):
-        # No code can react before the first instruction of the method that the test calls.
-        caller = frame.f_back if event == "call" else frame
-        is_in_test = __file__ in (frame.f_code.co_filename, caller.f_code.co_filename)
+        if event not in DEPTHS:
+            return
+        # No code can react to an exception in the first or last instruction of a public method.
+        callers = itertools.islice(traceback.walk_stack(frame), DEPTHS[event])
+        is_outermost = any(caller.f_code.co_filename.startswith(TESTS) for caller, _ in callers)
         # The end of a generator looks like a call.
-        is_generator = frame.f_code.co_flags & inspect.CO_GENERATOR
-        if event in ("call", "c_return") and not is_in_test and not is_generator:
+        if not is_outermost and not frame.f_code.co_flags & inspect.CO_GENERATOR:
             self.left -= 1
             if self.left < 0:
                 self.stack = "".join(traceback.format_stack(frame))
@@ -61,6 +65,20 @@ class Interruption:
         return result
 
 
+class ReturnInterruption(Interruption):
+    """Raises when a grant returns from the function at this depth below the test."""
+
+    def __init__(self, depth):
+        super().__init__(0, KeyboardInterrupt())
+        self.depth = depth
+
+    def __call__(self, frame, event, argument):
+        if event == "return" and isinstance(argument, lockstep.Grant | lockstep.Lease):
+            files = [caller.f_code.co_filename for caller, _ in traceback.walk_stack(frame)]
+            if files.index(__file__) == self.depth:
+                super().__call__(frame, event, argument)
+
+
 class InterruptsTest(LeasesTestCase):
     def interruptions(self):
         """Yields later and later interruptions, until one comes after the end of the call."""
@@ -78,6 +96,16 @@ class InterruptsTest(LeasesTestCase):
             for name, interruption in self.interruptions():
                 if held := interruption.run(acquires(self.ls, name)[kind]):
                     held.release()
+        wait_until(lambda: not self.leases())
+
+    def test_acquire_that_is_interrupted_at_its_very_end_leaves_nothing(self):
+        for depth in range(3, 7):
+            name = f"{self.name}-{depth}"
+            for call in acquires(self.ls, name).values():
+                if held := ReturnInterruption(depth).run(call):
+                    held.release()
+            election = self.ls.election(f"{name}-run", ttl=TTL)
+            ReturnInterruption(depth).run(partial(election.run, lambda _: None))
         wait_until(lambda: not self.leases())
 
     def test_interrupted_wait_leaves_nothing(self):

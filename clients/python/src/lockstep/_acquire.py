@@ -17,7 +17,7 @@ from ._errors import (
 )
 from ._expiry import Expiry
 from ._grant import Acquired, Target
-from ._leases import Leases, lease_deletion, lease_renewal
+from ._leases import Leases, Take, lease_deletion, lease_renewal
 from ._request import Receipt, Request, Response
 from ._timer import LeaseTimer
 
@@ -58,11 +58,10 @@ class Acquisition:
         self._position: tuple[str, LeaseTimer] | None = None
         self._ticket: str | None = None
 
-    def acquire(self, grant: Callable[[Leases, Acquired], G], wait: Duration = 0) -> G:
+    def take(self, grant: Callable[[Leases, Acquired], G], wait: Duration = 0) -> Take[G]:
+        """Returns the argument for `Leases.acquire`."""
         wait = seconds("wait", wait)
-        return self._leases.acquire(
-            lambda cleanups: grant(self._leases, self._acquire(cleanups, wait))
-        )
+        return lambda cleanups: grant(self._leases, self._acquire(cleanups, wait))
 
     def _acquire(self, cleanups: list[Cleanup], wait: float) -> Acquired:
         self._cleanups = cleanups

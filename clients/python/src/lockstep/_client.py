@@ -13,8 +13,8 @@ from ._encoding import Data, Duration, Json, ttl_text
 from ._grant import Grant, Target
 from ._ids import Ids
 from ._keys import Keys
-from ._lease import Lease, grant_lease
-from ._leases import Leases
+from ._lease import Lease, take_lease
+from ._leases import Leases, Take
 from ._once import Claim, period_at
 from ._request import Request
 from ._settings import Settings, read_settings
@@ -80,7 +80,7 @@ class Client:
         if shared and len(names) > 1:
             raise ValueError("Several locks cannot be shared. Acquire each one alone.")
         fields = {"mode": "shared" if shared else None}
-        return self._acquire(Target("lock", names), fields, wait, ttl, cancel)
+        return self._leases.acquire(self._take(Target("lock", names), fields, wait, ttl, cancel))
 
     def semaphore(
         self,
@@ -94,7 +94,8 @@ class Client:
     ) -> Grant:
         """Acquires `permits` of the `limit` that all clients share. The rest is as for a lock."""
         fields = {"limit": limit, "permits": permits}
-        return self._acquire(Target("semaphore", (name,)), fields, wait, ttl, cancel)
+        target = Target("semaphore", (name,))
+        return self._leases.acquire(self._take(target, fields, wait, ttl, cancel))
 
     def election(
         self,
@@ -126,12 +127,13 @@ class Client:
         elif every is not None or period is None:
             raise ValueError("Give either every or period.")
         acquisition = Acquisition(self._leases, Target("once", (name,)), {"period": period}, ttl)
-        return acquisition.acquire(partial(Claim, period=period))
+        return self._leases.acquire(acquisition.take(partial(Claim, period=period)))
 
     def lease(self, ttl: Duration = 15, *, labels: Mapping[str, str] | None = None) -> Lease:
         """Grants a lease, which the client renews."""
         body = {"ttl": ttl_text(ttl), "labels": dict(labels) if labels else None}
-        return grant_lease(self._leases, Lease, Request("POST", "/v1/leases", body=body))
+        request = Request("POST", "/v1/leases", body=body)
+        return self._leases.acquire(take_lease(self._leases, Lease, request))
 
     def watch(
         self,
@@ -164,14 +166,14 @@ class Client:
     def __exit__(self, *exception: object) -> None:
         self.close()
 
-    def _acquire(
+    def _take(
         self,
         target: Target,
         fields: Json,
         wait: Duration,
         ttl: Duration,
         cancel: threading.Event | None,
-    ) -> Grant:
+    ) -> Take[Grant]:
         fields = {**fields, "owner": self._api.settings.owner_name()}
         acquisition = Acquisition(self._leases, target, fields, ttl, cancel)
-        return acquisition.acquire(Grant, wait)
+        return acquisition.take(Grant, wait)

@@ -7,10 +7,11 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from ._acquire import Acquisition
+from ._cleanup import Cleanup
 from ._encoding import Duration, read_value
 from ._errors import CancelledError, GrantLostError, LockstepError, UnavailableError
 from ._grant import Grant, Target
-from ._leases import Leases
+from ._leases import Leases, Take
 from ._request import Request
 from ._timer import GrantState
 
@@ -66,9 +67,7 @@ class Election:
 
     def campaign(self, *, wait: Duration = 0, cancel: threading.Event | None = None) -> Leadership:
         """Becomes the leader, or raises BusyError after `wait`. The rest is as for a lock."""
-        fields = {**self._fields, "owner": self._leases.api.settings.owner_name()}
-        acquisition = Acquisition(self._leases, self._target, fields, self._ttl, cancel)
-        return acquisition.acquire(Leadership, wait)
+        return self._leases.acquire(self._take(wait, cancel))
 
     def run(
         self, work: Callable[[Leadership], object], *, cancel: threading.Event | None = None
@@ -79,20 +78,33 @@ class Election:
         campaigns again, also during an outage. `run` returns when `cancel` is set, or when the
         work returns without doubt.
         """
-        while True:
-            try:
-                leadership = self.campaign(wait=math.inf, cancel=cancel)
-            except CancelledError:
-                return
-            except UnavailableError:
-                self._leases.api.pause(_RETRY_PAUSE, cancel.is_set if cancel else None)
-                continue
-            try:
+        # An interrupt can come before the result of the campaign is in a variable.
+        latest: list[Leadership] = []
+
+        def take(cleanups: list[Cleanup]) -> Leadership:
+            latest[:] = [self._take(math.inf, cancel)(cleanups)]
+            return latest[0]
+
+        try:
+            while True:
+                try:
+                    leadership = self._leases.acquire(take)
+                except CancelledError:
+                    return
+                except UnavailableError:
+                    self._leases.api.pause(_RETRY_PAUSE, cancel.is_set if cancel else None)
+                    continue
                 if _lead(work, leadership):
                     return
-            except BaseException:
+        except BaseException:
+            for leadership in latest:
                 leadership._abandon()
-                raise
+            raise
+
+    def _take(self, wait: Duration, cancel: threading.Event | None) -> Take[Leadership]:
+        fields = {**self._fields, "owner": self._leases.api.settings.owner_name()}
+        acquisition = Acquisition(self._leases, self._target, fields, self._ttl, cancel)
+        return acquisition.take(Leadership, wait)
 
 
 def _lead(work: Callable[[Leadership], object], leadership: Leadership) -> bool:

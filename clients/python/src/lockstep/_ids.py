@@ -2,7 +2,7 @@
 
 from ._cleanup import Cleanup
 from ._encoding import Duration, escape, ttl_text
-from ._lease import Lease, grant_lease
+from ._lease import Lease, take_lease
 from ._leases import Leases
 from ._request import Request, Response
 
@@ -42,4 +42,4 @@ class Ids:
         """Leases the smallest free number below 2**bits."""
         body = {"bits": bits, "ttl": ttl_text(ttl)}
         request = Request("POST", f"/v1/worker-ids/{escape(pool)}:lease", body=body)
-        return grant_lease(self._leases, WorkerId, request)
+        return self._leases.acquire(take_lease(self._leases, WorkerId, request))

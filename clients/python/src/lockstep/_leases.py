@@ -16,6 +16,8 @@ from ._request import Request
 from ._timer import LeaseTimer
 
 T = TypeVar("T")
+Take = Callable[[list[Cleanup]], T]
+"""Gets a lease or grant. It adds a clean-up to the list before each request that creates one."""
 
 _RENEWALS_BEFORE_USE_MAX = 3
 
@@ -36,10 +38,10 @@ class Leases:
         self._renewer = PerProcess(lambda: Renewer(api))
         self._cleaner = PerProcess(lambda: Cleaner(api))
 
-    def acquire(self, take: Callable[[list[Cleanup]], T]) -> T:
+    def acquire(self, take: Take[T]) -> T:
         """Returns the result of `take`, or leaves nothing behind, whatever exception ends it.
 
-        `take` adds a clean-up to the list before it sends a request that creates a lease.
+        A public method calls this directly: an interrupt in a frame between would lose the result.
         """
         cleaner, call = self._cleaner.get(), object()
         cleanups: list[Cleanup] = []
