@@ -3,6 +3,7 @@ package io.lockstep.conformance;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -63,15 +64,28 @@ final class Listener implements AutoCloseable {
     stopped.join();
   }
 
+  /** A child process that is just starting shares the closed socket for a moment. */
   private void open() {
+    try {
+      Await.until("the port " + address, this::tryOpen);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while opening " + address, e);
+    }
+  }
+
+  private boolean tryOpen() throws IOException {
     try {
       switch (mode) {
         case ACCEPTING -> startAccepting(listen(1024));
         case REFUSING -> reservePort();
         case SILENT -> fillBacklog(listen(1));
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot open " + address, e);
+      return true;
+    } catch (BindException inUse) {
+      return false;
     }
   }
 
