@@ -1,5 +1,7 @@
 package io.lockstep.conformance;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,7 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -99,6 +103,36 @@ class ClientCredentialsIT {
       with.lock("c").tryAcquire().orElseThrow().close();
       assertEquals(
           401, assertThrows(LockstepException.class, without.lock("c")::tryAcquire).status());
+    }
+  }
+
+  @Test
+  void partlyReplacedCertificateIsIgnoredAndTheCompleteOneIsUsed() throws Exception {
+    copy("ca.crt", "tls.crt", "tls.key");
+    Logger log = Logger.getLogger("io.lockstep.client");
+    List<String> lines = new CopyOnWriteArrayList<>();
+    log.setFilter(line -> !lines.add(line.getMessage()));
+    try (Lockstep client = new Client(settings().certificates(folder).logging().build(Map.of()))) {
+      Files.copy(root.resolve("n1/tls.crt"), folder.resolve("tls.crt"), REPLACE_EXISTING);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> isForbidden(client) && lines.toString().contains("is not the key of"));
+      assertTrue(isForbidden(client));
+
+      Files.copy(root.resolve("n1/tls.key"), folder.resolve("tls.key"), REPLACE_EXISTING);
+      await().atMost(Duration.ofMinutes(1)).until(() -> !isForbidden(client));
+    } finally {
+      log.setFilter(null);
+    }
+  }
+
+  /** A member may read keys, and alice may not. */
+  private static boolean isForbidden(Lockstep client) {
+    try {
+      return client.kv().get("absent").isPresent();
+    } catch (LockstepException e) {
+      assertTrue(e.getMessage().contains("key:read for the name 'absent'"), e.getMessage());
+      return true;
     }
   }
 
