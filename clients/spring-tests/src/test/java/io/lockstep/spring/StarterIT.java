@@ -7,15 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
 import io.lockstep.client.Lockstep;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.spring.boot.LockstepAutoConfiguration;
 import io.lockstep.spring.boot.LockstepMetrics;
 import io.lockstep.spring.boot.LockstepProperties;
+import io.lockstep.spring.boot.LockstepTokenSupplier;
 import io.lockstep.spring.integration.LockstepLockRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +35,7 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -166,6 +175,54 @@ class StarterIT {
   }
 
   @Test
+  void clientFollowsTheTokenFileOrTheSupplierBean(@TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("token"), "expired");
+    HttpServer server = serverThatAcceptsOnly("valid");
+    ApplicationContextRunner withFile =
+        runner.withPropertyValues(
+            "lockstep.endpoints=127.0.0.1:" + server.getAddress().getPort(),
+            "lockstep.auth-token-file=" + file);
+    try {
+      withFile
+          .withBean(LockstepTokenSupplier.class, () -> () -> "valid")
+          .run(context -> assertEquals(Status.UP, health(context)));
+      withFile.run(
+          context -> {
+            assertEquals(Status.DOWN, health(context));
+            Files.writeString(file, "valid");
+            assertEquals(Status.UP, health(context));
+          });
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  private static Status health(ApplicationContext context) {
+    return context.getBean(HealthIndicator.class).health().getStatus();
+  }
+
+  /** Responds with the node's status to requests with this token, and with 401 to others. */
+  private HttpServer serverThatAcceptsOnly(String token) throws IOException {
+    byte[] status;
+    try (InputStream in = URI.create(node.endpoint() + "/v1/cluster").toURL().openStream()) {
+      status = in.readAllBytes();
+    }
+    HttpHandler handler =
+        exchange -> {
+          try (exchange) {
+            String sent = exchange.getRequestHeaders().getFirst("Authorization");
+            exchange.sendResponseHeaders(("Bearer " + token).equals(sent) ? 200 : 401, 0);
+            exchange.getResponseBody().write(status);
+          }
+        };
+    HttpServer server =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/", handler);
+    server.start();
+    return server;
+  }
+
+  @Test
   void healthIndicatorCanBeSwitchedOff() {
     runner
         .withPropertyValues("management.health.lockstep.enabled=false")
@@ -179,6 +236,7 @@ class StarterIT {
     "endpoints, http://ann:secret@127.0.0.1",
     "endpoint, misspelt",
     "auth-token, Bearer secret",
+    "auth-token-file, /no/such/file",
     "certs, /no/such/folder",
     "timeout, 10",
     "timeout, soon",

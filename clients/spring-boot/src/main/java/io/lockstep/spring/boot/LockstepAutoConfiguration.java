@@ -5,6 +5,7 @@ import io.lockstep.shedlock.LockstepLockProvider;
 import io.lockstep.spring.integration.LockstepLockRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -25,8 +26,8 @@ import org.springframework.integration.support.locks.LockRegistry;
 public final class LockstepAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
-  Lockstep lockstep(LockstepProperties properties) {
-    return ClientFactory.create(properties);
+  Lockstep lockstep(LockstepProperties properties, ObjectProvider<LockstepTokenSupplier> tokens) {
+    return ClientFactory.create(properties, tokens.getIfAvailable());
   }
 
   @Configuration(proxyBeanMethods = false)

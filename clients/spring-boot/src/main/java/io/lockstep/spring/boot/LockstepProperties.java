@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -18,6 +19,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param lockPrefix Beginning of the names of ShedLock's and Spring Integration's locks.
  * @param lockTtl Time for which a lock of Spring Integration outlives a dead holder, from 1s to
  *     24h.
+ * @param authTokenFile File with the token, if auth-token is not set. The client follows its
+ *     changes.
  */
 @ConfigurationProperties(prefix = "lockstep", ignoreUnknownFields = false)
 public record LockstepProperties(
@@ -27,7 +30,24 @@ public record LockstepProperties(
     @DefaultValue("10s") Duration timeout,
     @Nullable String owner,
     @DefaultValue("") String lockPrefix,
-    @DefaultValue("15s") Duration lockTtl) {
+    @DefaultValue("15s") Duration lockTtl,
+    @Nullable String authTokenFile) {
+
+  /** Spring binds the properties with this constructor. */
+  @ConstructorBinding
+  public LockstepProperties {}
+
+  /** Creates properties without a token file. */
+  public LockstepProperties(
+      List<String> endpoints,
+      @Nullable String certs,
+      @Nullable String authToken,
+      Duration timeout,
+      @Nullable String owner,
+      String lockPrefix,
+      Duration lockTtl) {
+    this(endpoints, certs, authToken, timeout, owner, lockPrefix, lockTtl, null);
+  }
 
   /** Omits the token. */
   @Override
