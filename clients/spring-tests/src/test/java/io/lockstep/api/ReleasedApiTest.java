@@ -70,7 +70,7 @@ class ReleasedApiTest {
   void pythonClientKeepsItsReleasedNames() throws Exception {
     String python = Files.isExecutable(INSTALLED_PYTHON) ? INSTALLED_PYTHON.toString() : "python3";
     Assumptions.assumeTrue(isSupported(python), "Python 3.10 or newer is missing");
-    ProcessBuilder builder = new ProcessBuilder(python, "-B", "../api/python_api.py");
+    ProcessBuilder builder = new ProcessBuilder(python, "-B", "../python/tests/list_api.py");
     builder.environment().put("PYTHONPATH", "../python/src");
     Process process = builder.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);

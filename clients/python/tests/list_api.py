@@ -1,4 +1,4 @@
-"""Prints the public API of the package `lockstep`.
+"""Prints the public API of the package, for the comparison that clients/api/README.md describes.
 
 Each line is a fact that a user's program can depend on, so a compatible change only adds lines.
 """
