@@ -13,7 +13,7 @@ import io.lockstep.client.internal.RequestOption;
 public interface Condition extends PutOption {
   /**
    * The cluster still counts this grant as held. Else the code is {@code stale-token}. Grants other
-   * than locks need a cluster at level 3.
+   * than locks need a cluster at level 3 or higher.
    */
   static Condition ifHeld(Grant grant) {
     return Guard.of(grant).condition();

@@ -6,7 +6,7 @@ import java.time.Duration;
  * A lock that ends at a fixed time, even if its holder still works. The client does not renew it.
  * It is thread-safe and belongs to no thread.
  *
- * <p>{@link #extend} and {@link #releaseAfter} need a cluster at level 3.
+ * <p>{@link #extend} and {@link #releaseAfter} need a cluster at level 3 or higher.
  */
 public interface FixedLock {
   /** Returns the name of the lock, or the first name of several locks. */

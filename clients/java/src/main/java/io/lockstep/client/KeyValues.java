@@ -149,7 +149,7 @@ public interface KeyValues {
 
   /**
    * Adds to a counter if the sum is from {@code min} to {@code max}. Returns the sum, or nothing if
-   * it is outside these bounds. Needs a cluster at level 3.
+   * it is outside these bounds. Needs a cluster at level 3 or higher.
    */
   OptionalLong addWithin(String key, long delta, long min, long max, Condition... conditions);
 
