@@ -1,12 +1,16 @@
 # Runs a command under a grant: run.bash JVM_COMMAND... -- COMMAND...
 # bin/lockstep-cli sources this file. ADR 0028 describes the processes.
 #
-# This process starts two children, each in a session of its own: start.bash, which waits and then
-# becomes the command, and the JVM, which holds the grant. Three pipes connect them:
-#   events   to the JVM: "signal NUMBER NAME" for each signal, and "exit STATUS" of the command
-#   start    to start.bash: the line that lets the command begin
-#   result   from the JVM: "started" before the command may begin, and "done" at the end
-# The JVM makes all decisions, and its exit status becomes that of this process.
+# This process, the launcher, only catches signals. Its subshell, the parent, starts two children and
+# waits for them: start.bash, which becomes the command, and the JVM, which holds the grant. One process
+# cannot do both jobs, because a trap that interrupts `wait` can lose an exit status or another signal.
+#
+# The pipes, and their lines:
+#   signals   from the launcher to the JVM: "signal NUMBER NAME"
+#   exit      from the parent to the JVM: "exit STATUS" of the command
+#   start     from the guard to start.bash: the line that lets the command begin
+#   result    to the launcher: "started" and "done" from the JVM, and then the JVM's exit status.
+#             The JVM also writes empty lines, because bash can delay a trap until `read` returns.
 
 # Sets two variables to the ends of a new pipe. A named pipe would need a folder that can be written.
 open_pipe() { # open_pipe READER WRITER
@@ -16,78 +20,81 @@ open_pipe() { # open_pipe READER WRITER
   printf -v "$2" %s "$writer"
 }
 
-# Sets `status` to the exit status of a child. Each signal interrupts `wait`.
-wait_for() { # wait_for PID
-  signalled=1
-  while [[ $signalled ]]; do
-    signalled=
-    wait "$1"
-    status=$?
-  done
-}
-
 # Bash gives a background process /dev/null as its input, and makes it ignore SIGINT and SIGQUIT.
 # `<&0` and `trap -` undo that.
 start_command() { # start_command JVM_COMMAND... -- COMMAND...
   while [ "$1" != -- ]; do shift; done
   (
-    trap - INT QUIT
-    exec {events_in}<&- {events_out}>&- {start_out}>&- {result_in}<&- {result_out}>&-
+    trap - "${signals[@]}"
+    exec {signals_in}<&- {exit_in}<&- {exit_out}>&- {start_out}>&- {result_out}>&-
     export LC_ALL=C
     exec setsid "$BASH" -p "${BASH_SOURCE[0]%/*}/start.bash" "$start_in" "${@:2}"
   ) <&0 &
   command_pid=$!
 }
 
-# The JVM ignores signals, because systemd and pkill send it a copy of those that this process gets.
 start_jvm() { # start_jvm JVM_COMMAND...
+  export LOCKSTEP_LAUNCHER="$$ $BASHPID $command_pid $signals_in $exit_in $start_in $result_out"
   (
-    trap '' "${signals[@]}"
-    exec {events_out}>&- {start_in}<&- {result_in}<&-
-    export LOCKSTEP_LAUNCHER="$$ $command_pid $events_in $start_in $result_in"
+    exec {exit_out}>&- {start_in}<&-
     export LC_ALL=${jvm_locale:-C}
     exec setsid "$@"
   ) <&0 &
   jvm_pid=$!
 }
 
-report_signal() { # report_signal NUMBER NAME
-  signalled=1
-  [ "$2" != INT ] || interrupted=1
-  echo "signal $1 $2" >&"$events_out"
+# The parent and the JVM ignore signals, because systemd and pkill send them copies of the launcher's.
+run_parent() { # run_parent JVM_COMMAND... -- COMMAND...
+  trap '' "${signals[@]}"
+  exec {signals_out}>&- {result_in}<&-
+  open_pipe exit_in exit_out
+  open_pipe start_in start_out
+  start_command "$@"
+  start_jvm "$@"
+  # Bash would report each child that a signal has ended.
+  exec {start_in}<&- {start_out}>&- 2> /dev/null
+  wait "$command_pid"
+  echo "exit $?" >&"$exit_out"
+  wait "$jvm_pid"
+  echo "$?" >&"$result_out"
 }
 
-# The guard also holds the pipe open, so the input ends only when no process of the command is left.
+report_signal() { # report_signal NUMBER NAME
+  [ "$2" != INT ] || interrupted=1
+  echo "signal $1 $2" >&"$signals_out"
+}
+
+# Sets `status`. The guard also holds the pipe, so the input ends only when no process of the command is left.
 read_result() {
-  result=
-  local line
-  while read -r line; do result=$line; done <&"$result_in"
+  local line state=
+  status=76 # the parent was killed
+  while read -r line; do
+    if [[ $line == [0-9]* ]]; then status=$line; else state=${line:-$state}; fi
+    kill -URG $$ # a signal that came during a trap can stay pending until the next signal
+  done <&"$result_in" 2> /dev/null
+  if [ "$state" = started ]; then
+    echo 'lockstep: the Java process that held the grant has died, so the command was killed: run it again' >&2
+    status=76
+  fi
 }
 
 run_under_grant() { # run_under_grant JVM_COMMAND... -- COMMAND...
-  local signal index=0
-  signals=(HUP INT QUIT ABRT USR1 USR2 ALRM TERM TSTP WINCH PWR RTMIN RTMIN+{1..15} RTMAX-{14..1} RTMAX)
-  numbers=($(kill -l "${signals[@]}")) interrupted=
-  if ! hash setsid || ! open_pipe events_in events_out; then
+  local signals=(HUP INT QUIT ABRT USR1 USR2 ALRM TERM TSTP WINCH PWR RTMIN RTMIN+{1..15} RTMAX-{14..1} RTMAX)
+  local numbers=($(kill -l "${signals[@]}")) interrupted= index status
+  if ! hash setsid || ! open_pipe signals_in signals_out; then
     echo 'lockstep: cannot run a command: this needs Linux with /proc, and setsid on the PATH' >&2
     return 1
   fi
-  open_pipe start_in start_out
   open_pipe result_in result_out
-  start_command "$@"
-  start_jvm "$@"
-  for signal in "${signals[@]}"; do trap "report_signal ${numbers[index++]} $signal" "$signal"; done
-  exec {start_in}<&- {start_out}>&- {result_out}>&-
-  { # Bash would report each child that a signal has ended.
-    wait_for "$command_pid"
-    echo "exit $status" >&"$events_out"
-    wait_for "$jvm_pid"
-  } 2> /dev/null
+  run_parent "$@" <&0 &
+  for index in "${!signals[@]}"; do trap "report_signal ${numbers[index]} ${signals[index]}" "${signals[index]}"; done
+  trap : URG
+  exec {result_out}>&-
   read_result
-  if [ "$result" = started ]; then
-    echo 'lockstep: the Java process that held the grant has died, so the command was killed: run it again' >&2
-    return 76
-  fi
+  { # Bash warns about a signal that is pending when its trap changes.
+    trap '' "${signals[@]}"
+    wait
+  } 2> /dev/null
   if [[ $status == 130 && $interrupted ]]; then # a calling shell ends its loop only if SIGINT ends this process
     trap - INT
     kill -INT $$

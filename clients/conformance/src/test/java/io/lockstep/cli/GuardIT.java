@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The command ends before its grant, whichever process of {@code lockstep} fails. */
 @ExtendWith(LockstepExtension.class)
@@ -40,7 +41,7 @@ class GuardIT {
 
   /** A ttl of one hour shows that the lock is released, and does not expire. */
   @ParameterizedTest
-  @CsvSource({"LAUNCHER, 1h, 137", "GUARD, 1h, 76", "JVM, 4s, 76"})
+  @CsvSource({"LAUNCHER, 1h, 137", "PARENT, 1h, 76", "GUARD, 1h, 76", "JVM, 4s, 76"})
   void deathOfOneProcessKillsTheCommand(Role role, String ttl, int status) throws Exception {
     String lock = "guard/killed-" + role;
     try (Job job = holder(endpoint, lock, ttl)) {
@@ -63,14 +64,15 @@ class GuardIT {
     }
   }
 
-  @Test
-  void stoppedLauncherDoesNotKeepTheLockAfterTheCommand() throws Exception {
-    try (Job job = holder(endpoint, "guard/finished", "3s")) {
-      job.signal(Role.LAUNCHER, "STOP");
+  @ParameterizedTest
+  @EnumSource(names = {"LAUNCHER", "PARENT", "GUARD"})
+  void stoppedProcessDoesNotKeepTheLockAfterTheCommand(Role role) throws Exception {
+    try (Job job = holder(endpoint, "guard/finished", "1h")) {
+      job.signal(role, "STOP");
       job.finish();
       assertNextHolderFindsNoProcess("guard/finished", job);
-      job.signal(Role.LAUNCHER, "CONT");
-      job.assertStatus(76);
+      Job.signal(job.client().toHandle(), "CONT");
+      job.assertStatus(0);
     }
   }
 

@@ -30,6 +30,7 @@ final class Job implements AutoCloseable {
   /** The processes of {@code lockstep} beside the command. */
   enum Role {
     LAUNCHER,
+    PARENT,
     JVM,
     GUARD
   }
@@ -85,9 +86,10 @@ final class Job implements AutoCloseable {
 
   /** The process that has this role now, if there is one. */
   Optional<ProcessHandle> process(Role role) {
-    Stream<ProcessHandle> children = client.children();
+    Stream<ProcessHandle> children = client.children().flatMap(ProcessHandle::children);
     return switch (role) {
       case LAUNCHER -> Optional.of(client.toHandle());
+      case PARENT -> children.filter(Job::isJava).findFirst().flatMap(ProcessHandle::parent);
       case JVM -> children.filter(Job::isJava).findFirst();
       case GUARD ->
           children

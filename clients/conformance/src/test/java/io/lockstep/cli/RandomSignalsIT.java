@@ -88,7 +88,8 @@ class RandomSignalsIT {
     for (Competitor competitor : competitors) {
       target = preferHolder && competitor.isWorking() ? competitor : target;
     }
-    Role role = random.nextBoolean() ? Role.LAUNCHER : Role.values()[random.nextInt(3)];
+    Role role =
+        random.nextBoolean() ? Role.LAUNCHER : Role.values()[random.nextInt(Role.values().length)];
     String signal = SIGNALS.get(random.nextInt(SIGNALS.size()));
     int pauseMillis = random.nextInt(8) == 0 ? 5000 : random.nextInt(500);
     if (random.nextInt(6) == 0) {

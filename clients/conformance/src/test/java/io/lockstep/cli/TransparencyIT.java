@@ -153,6 +153,35 @@ class TransparencyIT {
     }
   }
 
+  /** Bash loses the status of a child if a trap interrupts {@code wait} as the child exits. */
+  @Test
+  void exitStatusSurvivesAFloodOfSignals() throws Exception {
+    String script =
+        """
+        for round in 1 2 3; do
+          lockstep lock same/flood -- sh -c 'echo > pipe; exit 7' &
+          read -r _ < pipe
+          while kill -WINCH $! 2> /dev/null; do for ((i = 0; i < 100; i++)); do :; done; done
+          wait $!; echo $?
+        done
+        """;
+    try (Job job = Job.shell(folder, endpoint, script)) {
+      assertEquals("7\n7\n7\n", job.ok());
+    }
+  }
+
+  /** Both signals are pending when the launcher continues, so the kernel delivers them together. */
+  @Test
+  void signalsThatArriveTogetherAllReachTheCommand() throws Exception {
+    String script = "SIGNALS='USR1 USR2' exec lockstep lock same/pair --ttl 1h -- perl $1 <<< line";
+    try (Job job = Job.shell(folder, endpoint, script, probe).awaitOutput("started")) {
+      for (String signal : List.of("STOP", "USR1", "USR2", "CONT")) {
+        job.signal(signal);
+      }
+      job.awaitOutput("signal USR1;").awaitOutput("signal USR2;");
+    }
+  }
+
   /** The signal of a terminal goes to the caller's process group. */
   @Test
   void ctrlCEndsTheLoopOfACallingScript() throws Exception {
@@ -174,10 +203,11 @@ class TransparencyIT {
   }
 
   @Test
-  void signalsToTheJvmAndTheGuardNeitherReachTheCommandNorEndTheGrant() throws Exception {
+  void signalsToTheOtherProcessesNeitherReachTheCommandNorEndTheGrant() throws Exception {
     String script = "SIGNALS='TERM USR1 WINCH' exec lockstep lock same/all -- perl $1 <<< line";
     try (Job job = Job.shell(folder, endpoint, script, probe).awaitOutput("started")) {
       for (String signal : List.of("TERM", "USR1")) {
+        job.signal(Role.PARENT, signal);
         job.signal(Role.JVM, signal);
         job.signal(Role.GUARD, signal);
       }

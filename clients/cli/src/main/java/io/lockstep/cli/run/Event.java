@@ -46,6 +46,6 @@ sealed interface Event {
   /** The guard has exited although processes may be left. */
   record GuardDied() implements Event {}
 
-  /** The launcher has been killed. */
+  /** The launcher or its subshell has been killed. */
   record LauncherDied() implements Event {}
 }

@@ -150,11 +150,8 @@ final class Guard implements AutoCloseable {
     send("drain");
   }
 
-  /** A stopped guard would miss its deadlines. */
-  void continueIfStopped() throws IOException {
-    if (Processes.isStopped(process.pid())) {
-      new ProcessBuilder("bash", "-p", "-c", "kill -CONT " + process.pid()).start();
-    }
+  long pid() {
+    return process.pid();
   }
 
   private void send(String message) {

@@ -8,15 +8,26 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The parent of this process and of the user's command. It reports its signals and the exit status
- * of the command. {@code bin/include/run.bash} describes the pipes.
+ * The script that has started this process and the user's command. It reports its signals and the
+ * exit status of the command. {@code bin/include/run.bash} describes its processes and pipes.
  *
+ * @param parentPid the subshell that waits for the command
+ * @param resultPipe a descriptor of the parent, which this process has inherited
  * @param commandPid the process that waits for the guard and then becomes the command
  */
-record Launcher(long pid, long commandPid, Path eventPipe, Path startPipe, Path resultPipe) {
+record Launcher(
+    long pid,
+    long parentPid,
+    long commandPid,
+    List<Path> reportPipes,
+    Path startPipe,
+    Path resultPipe) {
+  private static final long WAKE_MILLIS = 100;
+
   static Launcher ofProcess() {
     String variable = System.getenv("LOCKSTEP_LAUNCHER");
     if (variable == null) {
@@ -30,17 +41,37 @@ record Launcher(long pid, long commandPid, Path eventPipe, Path startPipe, Path 
     return new Launcher(
         Long.parseLong(words[0]),
         Long.parseLong(words[1]),
-        Path.of("/proc/self/fd", words[2]),
-        Path.of("/proc", words[1], "fd", words[3]),
-        Path.of("/proc", words[0], "fd", words[4]));
+        Long.parseLong(words[2]),
+        List.of(Path.of("/proc/self/fd", words[3]), Path.of("/proc/self/fd", words[4])),
+        Path.of("/proc", words[2], "fd", words[5]),
+        Path.of("/proc", words[1], "fd", words[6]));
   }
 
-  /** Passes on the reports of the launcher. The last one is {@code LauncherDied}. */
+  /** Passes on the reports of the launcher and of the parent, and the death of each. */
   void listen(Consumer<Event> listener) throws IOException {
-    BufferedReader reports = Files.newBufferedReader(eventPipe, US_ASCII);
-    Thread thread = new Thread(() -> listener.accept(relay(reports, listener)), "lockstep-events");
+    for (Path pipe : reportPipes) {
+      BufferedReader reports = Files.newBufferedReader(pipe, US_ASCII);
+      start(() -> listener.accept(relay(reports, listener)));
+    }
+    start(this::keepAwake);
+  }
+
+  private static void start(Runnable work) {
+    Thread thread = new Thread(work, "lockstep-launcher");
     thread.setDaemon(true);
     thread.start();
+  }
+
+  /** Bash can delay the report of a signal until the launcher gets a line. */
+  private void keepAwake() {
+    try {
+      while (true) {
+        Thread.sleep(WAKE_MILLIS);
+        report("");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private static Event relay(BufferedReader reports, Consumer<Event> listener) {
@@ -71,7 +102,8 @@ record Launcher(long pid, long commandPid, Path eventPipe, Path startPipe, Path 
 
   private void report(String line) {
     try {
-      Files.writeString(resultPipe, line + "\n", US_ASCII, StandardOpenOption.WRITE);
+      Path inherited = Path.of("/proc/self/fd").resolve(resultPipe.getFileName());
+      Files.writeString(inherited, line + "\n", US_ASCII, StandardOpenOption.WRITE);
     } catch (IOException ignored) {
       // The launcher has died, and the listener learns that.
     }

@@ -6,9 +6,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads the state of processes from {@code /proc}. */
+/** Finds and continues stopped processes. */
 final class Processes {
   private Processes() {}
+
+  static void continueIfStopped(long pid) throws IOException {
+    if (isStopped(pid)) {
+      new ProcessBuilder("bash", "-p", "-c", "kill -CONT " + pid).start();
+    }
+  }
 
   /** Whether a signal has stopped the process. One that has exited is not stopped. */
   static boolean isStopped(long pid) {

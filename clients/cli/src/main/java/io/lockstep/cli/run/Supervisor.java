@@ -16,11 +16,8 @@ final class Supervisor {
   /** The time between SIGTERM and SIGKILL for processes that outlive an interrupted command. */
   private static final int GRACE_SECONDS = 5;
 
-  /** The time between two checks for a stopped launcher or guard. */
+  /** The time between two checks for stopped processes. */
   private static final int CHECK_MILLIS = 200;
-
-  private static final String STOPPED =
-      "was stopped for too long, so it has ended the command and given up %s: run it again";
 
   private final BlockingQueue<Event> events;
   private final Output output;
@@ -72,17 +69,15 @@ final class Supervisor {
   }
 
   /**
-   * A stopped launcher passes on no signal and no exit status. The guard then gets no new deadline,
-   * so that the command ends and the grant becomes free.
+   * A stopped guard would miss its deadlines, and a stopped parent the command's exit. A stopped
+   * launcher passes on no signals, so the guard then gets no new deadline and ends the command.
    */
   private void checkProcesses(Grant grant, Duration ttl) throws IOException {
-    guard.continueIfStopped();
+    Processes.continueIfStopped(guard.pid());
+    Processes.continueIfStopped(launcher.parentPid());
     if (renewed && !Processes.isStopped(launcher.pid())) {
       renewed = false;
       guard.setDeadline(grant::remaining, ttl);
-    }
-    if (empty && exit == null && Processes.isStopped(launcher.pid())) {
-      fail(STOPPED);
     }
   }
 
@@ -119,7 +114,7 @@ final class Supervisor {
     if (event instanceof Event.Expired) {
       fail(
           renewed
-              ? STOPPED
+              ? "was stopped for too long, so it has ended the command and given up %s"
               : "could not renew %s in time, and stopped the command: check the cluster and the"
                   + " network, or give a longer --ttl");
     } else if (event instanceof Event.Lost) {

@@ -76,8 +76,11 @@ final class Waiter {
       } else if (signal.name().equals("TSTP")) {
         output.note("cannot suspend while it waits for " + subject + ": end it with Ctrl-C");
       }
-    } else {
-      cancel(event instanceof Event.Exited exit ? exit.status() : ExitStatus.LOST);
+    } else if (event instanceof Event.Exited exit) {
+      cancel(exit.status());
+    } else if (cancellation == null) {
+      output.note("was killed while it waited for " + subject + ", so the command did not run");
+      cancel(ExitStatus.LOST);
     }
   }
 
