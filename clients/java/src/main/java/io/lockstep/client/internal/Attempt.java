@@ -67,7 +67,8 @@ final class Attempt {
     if (credentials.token() != null) {
       headers.put("Authorization", "Bearer " + credentials.token());
     }
-    connection.closeAt(System.nanoTime() + request.wait.toNanos() + limit + RESPONSE_MARGIN);
+    long withWait = Math.min(request.wait.toNanos() + limit, Math.max(limit, left));
+    connection.closeAt(System.nanoTime() + withWait + RESPONSE_MARGIN);
     sentAt = api.settings().clock().nanos();
     sent = true;
     try {
@@ -81,6 +82,7 @@ final class Attempt {
       throws IOException, InterruptedException {
     long limit = Math.min(share, timeLeft.getAsLong());
     long readyBy = System.nanoTime() + limit;
+    api.routes.lookUpOnce();
     Endpoint endpoint = route.endpoint();
     endpoint.resolve(() -> Math.min(readyBy - System.nanoTime(), timeLeft.getAsLong()));
     route = route.updated();

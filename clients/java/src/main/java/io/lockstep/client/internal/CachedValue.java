@@ -17,21 +17,34 @@ import org.jspecify.annotations.Nullable;
 final class CachedValue<T> {
   private static final long WAIT_SLICE = Duration.ofMillis(50).toNanos();
 
+  /** A load that takes longer may hang for ever, so the next one starts beside it. */
+  private static final long LOAD_TIME_MAX = Duration.ofSeconds(30).toNanos();
+
   @FunctionalInterface
   interface Source<T> {
     T load(@Nullable T previous) throws IOException;
   }
 
+  private final Clock clock;
   private final Source<T> source;
   private final Consumer<Throwable> onFirstFailure;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile @Nullable T value;
   private volatile @Nullable Throwable failure;
-  private volatile long loadedAt = System.nanoTime();
+  private volatile long loadedAt;
   private CountDownLatch load = new CountDownLatch(0);
+  private long startedAt;
+  private long patience = LOAD_TIME_MAX;
 
   /** The listener gets the first failure of a series, if there is an earlier value to keep. */
   CachedValue(@Nullable T initial, Source<T> source, Consumer<Throwable> onFirstFailure) {
+    this(initial, source, onFirstFailure, System::nanoTime);
+  }
+
+  CachedValue(
+      @Nullable T initial, Source<T> source, Consumer<Throwable> onFirstFailure, Clock clock) {
+    this.clock = clock;
+    this.loadedAt = clock.nanos();
     this.value = initial;
     this.source = source;
     this.onFirstFailure = onFirstFailure;
@@ -57,7 +70,7 @@ final class CachedValue<T> {
 
   /** Starts a load if none runs and the last one ended this long ago. Returns whether it did. */
   boolean refreshIfOlder(Duration age) {
-    if (System.nanoTime() - loadedAt < age.toNanos()) {
+    if (clock.nanos() - loadedAt < age.toNanos()) {
       return false;
     }
     lock.lock();
@@ -98,7 +111,11 @@ final class CachedValue<T> {
   private CountDownLatch presentLoad() {
     lock.lock();
     try {
-      if (load.getCount() == 0) {
+      boolean hangs = load.getCount() > 0 && clock.nanos() - startedAt >= patience;
+      if (load.getCount() == 0 || hangs) {
+        // The doubling keeps the number of blocked threads small.
+        patience = hangs ? 2 * patience : LOAD_TIME_MAX;
+        startedAt = clock.nanos();
         CountDownLatch done = new CountDownLatch(1);
         Threads.unlimited().execute(() -> load(done));
         load = done;
@@ -111,16 +128,29 @@ final class CachedValue<T> {
 
   private void load(CountDownLatch done) {
     try {
-      value = source.load(value);
-      failure = null;
+      store(done, source.load(value), null);
     } catch (IOException | RuntimeException e) {
-      if (failure == null && value != null) {
-        onFirstFailure.accept(e);
-      }
-      failure = e;
+      store(done, null, e);
     } finally {
-      loadedAt = System.nanoTime();
+      loadedAt = clock.nanos();
       done.countDown();
+    }
+  }
+
+  /** Ignores the result of a load that a newer one has replaced, unless there is no value yet. */
+  private void store(CountDownLatch done, @Nullable T loaded, @Nullable Throwable error) {
+    lock.lock();
+    try {
+      if (done != load && value != null) {
+        return;
+      } else if (error == null) {
+        value = loaded;
+      } else if (failure == null && value != null) {
+        onFirstFailure.accept(error);
+      }
+      failure = error;
+    } finally {
+      lock.unlock();
     }
   }
 

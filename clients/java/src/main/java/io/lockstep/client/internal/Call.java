@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One request with all its attempts. Its timeout counts from its creation. */
@@ -35,8 +36,11 @@ final class Call {
   private final long end;
   private final Map<String, String> headers;
   private final Failures failures = new Failures();
+  private final Authentication authentication;
+  private final long waitEnd;
   private Route route;
-  private Credentials.@Nullable Used credentials;
+  private boolean patient;
+  private boolean retrying;
   private int rateRefusals;
   private boolean maybeApplied;
   private volatile boolean cancelled;
@@ -53,6 +57,9 @@ final class Call {
     this.end = clock.nanos() + Math.max(total, request.outageMax.toNanos());
     this.headers = new LinkedHashMap<>(request.headers);
     this.route = api.routes.current();
+    this.waitEnd = clock.nanos() + request.wait.toNanos();
+    this.patient = !request.wait.isZero() || !request.outageMax.isZero();
+    this.authentication = new Authentication(api, share, this::timeLeft);
   }
 
   /** Makes the call. After an interrupt, the caller may continue a call without a key. */
@@ -87,7 +94,7 @@ final class Call {
       throw e;
     } finally {
       if (maybeApplied && !known) {
-        api.cleanups.undo(request.header("Idempotency-Key", key.header()), undo);
+        api.cleanups.undo(request, key.header(), undo);
       } else {
         api.keys.finish(key);
       }
@@ -96,6 +103,7 @@ final class Call {
   }
 
   ResponseStream stream() throws InterruptedException {
+    patient = true;
     return run((stream, sentAt) -> stream.withoutDeadline());
   }
 
@@ -138,7 +146,7 @@ final class Call {
           throw failure();
         }
       }
-      if (request.retry == Retry.NEVER || (failures.allUntrusted() && !renewCredentials())) {
+      if (request.retry == Retry.NEVER || (failures.allUntrusted() && !authentication.renew())) {
         throw failure();
       }
       long backoff = Math.min(1000, 25L << Math.min(round, 6)) * MILLISECOND;
@@ -148,15 +156,13 @@ final class Call {
 
   /** Returns the result from the present route, or null if another route may give it. */
   private <T> @Nullable T callRoute(Reader<T> reader) throws InterruptedException {
-    boolean renewed = false;
     while (true) {
       Credentials.Used used = prepare();
       try {
         return attempt(used, reader);
       } catch (ProblemException problem) {
         maybeApplied |= problem.outcome() == Outcome.UNKNOWN;
-        if (problem.status() == 401 && !renewed && renewCredentials()) {
-          renewed = true;
+        if (problem.status() == 401 && authentication.replaceRefused(patient)) {
           continue;
         } else if (!Failures.isTemporary(problem)) {
           throw refusal(problem);
@@ -175,7 +181,10 @@ final class Call {
       throws InterruptedException {
     Attempt attempt = new Attempt(api, route, share, this::timeLeft);
     try {
-      ResponseStream stream = attempt.send(request, headers, used);
+      ResponseStream stream = attempt.send(withRemainingWait(), headers, used);
+      if (stream.status() < 300 || STORED_REFUSALS.contains(stream.status())) {
+        api.credentials.accepted(used);
+      }
       if (stream.status() >= 300) {
         throw ProblemException.of(readAll(stream, attempt.sentAt()));
       }
@@ -205,18 +214,18 @@ final class Call {
       throw failure();
     }
     try {
-      credentials = api.credentials.get(this::timeLeft);
-      return credentials;
+      return authentication.next();
     } catch (LockstepException e) {
       throw isStopped() ? failure() : e;
     }
   }
 
-  private boolean renewCredentials() throws InterruptedException {
-    long until = System.nanoTime() + share;
-    return credentials != null
-        && api.credentials.renew(
-            credentials, () -> Math.min(timeLeft(), until - System.nanoTime()));
+  private Request withRemainingWait() {
+    Function<Duration, Request> shorter = retrying ? request.withWait : null;
+    retrying = true;
+    return shorter == null
+        ? request
+        : shorter.apply(Duration.ofNanos(Math.max(0, waitEnd - clock.nanos())));
   }
 
   /** Stays at the node: each node counts its own requests, so a change would evade the limit. */

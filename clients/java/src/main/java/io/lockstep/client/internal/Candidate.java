@@ -61,12 +61,15 @@ record Candidate(GrantClient grants, GrantRequest request) implements Election {
   }
 
   private HeldLeadership awaitElection() throws InterruptedException {
-    while (true) {
+    for (boolean logged = false; ; logged = true) {
       try {
         return campaign(GrantClient.FOREVER);
       } catch (LockstepException e) {
         if (!Failures.isTemporary(e)) {
           throw e;
+        }
+        if (!logged) {
+          grants.api.log.warn(request.subject() + " is not available yet. " + e.getMessage());
         }
         grants.api.pause(RETRY_PAUSE);
       }

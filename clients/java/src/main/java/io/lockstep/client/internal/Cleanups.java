@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -28,21 +28,26 @@ final class Cleanups {
   private static final Duration AGE_MAX = Duration.ofHours(24);
 
   private static final Duration TURN_MAX = Duration.ofSeconds(10);
-  private static final Duration REFUSAL_PAUSE = Duration.ofMillis(500);
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+  private static final String CLOSED = "The client is closed.";
   private static final int TASKS_MAX = 10_000;
   private static final int THREADS_MAX = 16;
+
+  @FunctionalInterface
+  interface Work {
+    /** Returns false if a later attempt is necessary. The function throws for a failed request. */
+    boolean attempt(Function<Request, Response> send);
+  }
 
   /** The subject begins a sentence, such as "The lock 'backup'". Tasks compare by identity. */
   private static final class Task {
     final String subject;
-    final Supplier<Request> request;
-    final Consumer<Response> onSuccess;
+    final Work work;
     final long startedAt = System.nanoTime();
 
-    Task(String subject, Supplier<Request> request, Consumer<Response> onSuccess) {
+    Task(String subject, Work work) {
       this.subject = subject;
-      this.request = request;
-      this.onSuccess = onSuccess;
+      this.work = work;
     }
   }
 
@@ -78,7 +83,7 @@ final class Cleanups {
       if (!canSucceedLater(e)) {
         throw e;
       }
-      boolean continues = start(new Task(subject, request, response -> {}), e.getMessage());
+      boolean continues = start(new Task(subject, sending(request)), e.getMessage());
       throw continues ? Failures.withOutcome(e, Outcome.UNKNOWN) : e;
     } finally {
       endCall();
@@ -98,17 +103,13 @@ final class Cleanups {
 
   /** Sends the request only in the background. */
   void runLater(String subject, Request request) {
-    start(new Task(subject, () -> request, response -> {}), "A release has failed.");
+    start(new Task(subject, sending(() -> request)), "A release has failed.");
   }
 
-  /**
-   * Repeats a request whose outcome is unknown, with its idempotency key, and undoes its success.
-   * Reading the outcome would not be enough, because the first attempt may still be on its way.
-   */
-  void undo(Request request, Request.Undo undo) {
-    request.retry(Request.Retry.REPEATABLE).outlastsOutage(Duration.ZERO);
-    Consumer<Response> revert = response -> run(undo.subject(), undo.request().apply(response));
-    start(new Task(undo.subject(), () -> request, revert), "The request has an unknown outcome.");
+  /** Undoes a request with this idempotency key, if it turns out to be applied. */
+  void undo(Request request, String key, Request.Undo undo) {
+    Work work = new UnknownCreation(request, key, undo);
+    start(new Task(undo.subject(), work), "The request has an unknown outcome.");
   }
 
   /** Gives the open calls and clean-ups a short time to finish, and then stops the clean-ups. */
@@ -123,7 +124,7 @@ final class Cleanups {
       }
     }
     threads.shutdownNow();
-    tasks.forEach(task -> abandon(task, "The client is closed."));
+    tasks.forEach(task -> abandon(task, CLOSED));
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
@@ -148,39 +149,50 @@ final class Cleanups {
       threads.execute(() -> takeTurn(task));
       return true;
     } catch (RejectedExecutionException e) {
-      abandon(task, "The client is closed.");
+      abandon(task, CLOSED);
       return false;
     }
   }
 
-  /** Makes one call. After a failure the task queues again, so that all tasks get their turn. */
+  /** Makes one attempt. Then an unfinished task queues again, so that all tasks get their turn. */
   private void takeTurn(Task task) {
-    Duration timeout = api.settings().timeout();
-    Request request = task.request.get().asCleanup();
-    request.timeout(timeout.compareTo(TURN_MAX) < 0 ? timeout : TURN_MAX);
     try {
-      try {
-        task.onSuccess.accept(api.callInterruptibly(request));
+      if (task.work.attempt(this::send)) {
         tasks.remove(task);
-      } catch (LockstepException e) {
-        retryOrEnd(task, e);
+      } else {
+        retry(task);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // The client is closed, and has reported the task.
-    } catch (RuntimeException e) {
-      abandon(task, "The response was not valid: " + e.getMessage());
+    } catch (LockstepException e) {
+      if (LeaseClient.hasEnded(e)) {
+        tasks.remove(task);
+      } else if (canSucceedLater(e) && System.nanoTime() - task.startedAt < AGE_MAX.toNanos()) {
+        retry(task);
+      } else {
+        abandon(task, threads.isShutdown() ? CLOSED : e.getMessage());
+      }
     }
   }
 
-  private void retryOrEnd(Task task, LockstepException failure) throws InterruptedException {
-    if (canSucceedLater(failure) && System.nanoTime() - task.startedAt < AGE_MAX.toNanos()) {
-      TimeUnit.MILLISECONDS.sleep(REFUSAL_PAUSE.toMillis());
+  private Response send(Request request) {
+    Duration timeout = api.settings().timeout();
+    return api.call(
+        request.asCleanup().timeout(timeout.compareTo(TURN_MAX) < 0 ? timeout : TURN_MAX));
+  }
+
+  private void retry(Task task) {
+    try {
+      TimeUnit.MILLISECONDS.sleep(RETRY_PAUSE.toMillis());
       enqueue(task);
-    } else if (LeaseClient.hasEnded(failure) || GrantClient.isBusy(failure)) {
-      tasks.remove(task);
-    } else {
-      abandon(task, failure.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // The client is closed, and has reported the task.
     }
+  }
+
+  private static Work sending(Supplier<Request> request) {
+    return send -> {
+      send.apply(request.get());
+      return true;
+    };
   }
 
   private boolean canSucceedLater(LockstepException failure) {

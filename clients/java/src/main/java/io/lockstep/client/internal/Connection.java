@@ -111,7 +111,12 @@ final class Connection {
       message.addHeader("Content-Length", request.body.length);
       message.setEntity(new ByteArrayEntity(request.body, null));
     }
-    return exchange(message);
+    // After a plain close the kernel would go on sending, so a write could arrive after its
+    // timeout.
+    channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+    ClassicHttpResponse response = exchange(message);
+    channel.setOption(StandardSocketOptions.SO_LINGER, -1);
+    return response;
   }
 
   private ClassicHttpResponse exchange(ClassicHttpRequest request) throws IOException {

@@ -31,6 +31,8 @@ final class Credentials {
   private final @Nullable CachedValue<String> token;
   private final @Nullable CachedValue<CertificateFolder> certificates;
 
+  private volatile @Nullable Used accepted;
+
   /** Uses {@code context}, if there is one, in place of the folder of certificates. */
   Credentials(Settings settings, @Nullable SSLContext context, Log log) {
     Supplier<String> source = settings.tokenSource();
@@ -43,7 +45,10 @@ final class Credentials {
             : new CachedValue<>(
                 fixedToken,
                 previous -> Settings.parseToken(source.get()),
-                e -> log.warn("The client keeps its token, because it cannot get a new one: " + e));
+                e ->
+                    log.warn(
+                        "The client keeps its token, because it cannot get a new one. "
+                            + e.getMessage()));
     this.certificates =
         folder == null || context != null || !settings.usesTls()
             ? null
@@ -67,8 +72,9 @@ final class Credentials {
     String present = token.get(timeLeft);
     if (present == null) {
       Throwable cause = token.failure();
-      String fault = cause == null ? "did not return in time" : "failed (" + cause + ")";
-      String message = "The token supplier " + fault + ". Check the source of the token.";
+      String fault =
+          cause == null ? "The token supplier did not return in time." : cause.getMessage();
+      String message = fault + " Check the source of the token.";
       throw new LockstepException("unauthenticated", Outcome.NOT_APPLIED, 0, message, cause);
     }
     return new Used(present, folder);
@@ -86,6 +92,15 @@ final class Credentials {
     } catch (NoSuchAlgorithmException e) {
       throw new SSLException("the JVM has no default TLS context", e);
     }
+  }
+
+  /** Records that the cluster has accepted these credentials. */
+  void accepted(Used used) {
+    accepted = used;
+  }
+
+  @Nullable Used lastAccepted() {
+    return accepted;
   }
 
   /** Returns whether the token or the certificates can change. */

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** The URL of a node or a balancer, with the last good addresses of its host or of its proxy. */
 final class Endpoint {
   private static final Duration ADDRESS_AGE_MAX = Duration.ofSeconds(30);
-  private static final Duration ADDRESS_AGE_MIN = Duration.ofSeconds(1);
   private static final long REFRESH_WAIT_MAX = Duration.ofMillis(200).toNanos();
 
   final String url;
@@ -76,10 +75,10 @@ final class Endpoint {
     }
   }
 
-  /** Starts a look-up after a failure, because the node may have moved. */
-  void refresh() {
+  /** Starts a look-up in the background, unless the last one is younger than this. */
+  void refreshIfOlder(Duration age) {
     if (needsLookUp) {
-      addresses.refreshIfOlder(ADDRESS_AGE_MIN);
+      addresses.refreshIfOlder(age);
     }
   }
 

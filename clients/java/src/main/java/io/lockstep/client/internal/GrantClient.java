@@ -44,15 +44,11 @@ final class GrantClient {
     try {
       return Optional.of(acquire.get());
     } catch (LockstepException e) {
-      if (isBusy(e)) {
+      if (BUSY.contains(e.code())) {
         return Optional.empty();
       }
       throw e;
     }
-  }
-
-  static boolean isBusy(LockstepException refusal) {
-    return BUSY.contains(refusal.code());
   }
 
   /** Asks for the grant without a queue, and without renewing it. */

@@ -29,9 +29,9 @@ record NamedLatch(Api api, String name) implements Latch {
     do {
       Duration round = Duration.ofNanos(Math.min(left, ROUND_NANOS));
       Duration outage = Duration.ofNanos(Math.min(left, GrantClient.FOREVER.toNanos()));
+      Request request = Request.waiting(round, rest -> arrival(id, parties, rest));
       try {
-        if (stateOf(api.callInterruptibly(arrival(id, parties, round).outlastsOutage(outage)))
-            .isOpen()) {
+        if (stateOf(api.callInterruptibly(request.outlastsOutage(outage))).isOpen()) {
           return true;
         }
       } catch (LockstepException e) {
@@ -62,7 +62,6 @@ record NamedLatch(Api api, String name) implements Latch {
   private Request arrival(String id, int parties, Duration wait) {
     return Request.post(path() + ":arrive")
         .body(Json.object().put("id", id).put("parties", parties).put("wait", wait))
-        .waits(wait)
         .retry(Request.Retry.REPEATABLE);
   }
 

@@ -46,6 +46,7 @@ public final class Request {
   @Nullable Duration timeout;
   @Nullable Duration attemptTimeout;
   Duration outageMax = Duration.ZERO;
+  @Nullable Function<Duration, Request> withWait;
   @Nullable Undo undo;
   boolean cleanup;
 
@@ -73,6 +74,13 @@ public final class Request {
   /** Returns a DELETE. */
   public static Request delete(String path) {
     return new Request("DELETE", path, Retry.KEYED);
+  }
+
+  /** Returns a request without a key whose retries wait only for the rest of this time. */
+  static Request waiting(Duration wait, Function<Duration, Request> withWait) {
+    Request request = withWait.apply(wait).waits(wait);
+    request.withWait = rest -> withWait.apply(rest).waits(rest);
+    return request;
   }
 
   /** Adds a query parameter. A byte array becomes base64, and null adds nothing. */

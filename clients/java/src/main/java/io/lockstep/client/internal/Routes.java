@@ -1,15 +1,20 @@
 package io.lockstep.client.internal;
 
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The order in which a client tries all addresses of all endpoints, and the route that it uses. */
 final class Routes {
+  private static final Duration ADDRESS_AGE_MIN = Duration.ofSeconds(1);
+
   private final List<Endpoint> endpoints = new ArrayList<>();
   private final AtomicReference<Route> current;
+  private final AtomicBoolean lookedUp = new AtomicBoolean();
   private final Log log;
 
   /** The first failure since the current route last responded. */
@@ -29,6 +34,15 @@ final class Routes {
     return current.get();
   }
 
+  /** Starts the first look-up of each endpoint, so that a later failover does not need the DNS. */
+  void lookUpOnce() {
+    if (!lookedUp.get() && lookedUp.compareAndSet(false, true)) {
+      for (Endpoint endpoint : endpoints) {
+        endpoint.refreshIfOlder(Duration.ZERO);
+      }
+    }
+  }
+
   /** Returns the number of attempts in one round. */
   int count() {
     int count = 0;
@@ -40,7 +54,8 @@ final class Routes {
 
   /** Returns the next route. The client moves there, unless another call has moved it already. */
   Route failOver(Route failed, String reason) {
-    failed.endpoint().refresh();
+    // The node may have moved.
+    failed.endpoint().refreshIfOlder(ADDRESS_AGE_MIN);
     Route next = after(failed);
     Route present = current.get();
     if (present.updated().equals(failed.updated()) && current.compareAndSet(present, next)) {

@@ -102,7 +102,7 @@ public record Settings(
 
     /** Sets the function that returns the present token. */
     public Builder tokenSupplier(Supplier<String> supplier) {
-      return tokenFrom(null, null, supplier);
+      return tokenFrom(null, null, () -> call(supplier));
     }
 
     private Builder tokenFrom(
@@ -179,6 +179,16 @@ public record Settings(
           clock,
           resolver,
           logger);
+    }
+  }
+
+  /** Names only the class of a failure, because its message may quote a token. */
+  private static String call(Supplier<String> supplier) {
+    try {
+      return supplier.get();
+    } catch (RuntimeException e) {
+      throw new IllegalStateException(
+          "The token supplier threw " + e.getClass().getName() + ".", e);
     }
   }
 

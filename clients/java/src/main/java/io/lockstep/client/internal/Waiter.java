@@ -83,10 +83,7 @@ final class Waiter {
     }
     Position present = position == null ? grantLease() : position;
     Duration wait = Duration.ofMillis(Math.max(0, Math.min(left(), POLL_MAX)) / 1_000_000 + 1);
-    Request next =
-        ticket == null
-            ? request.queued(present.lease, wait)
-            : Request.get(request.path()).query("ticket", ticket).query("wait", wait).waits(wait);
+    Request next = ticket == null ? request.queued(present.lease, wait) : poll(ticket, wait);
     Response response = api.callInterruptibly(next);
     if (response.status() == 202) {
       ticket = response.json().text("ticket");
@@ -94,6 +91,11 @@ final class Waiter {
       return null;
     }
     return accept(request.granted(response.json()), present);
+  }
+
+  private Request poll(String ticket, Duration wait) {
+    return Request.waiting(
+        wait, rest -> Request.get(request.path()).query("ticket", ticket).query("wait", rest));
   }
 
   private Acquired accept(GrantId id, Position present) throws InterruptedException {

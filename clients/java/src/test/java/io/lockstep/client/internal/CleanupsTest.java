@@ -101,8 +101,8 @@ class CleanupsTest {
 
     awaitServed(undo);
     assertEquals(Outcome.UNKNOWN, failure.outcome());
-    assertEquals(node.seen.getFirst().key(), served.getFirst().key());
-    assertEquals(node.seen.getFirst().body(), served.getFirst().body());
+    assertEquals(node.seen.getFirst().key(), served.get(1).key());
+    assertEquals(node.seen.getFirst().body(), served.get(1).body());
   }
 
   private Object make(String call) throws InterruptedException {
@@ -116,6 +116,18 @@ class CleanupsTest {
       case "lease" -> client.leases().grant(ttl);
       default -> client.ids().leaseWorkerId("a", 4, ttl);
     };
+  }
+
+  @Test
+  void acquireThatHasNotArrivedIsNotSentAgainAndIsUndoneWhenItArrives() {
+    Reply missing = Reply.problem(404, "request-not-found", "unknown");
+    node.script = _ -> node.seen.size() == 1 ? after(30, Reply.DROP) : missing;
+    assertThrows(LockstepException.class, client.lock("a")::tryAcquire);
+
+    Waits.until(() -> node.seen.size() >= 3);
+    assertEquals(1, Collections.frequency(node.lines(), ACQUIRE));
+    recover();
+    awaitServed(RELEASE);
   }
 
   @Test
@@ -242,6 +254,15 @@ class CleanupsTest {
         _ -> node.seen.size() <= 3 ? after(35, NO_LEADER) : Reply.ok("{'arrived':2,'parties':2}");
 
     assertTrue(client.latch("a").arriveAndAwait("me", 2, Duration.ofMinutes(2)));
+  }
+
+  @Test
+  void retryWaitsOnlyForTheRestOfTheWait() throws Exception {
+    node.script =
+        _ -> node.seen.size() == 1 ? after(4, NO_LEADER) : Reply.ok("{'arrived':2,'parties':2}");
+
+    assertTrue(client.latch("a").arriveAndAwait("me", 2, Duration.ofSeconds(5)));
+    assertTrue(node.seen.getLast().body().contains("\"1000ms\""), node.seen.getLast().body());
   }
 
   /** The release of the first grant may arrive at any later time, and names only the lease. */

@@ -15,6 +15,7 @@ import io.lockstep.client.internal.ScriptedNode.Seen;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
@@ -141,6 +142,18 @@ class ConnectionsTest {
       Request large = writeOnce().body(new byte[32 << 20]).attemptTimeout(Duration.ofMillis(300));
 
       assertTrue(failure(api, large).getMessage().contains("(timed out)"));
+    }
+  }
+
+  @Test
+  void requestInTheSendBufferIsNotDeliveredAfterItsTimeout() throws Exception {
+    try (SocketNode node = new SocketNode(_ -> {});
+        Api api = connect("127.0.0.1:" + node.port())) {
+      failure(api, writeOnce().body(new byte[1 << 20]).attemptTimeout(Duration.ofMillis(500)));
+      Waits.until(() -> !node.connections.isEmpty());
+
+      assertThrows(
+          SocketException.class, node.connections.getFirst().getInputStream()::readAllBytes);
     }
   }
 

@@ -101,6 +101,57 @@ class CredentialsTest {
   }
 
   @Test
+  void partlyWrittenTokenDoesNotReplaceTheAcceptedOne() throws Exception {
+    accept("old");
+    try (Client client = withFile("old")) {
+      tokenOfNextCall(client);
+      write("ne");
+
+      Waits.until(
+          () ->
+              tokenOfNextCall(client).equals("old")
+                  && node.seen.stream().anyMatch(r -> token(r).equals("ne")));
+    }
+  }
+
+  @Test
+  void waitSurvivesATokenThatIsRenewedAfterItsExpiry() throws Exception {
+    AtomicInteger loadsAfterExpiry = new AtomicInteger();
+    Settings.Builder settings =
+        node.settings()
+            .tokenSupplier(
+                () ->
+                    node.seen.size() > 1 && loadsAfterExpiry.incrementAndGet() > 2 ? "new" : "old");
+    try (Client client = new Client(settings.build(Map.of()))) {
+      tokenOfNextCall(client);
+      node.script = request -> token(request).equals("new") ? Reply.granted("l") : EXPIRED;
+
+      client.lock("a").acquire(Duration.ofHours(1)).close();
+
+      assertEquals("new", token(node.seen.getLast()));
+    }
+  }
+
+  @Test
+  void sourceThatHangsIsAskedAgainAfterHalfAMinute() throws Exception {
+    AtomicLong now = new AtomicLong();
+    AtomicInteger loads = new AtomicInteger();
+    CompletableFuture<String> stale = new CompletableFuture<>();
+    CachedValue<String> token =
+        new CachedValue<>(
+            "old", _ -> loads.incrementAndGet() == 1 ? stale.join() : "new", _ -> {}, now::get);
+    assertTrue(token.refreshIfOlder(Duration.ZERO));
+    Waits.until(() -> loads.get() == 1);
+    assertFalse(token.refreshIfOlder(Duration.ZERO));
+
+    now.set(SECONDS.toNanos(30));
+    assertTrue(token.refreshIfOlder(Duration.ZERO));
+
+    Waits.until(() -> "new".equals(token.peek()));
+    stale.complete("stale");
+  }
+
+  @Test
   void grantSurvivesTheExpiryOfItsToken() throws Exception {
     AtomicLong now = new AtomicLong();
     AtomicReference<String> valid = new AtomicReference<>("old");
@@ -157,7 +208,7 @@ class CredentialsTest {
             .tokenSupplier(
                 () ->
                     switch (result) {
-                      case "throws" -> throw new IllegalStateException("the vault is sealed");
+                      case "throws" -> throw new IllegalStateException("bad response: secret");
                       case "null" -> null;
                       default -> result;
                     });

@@ -280,8 +280,9 @@ class GrantStatesTest {
     assertThrows(InterruptedException.class, () -> client.lock("a").acquire(Duration.ofHours(1)));
 
     await().atMost(Duration.ofMinutes(1)).until(() -> node.lines().contains(RELEASE));
-    assertEquals(List.of(ACQUIRE, ACQUIRE, RELEASE), node.lines());
-    assertEquals(node.seen.get(0).key(), node.seen.get(1).key());
+    String outcome = "GET /v1/requests/" + Request.escape(node.seen.getFirst().key());
+    assertEquals(List.of(ACQUIRE, outcome, ACQUIRE, RELEASE), node.lines());
+    assertEquals(node.seen.get(0).key(), node.seen.get(2).key());
   }
 
   @Test

@@ -115,6 +115,21 @@ class LookUpsTest {
   }
 
   @Test
+  void failoverWorksAfterTheDnsHasFailed() {
+    List<String> both = List.of("first.test:" + node.port(), "second.test:" + node.port());
+    try (Api client =
+        new Api(node.settings().endpoints(both).resolver(this::resolve).build(Map.of()))) {
+      client.call(write());
+      Waits.until(() -> lookUps.get() == 2);
+      resolver = _ -> late.join();
+      node.script =
+          r -> r.headers().getFirst("Host").startsWith("first") ? Reply.DROP : Reply.ok("{}");
+
+      assertEquals("http://" + both.getLast(), client.call(write()).endpoint());
+    }
+  }
+
+  @Test
   void nodeThatHasMovedIsFoundAgain() {
     resolver = _ -> addresses(lookUps.get() == 1 ? 2 : 1);
 

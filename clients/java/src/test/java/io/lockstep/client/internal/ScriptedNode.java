@@ -34,10 +34,12 @@ final class ScriptedNode implements AutoCloseable {
       return new Reply(200, body.replace('\'', '"'), true);
     }
 
-    /** Returns a grant with a ttl of 120 s. */
+    /** Returns a grant with a ttl of 120 s. It also serves as the outcome of an applied request. */
     static Reply granted(String lease) {
       String times = "'ttl_ms':120000,'expires_in_ms':120000,'renew_after_ms':40000";
-      return ok("{'token':7,'id':'%s','lease':'%s',%s}".formatted(lease, lease, times));
+      return ok(
+          "{'outcome':'applied','token':7,'id':'%s','lease':'%s',%s}"
+              .formatted(lease, lease, times));
     }
 
     /** Blocks until the node closes. */
