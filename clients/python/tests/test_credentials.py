@@ -43,6 +43,13 @@ class TokenTest(FolderTestCase):
         self.file.write_text("secret-2")
         wait_until(lambda: self.uses(self.client, "secret-2"))
 
+    def test_file_may_be_utf16_or_the_response_that_created_the_token(self):
+        for encoding, content in (("utf-16", "secret-1\r\n"), ("utf-8", '{"token":"secret-1"}')):
+            self.file.write_text(content, encoding=encoding)
+            self.assertTrue(
+                self.uses(self.connect(self.proxy.url, token_file=self.file), "secret-1")
+            )
+
     def test_write_and_renewal_use_the_new_token_after_a_401(self):
         with self.client.lock(self.name, ttl=TTL) as grant:
             self.renew("secret-2")

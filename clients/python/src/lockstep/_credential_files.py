@@ -1,5 +1,7 @@
 """Reads tokens and certificates. A ValueError names the setting, and never repeats a secret."""
 
+import codecs
+import json
 import re
 import ssl
 from pathlib import Path
@@ -34,7 +36,20 @@ class TokenFile:
         except OSError as error:
             message = f"cannot read the file ({error.strerror}). Give the path of the token file."
             raise ValueError(f"{self._setting}: {message}") from None
-        return parse_token(f"{self._setting}: the content", content.decode(errors="replace"))
+        return parse_token(f"{self._setting}: the content", _token_in(content))
+
+
+def _token_in(content: bytes) -> str:
+    """Takes the same files as the command line: also UTF-16, and the API's response."""
+    is_utf16 = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    text = trim(content.decode("utf-16" if is_utf16 else "utf-8", errors="replace"))
+    if not text.startswith("{"):
+        return text
+    try:
+        token = json.loads(text).get("token")
+    except ValueError:
+        return ""
+    return token if isinstance(token, str) else ""
 
 
 class CertificateFolder:

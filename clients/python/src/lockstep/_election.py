@@ -91,7 +91,9 @@ class Election:
                     leadership = self._leases.acquire(take)
                 except CancelledError:
                     return
-                except UnavailableError:
+                except UnavailableError as error:
+                    message = "%s is not available, and the campaign goes on. %s"
+                    self._leases.api.log.warning(message, self._target.subject(), str(error))
                     self._leases.api.pause(_RETRY_PAUSE, cancel.is_set if cancel else None)
                     continue
                 if _lead(work, leadership):
