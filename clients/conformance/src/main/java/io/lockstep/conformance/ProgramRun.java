@@ -109,9 +109,10 @@ final class ProgramRun implements AutoCloseable {
       }
     }
     long end = BootClock.millis() + Await.BOUND.toMillis();
-    List<JsonNode> leases;
-    while (!(leases = server.leases(ttlsMs)).isEmpty() && BootClock.millis() < end) {
+    List<JsonNode> leases = server.leases(ttlsMs);
+    while (!leases.isEmpty() && BootClock.millis() < end) {
       Thread.sleep(250);
+      leases = server.leases(ttlsMs);
     }
     for (JsonNode lease : leases) {
       JsonNode state = server.get("/v1/leases/" + lease.required("id").asText() + "?attached");
