@@ -4,6 +4,7 @@ import contextlib
 import os
 import queue
 import signal
+import sys
 import threading
 import time
 from types import FrameType
@@ -40,6 +41,7 @@ class Task:
         self._grant: lockstep.Grant | None = None
         self._blocks = self._running_block = 0
         self._raised: BaseException | None = None
+        self._raised_before: BaseException | None = None
         self._stopping = self._signalled = False
         self._started = threading.Event()
         self._ended = threading.Event()
@@ -48,6 +50,7 @@ class Task:
         self._command = command
         if command.get("by") in SIGNAL_ERRORS:
             signal.signal(signal.SIGUSR1, self._on_signal)
+            sys.unraisablehook = self._on_unraisable
         self._started.set()
         try:
             self._use_once()
@@ -67,9 +70,9 @@ class Task:
             self._client.cancels[self._handle].set()
             return
         self._stopping = True
-        while not self._signalled and not self._ended.is_set():
-            signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)
-            time.sleep(0.002)
+        while not self._ended.wait(0.002):
+            if not self._signalled:
+                signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)
 
     def inspect(self) -> Json:
         """Reads the state first, so that it is a state from within the reported block."""
@@ -77,9 +80,16 @@ class Task:
 
     def _on_signal(self, number: int, frame: FrameType | None) -> None:
         if self._stopping and not self._signalled and _can_raise(frame):
-            self._signalled = True
+            self._signalled, self._raised_before = True, self._raised
             self._raised = SIGNAL_ERRORS[self._command["by"]]("from the signal handler")
             raise self._raised
+
+    def _on_unraisable(self, report: Any) -> None:
+        """Python itself discards an exception in a finalizer, so the signal must come again."""
+        if report.exc_value is self._raised:
+            self._raised, self._signalled = self._raised_before, False
+        else:
+            sys.__unraisablehook__(report)
 
     def _use_once(self) -> None:
         try:
@@ -139,7 +149,7 @@ def _can_raise(frame: FrameType | None) -> bool:
     """
     if frame is not None and frame.f_code is _await_leave.__code__:
         return True
-    while frame is not None:
+    while frame is not None and frame.f_code is not Task._on_unraisable.__code__:
         frame = frame.f_back
         if frame is not None and frame.f_code.co_filename.startswith(_LIBRARY):
             return True

@@ -1,12 +1,16 @@
 package io.lockstep.conformance;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 
 /** One client of a random program: it starts the tasks, and applies and records the faults. */
 final class ProgramClient implements AutoCloseable {
@@ -53,6 +57,15 @@ final class ProgramClient implements AutoCloseable {
     return jobs;
   }
 
+  /** Completes after the step's {@code after_ms}, or when a request matches its {@code on}. */
+  CompletableFuture<Boolean> moment(JsonNode step) {
+    CompletableFuture<Boolean> moment =
+        step.has("on")
+            ? driven.proxy.nextRequest(Pattern.compile(step.get("on").asText()))
+            : new CompletableFuture<>();
+    return moment.completeOnTimeout(true, step.path("after_ms").asLong(), TimeUnit.MILLISECONDS);
+  }
+
   long shortTtlMs() {
     return RandomProgram.SHORT_TTL_MS + 1 + markMs % 999;
   }
@@ -95,7 +108,7 @@ final class ProgramClient implements AutoCloseable {
 
   private void applyFaults() throws IOException, InterruptedException {
     for (ObjectNode fault : faults) {
-      Thread.sleep(fault.required("after_ms").asLong());
+      moment(fault).join();
       long start = BootClock.millis();
       apply(fault);
       Span span = new Span(start, BootClock.millis() + fault.path("ms").asLong());

@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * Chooses the faults of one client. Each is a step of a scenario that begins {@code after_ms} after
- * the previous one and lasts {@code for_ms}. During an {@code outage}, a renewal may fail on a new
- * connection too.
+ * the previous one, or earlier {@code on} a matching request, and lasts {@code for_ms}. During an
+ * {@code outage}, a renewal may fail on a new connection too.
  */
 final class RandomFaults {
   private static final String ACQUIRE = ":(acquire|campaign|claim|add)";
@@ -32,17 +32,11 @@ final class RandomFaults {
   /** A client gets at most two types, so that one type does not always hide another. */
   static List<ObjectNode> of(Dice dice, JsonNode options) {
     List<Type> possible = new ArrayList<>(List.of(Type.values()));
-    possible.addAll(List.of(Type.LOST_ANSWERS, Type.REQUESTS));
+    possible.addAll(List.of(Type.LOST_ANSWERS, Type.REQUESTS, Type.FORGOTTEN_CONNECTIONS));
     if (!options.has("addresses")) {
       possible.remove(Type.LOOK_UPS);
     }
-    // Forgotten connections do the most harm behind a balancer, and with a full pool.
-    boolean exposed =
-        options.path("endpoints").asInt() == 1 && options.path("fill_pool").asBoolean();
-    List<Type> types =
-        exposed && dice.percent(50)
-            ? List.of(Type.FORGOTTEN_CONNECTIONS)
-            : List.of(dice.pick(possible), dice.pick(possible));
+    List<Type> types = List.of(dice.pick(possible), dice.pick(possible));
     List<ObjectNode> faults = new ArrayList<>();
     for (int time = 0; time < 8_000; ) {
       ObjectNode fault = fault(dice, dice.pick(types), options.path("endpoints").asInt());
@@ -50,6 +44,10 @@ final class RandomFaults {
       time += fault.path("after_ms").asInt() + fault.path("for_ms").asInt();
     }
     return faults;
+  }
+
+  static ObjectNode forgetAtFirstRenewal() {
+    return step("forget_connections").put("on", ":renew").put("after_ms", 10_000);
   }
 
   private static ObjectNode fault(Dice dice, Type type, int endpoints) {

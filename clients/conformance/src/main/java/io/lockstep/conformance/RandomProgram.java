@@ -38,15 +38,12 @@ record RandomProgram(long seed, String takenKind, List<Part> parts) {
     List<String> kinds = List.of("lock", dice.pick(List.of("semaphore", "election", "once")));
     List<Part> parts = new ArrayList<>();
     for (int client = 0; client < 3; client++) {
-      ObjectNode options = options(dice);
-      List<ObjectNode> tasks = new ArrayList<>();
-      if (dice.percent(60)) {
-        tasks.add(longHold(dice, "own-" + client));
-      }
+      String ownName = "own-" + client;
+      Part part = dice.percent(15) ? behindForgetfulBalancer(dice, ownName) : part(dice, ownName);
       for (int count = dice.between(2, 5); count > 0; count--) {
-        tasks.add(task(dice, kinds, takenKind));
+        part.tasks.add(task(dice, kinds, takenKind));
       }
-      parts.add(new Part(options, tasks, RandomFaults.of(dice, options)));
+      parts.add(part);
     }
     return new RandomProgram(seed, takenKind, parts);
   }
@@ -65,6 +62,23 @@ record RandomProgram(long seed, String takenKind, List<Part> parts) {
     return text.toString();
   }
 
+  private static Part part(Dice dice, String ownName) {
+    ObjectNode options = options(dice);
+    List<ObjectNode> tasks = new ArrayList<>();
+    if (dice.percent(60)) {
+      tasks.add(longHold(dice, ownName));
+    }
+    return new Part(options, tasks, RandomFaults.of(dice, options));
+  }
+
+  /** Independent choices would rarely combine one endpoint, a full pool and a long hold. */
+  private static Part behindForgetfulBalancer(Dice dice, String ownName) {
+    ObjectNode options = JsonNodeFactory.instance.objectNode();
+    options.put("timeout_ms", 30_000).put("endpoints", 1).put("fill_pool", true);
+    List<ObjectNode> tasks = new ArrayList<>(List.of(longHold(dice, ownName)));
+    return new Part(options, tasks, List.of(RandomFaults.forgetAtFirstRenewal()));
+  }
+
   /** One endpoint stands for a balancer. */
   private static ObjectNode options(Dice dice) {
     ObjectNode options = JsonNodeFactory.instance.objectNode();
@@ -72,7 +86,7 @@ record RandomProgram(long seed, String takenKind, List<Part> parts) {
     options
         .put("timeout_ms", dice.pick(List.of(1_000, 2_000, 4_000, 10_000)))
         .put("endpoints", endpoints);
-    options.put("fill_pool", dice.percent(endpoints == 1 ? 80 : 30));
+    options.put("fill_pool", dice.percent(30));
     if (dice.percent(50)) {
       if (endpoints == 1 && dice.percent(50)) {
         options.withArrayProperty("addresses").add(dice.pick(List.of("refusing", "silent")));

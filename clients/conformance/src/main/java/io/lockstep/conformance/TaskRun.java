@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.regex.Pattern;
 
 /** Runs one task of a random program, and compares each of its blocks with the server's state. */
 final class TaskRun {
@@ -47,10 +46,7 @@ final class TaskRun {
     Thread.sleep(command.required("start_ms").asLong());
     startedMs = BootClock.millis();
     JsonNode stop = command.path("stop");
-    CompletableFuture<Boolean> trigger =
-        stop.has("on")
-            ? client.driven.proxy.nextRequest(Pattern.compile(stop.get("on").asText()))
-            : new CompletableFuture<>();
+    CompletableFuture<Boolean> trigger = client.moment(stop);
     CompletableFuture<JsonNode> running = client.driven.send(command.deepCopy());
     CompletableFuture<Boolean> ended = running.thenApply(messages::add);
     Concurrently.run(List.of(() -> follow(ended), () -> stop(stop, trigger)));
@@ -150,7 +146,7 @@ final class TaskRun {
     if (stop.isMissingNode()) {
       return;
     }
-    trigger.completeOnTimeout(true, stop.required("after_ms").asLong(), MILLISECONDS).join();
+    trigger.join();
     String action = stop.required("do").asText();
     if (action.equals("close")) {
       client.markClosed();
