@@ -70,7 +70,6 @@ read_result() {
   status=76 # the parent was killed
   while read -r line; do
     if [[ $line == [0-9]* ]]; then status=$line; else state=${line:-$state}; fi
-    kill -URG $$ # a signal that came during a trap can stay pending until the next signal
   done <&"$result_in" 2> /dev/null
   if [ "$state" = started ]; then
     echo 'lockstep: the Java process that held the grant has died, so the command was killed: run it again' >&2
@@ -88,7 +87,6 @@ run_under_grant() { # run_under_grant JVM_COMMAND... -- COMMAND...
   open_pipe result_in result_out
   run_parent "$@" <&0 &
   for index in "${!signals[@]}"; do trap "report_signal ${numbers[index]} ${signals[index]}" "${signals[index]}"; done
-  trap : URG
   exec {result_out}>&-
   read_result
   { # Bash warns about a signal that is pending when its trap changes.

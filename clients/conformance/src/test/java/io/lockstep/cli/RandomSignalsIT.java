@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RandomSignalsIT {
   private static final Map<String, Integer> NUMBERS =
       Map.of("HUP", 1, "INT", 2, "KILL", 9, "USR1", 10, "TERM", 15);
+  private static final List<Role> ROLES = List.of(Role.values());
   private static final List<String> SIGNALS =
       List.of("HUP", "INT", "USR1", "TERM", "HUP", "INT", "USR1", "TERM", "STOP", "STOP", "KILL");
 
@@ -88,8 +89,7 @@ class RandomSignalsIT {
     for (Competitor competitor : competitors) {
       target = preferHolder && competitor.isWorking() ? competitor : target;
     }
-    Role role =
-        random.nextBoolean() ? Role.LAUNCHER : Role.values()[random.nextInt(Role.values().length)];
+    Role role = random.nextBoolean() ? Role.LAUNCHER : ROLES.get(random.nextInt(ROLES.size()));
     String signal = SIGNALS.get(random.nextInt(SIGNALS.size()));
     int pauseMillis = random.nextInt(8) == 0 ? 5000 : random.nextInt(500);
     if (random.nextInt(6) == 0) {
@@ -148,7 +148,7 @@ class RandomSignalsIT {
       String story = history + " gave " + status + ":\n" + output;
       assertFalse(output.lines().anyMatch("overlap"::equals), story);
       for (String name : List.of("HUP", "INT", "USR1", "TERM")) {
-        long allowed = (sent.contains(name) ? 1 : 0) + (name.equals("TERM") && status != 7 ? 1 : 0);
+        int allowed = (sent.contains(name) ? 1 : 0) + (name.equals("TERM") && status != 7 ? 1 : 0);
         assertTrue(output.lines().filter(("got " + name + ";")::equals).count() <= allowed, story);
       }
       checkStatus(status, output, story);

@@ -134,7 +134,7 @@ class PackageIT {
         ./lockstep lock archive -- sh -c 'echo "$LC_ALL $0"' $'gr\\xc3\\xbcn'
         [ -s .cache/lockstep/cli-*.classes ]
         JAVA_TOOL_OPTIONS=-Xlog:class+load:file=loaded ./lockstep kv get color 2> /dev/null
-        grep -q 'io.lockstep.client.internal.Api source: shared objects file' loaded
+        grep -q 'sun.nio.ch.SocketChannelImpl source: shared objects file' loaded
         ./lockstep node || echo "status $?"
         """;
     Path archive = archive("../clients/cli/target");

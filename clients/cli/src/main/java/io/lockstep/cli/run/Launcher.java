@@ -4,10 +4,15 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.lockstep.cli.common.CommandException;
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -47,13 +52,23 @@ record Launcher(
         Path.of("/proc", words[1], "fd", words[6]));
   }
 
-  /** Passes on the reports of the launcher and of the parent, and the death of each. */
-  void listen(Consumer<Event> listener) throws IOException {
+  /**
+   * Passes on the reports of the launcher and of the parent, and the death of each. Close the
+   * result before the exit, which a thread that reads a pipe delays by 300 ms.
+   */
+  Closeable listen(Consumer<Event> listener) throws IOException {
+    List<InputStream> streams = new ArrayList<>();
     for (Path pipe : reportPipes) {
-      BufferedReader reports = Files.newBufferedReader(pipe, US_ASCII);
-      start(() -> listener.accept(relay(reports, listener)));
+      InputStream stream = Files.newInputStream(pipe);
+      streams.add(stream);
+      start(() -> relay(stream, listener));
     }
     start(this::keepAwake);
+    return () -> {
+      for (InputStream stream : streams) {
+        stream.close();
+      }
+    };
   }
 
   private static void start(Runnable work) {
@@ -74,8 +89,8 @@ record Launcher(
     }
   }
 
-  private static Event relay(BufferedReader reports, Consumer<Event> listener) {
-    try (reports) {
+  private static void relay(InputStream pipe, Consumer<Event> listener) {
+    try (BufferedReader reports = new BufferedReader(new InputStreamReader(pipe, US_ASCII))) {
       for (String line = reports.readLine(); line != null; line = reports.readLine()) {
         String[] words = line.split(" ", -1);
         int number = Integer.parseInt(words[1]);
@@ -84,9 +99,11 @@ record Launcher(
                 ? new Event.Exited(number)
                 : new Event.Signal(words[2], number));
       }
-      return new Event.LauncherDied();
+      listener.accept(new Event.LauncherDied());
+    } catch (ClosedChannelException ignored) {
+      // The run has ended.
     } catch (IOException e) {
-      return new Event.LauncherDied();
+      listener.accept(new Event.LauncherDied());
     }
   }
 

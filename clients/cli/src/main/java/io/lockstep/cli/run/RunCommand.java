@@ -8,6 +8,7 @@ import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.internal.ProblemException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,14 +70,15 @@ abstract class RunCommand<G extends Grant> extends ClusterCommand {
   void succeeded(G grant) {}
 
   @Override
+  @SuppressWarnings("try") // the reports are passed on for the time of the block
   protected final int run() throws IOException, InterruptedException {
     validate();
     new Program(words, invocation().environment()).requireExecutable();
     Launcher launcher = Launcher.ofProcess();
     setOwner(launcher.owner());
     Waiter waiter = new Waiter(output(), subject());
-    launcher.listen(waiter::receive);
-    try (Guard guard = Guard.start(UUID.randomUUID().toString(), launcher)) {
+    try (Closeable reports = launcher.listen(waiter::receive);
+        Guard guard = Guard.start(UUID.randomUUID().toString(), launcher)) {
       onQueued(waiter::showProgress);
       return acquireAndRun(waiter, guard, launcher);
     } finally {
