@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.cli.Job.Role;
 import io.lockstep.conformance.FaultProxy;
+import io.lockstep.conformance.LongRun;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import java.net.URI;
@@ -53,6 +54,7 @@ class GuardIT {
   }
 
   @Test
+  @LongRun
   void stoppedGuardStillEndsTheCommandWhenTheNetworkFails() throws Exception {
     try (FaultProxy proxy = FaultProxy.start(List.of(URI.create(endpoint)));
         Job job = holder(proxy.endpoints().getFirst().toString(), "guard/stopped", "4s")) {
@@ -66,6 +68,7 @@ class GuardIT {
 
   @ParameterizedTest
   @EnumSource(names = {"LAUNCHER", "PARENT", "GUARD"})
+  @LongRun
   void stoppedProcessDoesNotKeepTheLockAfterTheCommand(Role role) throws Exception {
     try (Job job = holder(endpoint, "guard/finished", "1h")) {
       job.signal(role, "STOP");
@@ -89,8 +92,8 @@ class GuardIT {
         Job trace = trace(job.process(Role.GUARD).orElseThrow())) {
       ProcessHandle jvm = job.process(Role.JVM).orElseThrow();
       Job.signal(jvm, "STOP");
-      assertNextHolderFindsNoProcess("guard/work", job);
       trace.awaitStatus();
+      assertFalse(job.hasProcesses());
       Job.signal(jvm, "CONT");
       job.assertStatus(76);
 

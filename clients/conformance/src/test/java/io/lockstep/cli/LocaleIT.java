@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.Grant;
 import io.lockstep.client.Lockstep;
+import io.lockstep.conformance.LongRun;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import java.nio.file.Path;
@@ -103,6 +104,7 @@ class LocaleIT {
 
   @ParameterizedTest
   @EnumSource
+  @LongRun
   void commandOfTheServerUsesThePathOrRefusesIt(Setting setting) throws Exception {
     String script =
         """

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.cli.Job.Role;
+import io.lockstep.conformance.LongRun;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import java.nio.file.Files;
@@ -155,6 +156,7 @@ class TransparencyIT {
 
   /** Bash loses the status of a child if a trap interrupts {@code wait} as the child exits. */
   @Test
+  @LongRun
   void exitStatusSurvivesAFloodOfSignals() throws Exception {
     String script =
         """
