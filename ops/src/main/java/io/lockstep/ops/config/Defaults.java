@@ -27,8 +27,10 @@ public final class Defaults implements IDefaultValueProvider {
   private static final Set<String> OTHER_VARIABLES =
       Set.of(
           "LOCKSTEP_AUTH_TOKEN",
+          "LOCKSTEP_AUTH_TOKEN_FILE",
           "LOCKSTEP_CACHE",
           "LOCKSTEP_CERTS",
+          "LOCKSTEP_CLI_JAVA_OPTS",
           "LOCKSTEP_CLIENT_CONFIG",
           "LOCKSTEP_ENDPOINTS",
           "LOCKSTEP_LOCK_NAME",
