@@ -110,7 +110,8 @@ class LocaleIT {
         """
         mkdir "$l"; cd "$l"
         for name in "$u" "$l"; do
-          if lockstep certs ca --cluster a --dir "$name" > said 2>&1; then ls "$name"/ca.crt > /dev/null; echo used
+          if lockstep certs ca --cluster a --dir "$name" > said 2>&1
+          then ls "$name"/ca.crt > /dev/null; echo used
           else grep -o 'no UTF-8 locale\\|not UTF-8' said; fi
         done
         ls .. | wc -l

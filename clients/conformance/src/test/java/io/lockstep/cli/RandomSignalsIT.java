@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,7 +66,7 @@ class RandomSignalsIT {
         competitors.add(new Competitor(Job.shell(folder, node.endpoint(), script, lock, WORK)));
       }
       for (int step = 0; step < 10; step++) {
-        Thread.sleep(random.nextInt(step == 0 ? 2000 : 400));
+        awaitAll(competitors, random.nextInt(step == 0 ? 2000 : 400));
         act(random, competitors);
       }
       for (Competitor competitor : competitors) {
@@ -81,6 +83,15 @@ class RandomSignalsIT {
         competitor.job.close();
       }
     }
+  }
+
+  /** Lets the commands run for this random time, unless all of them exit earlier. */
+  private static void awaitAll(List<Competitor> competitors, int millis) {
+    CompletableFuture<?>[] exits =
+        competitors.stream()
+            .map(each -> each.job.client().onExit())
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.allOf(exits).completeOnTimeout(null, millis, TimeUnit.MILLISECONDS).join();
   }
 
   private static void act(Random random, List<Competitor> competitors) throws Exception {
@@ -129,7 +140,7 @@ class RandomSignalsIT {
       disturbed |= harsh;
       Job.signal(process, name);
       if (name.equals("STOP")) {
-        Thread.sleep(pauseMillis);
+        awaitAll(List.of(this), pauseMillis);
         Job.signal(process, "CONT");
       } else if (mustArrive && !Files.exists(job.file("finish"))) {
         Job.until(name, () -> job.output().contains("got " + name) || !job.client().isAlive());

@@ -32,7 +32,8 @@ class TransparencyIT {
       }
       for (0 .. 300) {
         my $file = readlink "/proc/self/fd/$_" or next;
-        print "descriptor $_ ", $file =~ s/.*\\/|\\d+//gr, "\\n" unless $file =~ /(flock|probe.pl)$/;
+        print "descriptor $_ ", $file =~ s/.*\\/|\\d+//gr, "\\n"
+          unless $file =~ /(flock|probe.pl)$/;
       }
       print "input ", lines($_) for grep { m{^/dev/fd/} } @ARGV;
       print grep { /^(Umask|SigBlk|SigIgn|Uid|Gid|Cpus_allowed):/ } lines("/proc/self/status");
@@ -120,7 +121,7 @@ class TransparencyIT {
   private String probeOnTerminal(String wrapper) throws Exception {
     String script =
         """
-        lockstep status > /dev/null # creates the class cache, about which a terminal is told
+        lockstep status > /dev/null # creates the class cache, which prints a notice on a terminal
         exec 3<> pipe; echo line >&3
         SHELL=/bin/sh script -qec "cd /; exec env -u OLDPWD $1 perl $2" /dev/null <&3 3<&-
         """;

@@ -5,6 +5,7 @@ import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.Progress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ final class Waiter {
   }
 
   private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+  private final ReentrantLock lock = new ReentrantLock();
   private final Output output;
   private final String subject;
   private @Nullable Thread thread;
@@ -45,42 +47,62 @@ final class Waiter {
     }
   }
 
-  private synchronized void begin() throws InterruptedException {
-    if (cancellation != null) {
-      throw new InterruptedException();
+  private void begin() throws InterruptedException {
+    lock.lock();
+    try {
+      if (cancellation != null) {
+        throw new InterruptedException();
+      }
+      thread = Thread.currentThread();
+    } finally {
+      lock.unlock();
     }
-    thread = Thread.currentThread();
   }
 
-  private synchronized void finish() {
-    finished = true;
-    Thread.interrupted(); // `cancellation` keeps the reason.
-    if (progress != null) {
-      progress.close();
+  private void finish() {
+    lock.lock();
+    try {
+      finished = true;
+      Thread.interrupted(); // `cancellation` keeps the reason.
+      if (progress != null) {
+        progress.close();
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
   /** Tells the user about a long wait. Call it only if others hold the grant. */
-  synchronized void showProgress() {
-    if (progress == null && !finished) {
-      progress = output.progress(() -> "waiting for " + subject);
+  void showProgress() {
+    lock.lock();
+    try {
+      if (progress == null && !finished) {
+        progress = output.progress(() -> "waiting for " + subject);
+      }
+    } finally {
+      lock.unlock();
     }
   }
 
-  synchronized void receive(Event event) {
-    if (finished) {
-      events.add(event);
-    } else if (event instanceof Event.Signal signal) {
-      if (signal.isFatal()) {
-        cancel(signal.exitStatus());
-      } else if (signal.name().equals("TSTP")) {
-        output.note("cannot suspend while it waits for " + subject + ": end it with Ctrl-C");
+  void receive(Event event) {
+    lock.lock();
+    try {
+      if (finished) {
+        events.add(event);
+      } else if (event instanceof Event.Signal signal) {
+        if (signal.isFatal()) {
+          cancel(signal.exitStatus());
+        } else if (signal.name().equals("TSTP")) {
+          output.note("cannot suspend while it waits for " + subject + ": end it with Ctrl-C");
+        }
+      } else if (event instanceof Event.Exited exit) {
+        cancel(exit.status());
+      } else if (cancellation == null) {
+        output.note("was killed while it waited for " + subject + ", so the command did not run");
+        cancel(ExitStatus.LOST);
       }
-    } else if (event instanceof Event.Exited exit) {
-      cancel(exit.status());
-    } else if (cancellation == null) {
-      output.note("was killed while it waited for " + subject + ", so the command did not run");
-      cancel(ExitStatus.LOST);
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -94,8 +116,13 @@ final class Waiter {
   }
 
   /** The exit status if the wait was cancelled, even if the call has returned a grant. */
-  synchronized @Nullable Integer cancellation() {
-    return cancellation;
+  @Nullable Integer cancellation() {
+    lock.lock();
+    try {
+      return cancellation;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** The reports of the launcher after the wait. */

@@ -9,7 +9,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -33,10 +32,16 @@ final class Cleanups {
   private static final int TASKS_MAX = 10_000;
   private static final int THREADS_MAX = 16;
 
+  /** Makes one call, and throws a LockstepException if it fails. */
+  @FunctionalInterface
+  interface Sender {
+    Response send(Request request);
+  }
+
   @FunctionalInterface
   interface Work {
-    /** Returns false if a later attempt is necessary. The function throws for a failed request. */
-    boolean attempt(Function<Request, Response> send);
+    /** Returns false if a later attempt is necessary. */
+    boolean attempt(Sender sender);
   }
 
   /** The subject begins a sentence, such as "The lock 'backup'". Tasks compare by identity. */
@@ -189,8 +194,8 @@ final class Cleanups {
   }
 
   private static Work sending(Supplier<Request> request) {
-    return send -> {
-      send.apply(request.get());
+    return sender -> {
+      sender.send(request.get());
       return true;
     };
   }

@@ -2,7 +2,6 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.LockstepException;
 import java.time.Duration;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +27,9 @@ final class UnknownCreation implements Cleanups.Work {
   }
 
   @Override
-  public boolean attempt(Function<Request, Response> send) {
+  public boolean attempt(Cleanups.Sender sender) {
     if (ending == null) {
-      String outcome = readOutcome(send);
+      String outcome = readOutcome(sender);
       if (outcome == null) {
         long now = System.nanoTime();
         missingSince = missingSince == null ? now : missingSince;
@@ -39,16 +38,16 @@ final class UnknownCreation implements Cleanups.Work {
         return true;
       }
       // The retry gets the stored response, which names the lease.
-      ending = undo.request().apply(send.apply(creation));
+      ending = undo.request().apply(sender.send(creation));
     }
-    send.apply(ending);
+    sender.send(ending);
     return true;
   }
 
   /** Returns null if the cluster has not seen the request. */
-  private @Nullable String readOutcome(Function<Request, Response> send) {
+  private @Nullable String readOutcome(Cleanups.Sender sender) {
     try {
-      return send.apply(Request.get("/v1/requests/" + Request.escape(key))).json().text("outcome");
+      return sender.send(Request.get("/v1/requests/" + Request.escape(key))).json().text("outcome");
     } catch (LockstepException e) {
       if (e.code().equals("request-not-found")) {
         return null;

@@ -78,9 +78,11 @@ class LogTest {
         api.call(Request.get("/v1/kv/a"));
       }
 
-      String expected = "INFO The client changed from %s (no-leader) to %s.";
+      String expected =
+          "INFO The client changed from %s (no-leader) to %s."
+              .formatted(node.endpoint(), other.endpoint());
       log.await("changed");
-      assertEquals(List.of(expected.formatted(node.endpoint(), other.endpoint())), log.lines);
+      assertEquals(List.of(expected), log.lines);
     }
   }
 
