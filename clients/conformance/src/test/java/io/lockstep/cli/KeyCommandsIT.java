@@ -103,7 +103,8 @@ class KeyCommandsIT {
         .ok();
     run("kv", "delete", "kc-options", "--if-revision", first).failed(1);
     run("kv", "put", "kc-options", "x", "--ttl", "1h", "--keep-lease").failed(2);
-    assertTrue(run("kv", "put", "kc-options", "\uFFFD").failed(2).contains("standard input"));
+    String notUtf8 = String.valueOf((char) 0xdcff); // the byte 0xff, as CallerBytes passes it
+    assertTrue(run("kv", "put", "kc-options", notUtf8).failed(2).contains("standard input"));
     assertTrue(withInput("x".repeat(524_289), "kv", "put", "kc-options").failed(2).contains("512"));
 
     Json key = run("kv", "get", "kc-options", "--stale", "-o", "json").json();
