@@ -15,6 +15,7 @@ import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
 import io.lockstep.kv.command.Command.Put;
+import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.ConditionFailed;
@@ -33,6 +34,7 @@ import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseBinding.KeepLease;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limit;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.RenewalResult;
@@ -108,6 +110,21 @@ class ContractKeysTest {
         new KeyLengthInvalid(1024),
         cluster.apply(new Delete(Bytes.EMPTY, new Always(), List.of(), false)));
     assertEquals(2, cluster.revision());
+  }
+
+  @Test
+  void keyHasUpTo8192BytesFromTheFourthLevelOn() {
+    String longest = "k".repeat(8192);
+    cluster.apply(new RaiseLevel(Level.THIRD));
+    assertEquals(new KeyLengthInvalid(1024), cluster.apply(put(longest, "v")));
+    cluster.apply(new RaiseLevel(Level.FOURTH));
+    assertEquals(new KeyLengthInvalid(8192), cluster.apply(put(longest + "k", "v")));
+    assertEquals(
+        new KeyLengthInvalid(1024), cluster.apply(TestMachine.acquireOwn(longest, 1_000, 0)));
+    cluster.apply(KeyPut.class, put(longest, "deleted"));
+    cluster.apply(KeysDeleted.class, TestMachine.delete(longest));
+    cluster.apply(KeyPut.class, put(longest, "kept"));
+    assertEquals("kept", cluster.restored(0).value(longest));
   }
 
   private static Put putBytes(Bytes key) {

@@ -10,11 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
+import io.lockstep.kv.command.Command.NamedLeaseGrant;
+import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Failure.LeaseEnded;
 import io.lockstep.kv.command.Failure.LeaseNotFound;
 import io.lockstep.kv.command.Failure.TtlOutOfRange;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Limit;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.RenewalResult.Alive;
@@ -46,6 +50,30 @@ class ContractLeasesTest {
     assertEquals(1_000, least.ttlMillis());
     LeaseGranted most = cluster.apply(LeaseGranted.class, new LeaseGrant(86_400_000, 1));
     assertEquals(86_400_000, most.expiresInMillis());
+  }
+
+  @Test
+  void namedLeaseLastsAYearFromTheFourthLevelOn() {
+    long year = 366 * 86_400_000L;
+    TtlOutOfRange aboveADay = new TtlOutOfRange(1_000, 86_400_000);
+    cluster.apply(new RaiseLevel(Level.THIRD));
+    assertEquals(aboveADay, cluster.apply(new NamedLeaseGrant(year, 7)));
+    cluster.apply(new RaiseLevel(Level.FOURTH));
+    assertEquals(aboveADay, cluster.apply(new LeaseGrant(year, 7)));
+    assertEquals(new TtlOutOfRange(1_000, year), cluster.apply(new NamedLeaseGrant(year + 1, 7)));
+    LeaseId lease = cluster.apply(LeaseGranted.class, new NamedLeaseGrant(year, 7)).lease();
+    cluster.apply(TestMachine.put("k", "v", lease));
+    cluster.after(year).tick();
+    assertEquals("v", cluster.value("k"));
+    cluster.after(1).tick();
+    assertNull(cluster.value("k"));
+  }
+
+  @Test
+  void loweredTtlLimitAppliesToNamedLeases() {
+    cluster.apply(new RaiseLevel(Level.FOURTH));
+    cluster.setLimit(Limit.LEASE_TTL_MAX, 60_000);
+    assertEquals(new TtlOutOfRange(1_000, 60_000), cluster.apply(new NamedLeaseGrant(60_001, 7)));
   }
 
   @Test

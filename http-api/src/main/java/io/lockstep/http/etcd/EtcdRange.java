@@ -20,7 +20,7 @@ final class EtcdRange {
   private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
   /** Clients append a zero byte to a key to name the next possible key. */
-  private static final int BOUND_BYTES_MAX = Limits.KEY_BYTES_MAX + 1;
+  private static final int BOUND_BYTES_MAX = Limits.NAME_BYTES_MAX + 1;
 
   private EtcdRange() {}
 

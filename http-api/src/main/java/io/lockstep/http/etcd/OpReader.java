@@ -34,7 +34,7 @@ final class OpReader {
     if (key.isEmpty()) {
       throw new EtcdException(EtcdError.KEY_NOT_PROVIDED);
     }
-    if (key.length() > Limits.KEY_BYTES_MAX) {
+    if (key.length() > Limits.NAME_BYTES_MAX) {
       throw new EtcdException(EtcdError.TOO_LARGE);
     }
     EtcdOp.Put put =

@@ -63,18 +63,18 @@ public final class Keys {
   }
 
   private static void checkLength(ProblemCode code, String field, Bytes bytes) {
-    if (bytes.isEmpty() || bytes.length() > Limits.KEY_BYTES_MAX) {
+    if (bytes.isEmpty() || bytes.length() > Limits.NAME_BYTES_MAX) {
       throw new ProblemException(
           Problem.of(
                   code,
                   "a "
                       + field
                       + " is 1 to "
-                      + Limits.KEY_BYTES_MAX
+                      + Limits.NAME_BYTES_MAX
                       + " bytes long, and this one has "
                       + bytes.length())
               .with("field", field)
-              .with("limit", Limits.KEY_BYTES_MAX));
+              .with("limit", Limits.NAME_BYTES_MAX));
     }
   }
 

@@ -19,7 +19,7 @@ final class PermissionFields {
   private static final String BASE64 = "_b64";
 
   /** A zero byte after the longest key names the next possible key. */
-  private static final int BOUND_BYTES_MAX = Limits.KEY_BYTES_MAX + 1;
+  private static final int BOUND_BYTES_MAX = Limits.NAME_BYTES_MAX + 1;
 
   private PermissionFields() {}
 

@@ -82,8 +82,8 @@ final class KeyCommands {
   }
 
   static Result delete(Draft draft, Delete delete) {
-    if (lengthInvalid(delete.key())) {
-      return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
+    if (lengthInvalid(draft, delete.key())) {
+      return new KeyLengthInvalid(Limits.keyBytesMax(draft.level));
     }
     KeyRecord previous = draft.keys.get(delete.key());
     Failure refusal = Guards.refusal(draft, delete.guards());
@@ -101,8 +101,8 @@ final class KeyCommands {
   }
 
   static Result deletePrefix(Draft draft, DeletePrefix delete) {
-    if (delete.prefix().length() > Limits.KEY_BYTES_MAX) {
-      return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
+    if (delete.prefix().length() > Limits.keyBytesMax(draft.level)) {
+      return new KeyLengthInvalid(Limits.keyBytesMax(draft.level));
     }
     Failure refusal = Guards.refusal(draft, delete.guards());
     if (refusal != null) {
@@ -127,8 +127,8 @@ final class KeyCommands {
   }
 
   static Result add(Draft draft, Add add) {
-    if (lengthInvalid(add.key())) {
-      return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
+    if (lengthInvalid(draft, add.key())) {
+      return new KeyLengthInvalid(Limits.keyBytesMax(draft.level));
     }
     KeyRecord previous = draft.keys.get(add.key());
     Failure refusal = Guards.refusal(draft, add.guards());
@@ -185,8 +185,12 @@ final class KeyCommands {
     draft.keyChanged(change, record.key(), null, record);
   }
 
-  static boolean lengthInvalid(Bytes key) {
-    return key.isEmpty() || key.length() > Limits.KEY_BYTES_MAX;
+  static boolean nameLengthInvalid(Bytes name) {
+    return name.isEmpty() || name.length() > Limits.NAME_BYTES_MAX;
+  }
+
+  static boolean lengthInvalid(Draft draft, Bytes key) {
+    return key.isEmpty() || key.length() > Limits.keyBytesMax(draft.level);
   }
 
   /**
@@ -202,8 +206,8 @@ final class KeyCommands {
   }
 
   private static @Nullable Failure putRefusal(Draft draft, Put put, @Nullable KeyRecord previous) {
-    if (lengthInvalid(put.key())) {
-      return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
+    if (lengthInvalid(draft, put.key())) {
+      return new KeyLengthInvalid(Limits.keyBytesMax(draft.level));
     }
     if (put.value().length() > draft.limits.valueBytesMax()) {
       return new ValueTooLarge(draft.limits.valueBytesMax());

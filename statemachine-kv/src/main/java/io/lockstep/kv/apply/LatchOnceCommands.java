@@ -48,8 +48,8 @@ final class LatchOnceCommands {
   }
 
   private static Result arrive(Draft draft, ArriveLatch arrive) {
-    if (KeyCommands.lengthInvalid(arrive.name())) {
-      return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
+    if (KeyCommands.nameLengthInvalid(arrive.name())) {
+      return new KeyLengthInvalid(Limits.NAME_BYTES_MAX);
     }
     Latch known = draft.latchesAndPeriods.latch(arrive.name());
     if (known != null && known.parties() != arrive.parties()) {
@@ -78,8 +78,8 @@ final class LatchOnceCommands {
   }
 
   private static Result claim(Draft draft, ClaimOnce claim) {
-    if (KeyCommands.lengthInvalid(claim.name())) {
-      return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
+    if (KeyCommands.nameLengthInvalid(claim.name())) {
+      return new KeyLengthInvalid(Limits.NAME_BYTES_MAX);
     }
     Failure refusal = LeaseCommands.ttlRefusal(draft, claim.ttlMillis());
     if (refusal != null) {

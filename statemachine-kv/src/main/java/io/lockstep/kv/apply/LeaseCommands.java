@@ -61,7 +61,8 @@ final class LeaseCommands {
 
   static Result grant(Draft draft, NamedLeaseGrant grant) {
     LeaseId id = new LeaseId(0, grant.name());
-    Failure refusal = ttlRefusal(draft, grant.ttlMillis());
+    long ttlMillisMax = draft.limits.namedLeaseTtlMillisMax(draft.level);
+    Failure refusal = ttlRefusal(draft, grant.ttlMillis(), ttlMillisMax);
     if (refusal == null && draft.leases.get(id) != null) {
       refusal = new LeaseExists(id);
     }
@@ -199,8 +200,11 @@ final class LeaseCommands {
   }
 
   static @Nullable Failure ttlRefusal(Draft draft, long ttlMillis) {
+    return ttlRefusal(draft, ttlMillis, draft.limits.leaseTtlMillisMax());
+  }
+
+  private static @Nullable Failure ttlRefusal(Draft draft, long ttlMillis, long max) {
     long min = draft.limits.leaseTtlMillisMin();
-    long max = draft.limits.leaseTtlMillisMax();
     return ttlMillis < min || ttlMillis > max ? new TtlOutOfRange(min, max) : null;
   }
 

@@ -58,8 +58,8 @@ final class LockCommands {
   private LockCommands() {}
 
   static Result acquire(Draft draft, LockAcquire acquire) {
-    if (KeyCommands.lengthInvalid(acquire.name().text())) {
-      return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
+    if (KeyCommands.nameLengthInvalid(acquire.name().text())) {
+      return new KeyLengthInvalid(Limits.NAME_BYTES_MAX);
     }
     long valueBytesMax = draft.limits.smallValueBytesMax();
     if (acquire.request().value().length() > valueBytesMax) {

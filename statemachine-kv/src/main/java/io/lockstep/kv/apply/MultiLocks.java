@@ -43,8 +43,8 @@ final class MultiLocks {
 
   static Result acquire(Draft draft, LockAcquire acquire) {
     for (LockName name : acquire.names()) {
-      if (KeyCommands.lengthInvalid(name.text())) {
-        return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
+      if (KeyCommands.nameLengthInvalid(name.text())) {
+        return new KeyLengthInvalid(Limits.NAME_BYTES_MAX);
       }
     }
     return switch (acquire.leaseSource()) {

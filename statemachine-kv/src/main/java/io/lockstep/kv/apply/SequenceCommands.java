@@ -84,8 +84,8 @@ final class SequenceCommands {
   }
 
   private static @Nullable Failure refusal(Draft draft, Bytes name, Sequence before, long count) {
-    if (KeyCommands.lengthInvalid(name)) {
-      return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
+    if (KeyCommands.nameLengthInvalid(name)) {
+      return new KeyLengthInvalid(Limits.NAME_BYTES_MAX);
     }
     return before.next() > Sequence.END - count
         ? new IdsExhausted()
@@ -98,8 +98,8 @@ final class SequenceCommands {
   }
 
   private static Result advance(Draft draft, AdvanceFence advance) {
-    if (KeyCommands.lengthInvalid(advance.name())) {
-      return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
+    if (KeyCommands.nameLengthInvalid(advance.name())) {
+      return new KeyLengthInvalid(Limits.NAME_BYTES_MAX);
     }
     long before = draft.sequencesAndFences.fence(advance.name());
     if (draft.rules.outdated(advance.token(), before)) {

@@ -126,8 +126,8 @@ final class Transactions {
       case Operation.Put(Bytes key, Bytes value, String contentType, LeaseBinding lease) ->
           KeyCommands.put(draft, KeyCommands.plainPut(key, value, contentType, lease));
       case Operation.Add(Bytes key, long delta, Bounds bounds) ->
-          KeyCommands.lengthInvalid(key)
-              ? new KeyLengthInvalid(Limits.KEY_BYTES_MAX)
+          KeyCommands.lengthInvalid(draft, key)
+              ? new KeyLengthInvalid(Limits.keyBytesMax(draft.level))
               : KeyCommands.add(draft, key, delta, bounds, draft.keys.get(key));
       case Operation.Get get -> get(get);
       case Operation.Delete(KeyRange range, long limit) -> delete(range, limit);

@@ -31,8 +31,8 @@ final class WorkerCommands {
   private WorkerCommands() {}
 
   static Result lease(Draft draft, LeaseWorkerId request) {
-    if (KeyCommands.lengthInvalid(request.name())) {
-      return new KeyLengthInvalid(Limits.KEY_BYTES_MAX);
+    if (KeyCommands.nameLengthInvalid(request.name())) {
+      return new KeyLengthInvalid(Limits.NAME_BYTES_MAX);
     }
     Failure refusal = LeaseCommands.ttlRefusal(draft, request.ttlMillis());
     if (refusal != null) {

@@ -67,7 +67,15 @@ public final class Fields {
     return constants.get(code - 1);
   }
 
-  /** Reads the name of a key, a lock or another object. */
+  public static Bytes key(ByteReader in) {
+    Bytes key = FieldCodec.bytes(in, Limits.KEY_BYTES_MAX);
+    if (key.isEmpty()) {
+      throw new Malformed("a key is empty");
+    }
+    return key;
+  }
+
+  /** Reads the name of a lock or another object that is not a key. */
   public static Bytes name(ByteReader in) {
     Bytes name = in.bytes();
     checkName(name);
@@ -76,7 +84,7 @@ public final class Fields {
 
   /** Throws {@link Malformed} if no object can have this name. */
   public static void checkName(Bytes name) {
-    if (name.isEmpty() || name.length() > Limits.KEY_BYTES_MAX) {
+    if (name.isEmpty() || name.length() > Limits.NAME_BYTES_MAX) {
       throw new Malformed("a name has " + name.length() + " bytes");
     }
   }

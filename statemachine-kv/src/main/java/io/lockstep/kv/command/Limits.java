@@ -41,9 +41,13 @@ public record Limits(
     long storedAnswerBytesMax,
     long endedLeasesMax) {
   /**
-   * The maximum length in bytes of a key or any other name. The minimum is 1. Part of the format.
+   * The maximum length in bytes of the name of a lock or another object, of the prefix of a quota,
+   * and of a key below {@link Level#FOURTH}. Part of the format.
    */
-  public static final int KEY_BYTES_MAX = 1024;
+  public static final int NAME_BYTES_MAX = 1024;
+
+  /** The maximum length in bytes of a key from {@link Level#FOURTH} on. Part of the format. */
+  public static final int KEY_BYTES_MAX = 8192;
 
   /** The upper bound of a key's value from {@link Level#THIRD} on: etcd's limit for a request. */
   public static final int LARGE_VALUE_BYTES_MAX = 1_536 << 10;
@@ -54,8 +58,11 @@ public record Limits(
    */
   public static final int SMALL_VALUE_BYTES_MAX = 512 << 10;
 
-  /** The upper bound of a lease's time to live, whatever the configured limits are. */
+  /** The upper bound of {@link #leaseTtlMillisMax}, and of the validity of a signed grant. */
   public static final long LEASE_TTL_MILLIS_HIGHEST = 86_400_000;
+
+  /** The upper bound of the time to live of a lease of etcd's API: a leap year. */
+  public static final long NAMED_LEASE_TTL_MILLIS_HIGHEST = 366 * 86_400_000L;
 
   /** The maximum number of parties per latch. Part of the format. */
   public static final int LATCH_PARTIES_MAX = 10_000;
@@ -91,6 +98,21 @@ public record Limits(
           60_000,
           4096,
           10_000);
+
+  /** The maximum length in bytes of a key in a cluster at {@code level}. The minimum is 1. */
+  public static int keyBytesMax(int level) {
+    return level >= Level.FOURTH ? KEY_BYTES_MAX : NAME_BYTES_MAX;
+  }
+
+  /**
+   * The longest time to live of a lease of etcd's API. If an operator has lowered {@link
+   * #leaseTtlMillisMax}, that limit applies to these leases too.
+   */
+  public long namedLeaseTtlMillisMax(int level) {
+    return level >= Level.FOURTH && leaseTtlMillisMax == LEASE_TTL_MILLIS_HIGHEST
+        ? NAMED_LEASE_TTL_MILLIS_HIGHEST
+        : leaseTtlMillisMax;
+  }
 
   /** The limit for the values that {@link #SMALL_VALUE_BYTES_MAX} bounds. */
   public int smallValueBytesMax() {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The name of a lock, an election or a semaphore. Ordered by kind, then by text.
  *
- * @param text 1 to {@link Limits#KEY_BYTES_MAX} bytes
+ * @param text 1 to {@link Limits#NAME_BYTES_MAX} bytes
  */
 public record LockName(LockKind kind, Bytes text) implements Comparable<LockName> {
   /** The maximum number of locks that one request can acquire together. */

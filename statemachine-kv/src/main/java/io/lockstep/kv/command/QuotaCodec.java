@@ -69,7 +69,7 @@ public final class QuotaCodec {
     if (kind == QuotaSubject.Kind.USER) {
       return QuotaSubject.user(FieldCodec.text(in));
     }
-    Bytes prefix = FieldCodec.bytes(in, Limits.KEY_BYTES_MAX);
+    Bytes prefix = FieldCodec.bytes(in, Limits.NAME_BYTES_MAX);
     if (prefix.isEmpty()) {
       throw new Malformed("the prefix of a quota is empty");
     }

@@ -54,7 +54,7 @@ public final class KeySpaceCodec {
   }
 
   public static KeyRecord record(ByteReader in, Stamp stamp) {
-    Bytes key = Fields.name(in);
+    Bytes key = Fields.key(in);
     Bytes value = in.bytes();
     String contentType = FieldCodec.text(in);
     KeyMeta meta =

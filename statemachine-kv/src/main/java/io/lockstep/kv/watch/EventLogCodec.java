@@ -134,7 +134,7 @@ public final class EventLogCodec {
   private Event readChange(ByteReader item, long revision, int ordinal, Stamp stamp) {
     KeyChange change = Fields.constant(KEY_CHANGES, item);
     KeyRecord current = change == KeyChange.PUT ? KeySpaceCodec.record(item, stamp) : null;
-    Bytes key = current == null ? Fields.name(item) : current.key();
+    Bytes key = current == null ? Fields.key(item) : current.key();
     if (revision == oldest) {
       // If the key space has an equal record, reuse that object, so that the value is in memory
       // only once.

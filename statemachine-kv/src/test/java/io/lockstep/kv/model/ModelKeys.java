@@ -52,8 +52,8 @@ public final class ModelKeys {
 
   Result put(Put put) {
     KeyRecord before = records.get(put.key());
-    if (!lengthAllowed(put.key())) {
-      return new KeyLengthInvalid(1024);
+    if (!keyAllowed(put.key())) {
+      return new KeyLengthInvalid(keyBytesMax());
     }
     if (put.value().length() > model.limits.valueBytesMax()) {
       return new ValueTooLarge(model.limits.valueBytesMax());
@@ -122,8 +122,8 @@ public final class ModelKeys {
   /** A counter is a key whose value is a decimal number. */
   Result add(Add add) {
     KeyRecord before = records.get(add.key());
-    if (!lengthAllowed(add.key())) {
-      return new KeyLengthInvalid(1024);
+    if (!keyAllowed(add.key())) {
+      return new KeyLengthInvalid(keyBytesMax());
     }
     Failure failure = firstFailure(add.guards(), add.condition(), before, add.returnCurrent());
     if (failure != null) {
@@ -165,8 +165,8 @@ public final class ModelKeys {
   }
 
   Result delete(Delete delete) {
-    if (!lengthAllowed(delete.key())) {
-      return new KeyLengthInvalid(1024);
+    if (!keyAllowed(delete.key())) {
+      return new KeyLengthInvalid(keyBytesMax());
     }
     KeyRecord before = records.get(delete.key());
     Failure failure =
@@ -182,8 +182,8 @@ public final class ModelKeys {
   }
 
   Result deletePrefix(DeletePrefix delete) {
-    if (delete.prefix().length() > 1024) {
-      return new KeyLengthInvalid(1024);
+    if (delete.prefix().length() > keyBytesMax()) {
+      return new KeyLengthInvalid(keyBytesMax());
     }
     Failure failure = firstFailure(delete.guards(), new Always(), null, false);
     if (failure != null) {
@@ -222,9 +222,17 @@ public final class ModelKeys {
     return keys;
   }
 
-  /** Keys are 1 to 1,024 bytes long. */
-  static boolean lengthAllowed(Bytes key) {
-    return key.length() >= 1 && key.length() <= 1024;
+  private int keyBytesMax() {
+    return model.level >= 4 ? 8_192 : 1_024;
+  }
+
+  private boolean keyAllowed(Bytes key) {
+    return key.length() >= 1 && key.length() <= keyBytesMax();
+  }
+
+  /** Names are 1 to 1,024 bytes long. */
+  static boolean lengthAllowed(Bytes name) {
+    return name.length() >= 1 && name.length() <= 1_024;
   }
 
   @Nullable Failure firstFailure(

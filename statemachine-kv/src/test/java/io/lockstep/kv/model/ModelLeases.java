@@ -118,8 +118,13 @@ public final class ModelLeases {
 
   Result grant(NamedLeaseGrant grant) {
     LeaseId id = new LeaseId(0, grant.name());
-    if (!ttlAllowed(grant.ttlMillis())) {
-      return ttlFailure();
+    long min = model.limits.leaseTtlMillisMin();
+    long max = model.limits.leaseTtlMillisMax();
+    if (model.level >= 4 && max == 86_400_000) {
+      max *= 366;
+    }
+    if (grant.ttlMillis() < min || grant.ttlMillis() > max) {
+      return new TtlOutOfRange(min, max);
     }
     if (running.containsKey(id)) {
       return new LeaseExists(id);
