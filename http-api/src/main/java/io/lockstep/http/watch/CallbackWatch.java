@@ -110,6 +110,7 @@ public final class CallbackWatch implements Watcher {
           hub.ready(this);
         } else {
           phase = Phase.IDLE;
+          hub.idle(this);
         }
         int bytes = changes.frames().isEmpty() ? 0 : callback.changes(changes);
         if (phase == Phase.IDLE) {

@@ -109,6 +109,7 @@ public final class LongPoll implements Watcher {
           finish(() -> ending.unchanged(exchange, state));
         } else {
           idle = true;
+          hub.idle(this);
         }
       }
     }

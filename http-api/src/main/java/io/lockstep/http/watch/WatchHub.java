@@ -4,6 +4,7 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.service.LocalState;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.Revision;
 import io.lockstep.kv.watch.RevisionCursor;
@@ -159,7 +160,6 @@ public final class WatchHub {
       position = view.revision();
     }
     watchers.add(watcher);
-    index.add(watcher);
     count.incrementAndGet();
     hasWatchers = true;
     return view;
@@ -186,8 +186,16 @@ public final class WatchHub {
 
   /** Queues {@code watcher}, so that one of the next turns calls its {@link Watcher#serve}. */
   void ready(Watcher watcher) {
+    index.remove(watcher);
     ready.add(watcher);
     wake();
+  }
+
+  /** Wakes {@code watcher} at the next change that it selects. */
+  void idle(Watcher watcher) {
+    if (watchers.contains(watcher)) {
+      index.add(watcher);
+    }
   }
 
   void remove(Watcher watcher) {
@@ -256,11 +264,14 @@ public final class WatchHub {
     }
     EventLog events = view.events();
     long before = position;
-    Consumer<Watcher> wakeWatcher = watcher -> watcher.wake(before);
     if (before < head) {
       RevisionCursor revisions = events.from(before + 1);
       for (Revision next = revisions.next(); next != null; next = revisions.next()) {
-        next.events().forEach(event -> index.visit(event, wakeWatcher));
+        for (Event event : next.events()) {
+          for (Watcher found = index.take(event); found != null; found = index.take(event)) {
+            found.wake(before);
+          }
+        }
       }
       position = head;
     }

@@ -160,6 +160,7 @@ public final class WatchStream implements Watcher, ProgressStream {
       hub.ready(this);
     } else {
       phase = Phase.IDLE;
+      hub.idle(this);
     }
     return sent;
   }

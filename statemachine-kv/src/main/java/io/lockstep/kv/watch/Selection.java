@@ -2,11 +2,28 @@ package io.lockstep.kv.watch;
 
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.raft.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /** The events that a watch reports. */
 public sealed interface Selection {
   /** Whether the watch reports {@code event}. */
   boolean selects(Event event);
+
+  /** The topic of the selected objects; null for keys. */
+  default @Nullable Topic topic() {
+    return null;
+  }
+
+  /** The names of the selected keys or objects. */
+  default KeyRange names() {
+    return switch (this) {
+      case OneKey(Bytes key) -> KeyRange.of(key);
+      case KeyPrefix(Bytes prefix) -> KeyRange.prefix(prefix);
+      case KeysIn(KeyRange range) -> range;
+      case One(Topic _, Bytes name) -> KeyRange.of(name);
+      case Prefix(Topic _, Bytes prefix) -> KeyRange.prefix(prefix);
+    };
+  }
 
   /** Changes of one key. */
   record OneKey(Bytes key) implements Selection {
