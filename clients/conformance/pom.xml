@@ -74,6 +74,7 @@
           <argLine>@{jvm.agent} -Xmx1500m -ea -XX:TieredStopAtLevel=1</argLine>
           <systemPropertyVariables>
             <lockstep.home>${project.basedir}/../..</lockstep.home>
+            <lockstep.stallThreshold>5s</lockstep.stallThreshold>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -107,3 +107,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses clients, because too many connections are open"
           runbook: docs/how-to/respond-to-alerts.md#lockstepconnectionsrefused
+
+      - alert: LockstepThreadStalled
+        expr: increase(lockstep_thread_stalls_total[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A long turn of the thread {{ $labels.thread }} on {{ $labels.instance }} has delayed other clients"
+          runbook: docs/how-to/respond-to-alerts.md#lockstepthreadstalled

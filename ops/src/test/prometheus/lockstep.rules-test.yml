@@ -25,6 +25,7 @@ tests:
       - { series: 'lockstep_state_agreement{job="a", instance="n1"}', values: '0 1 0x58' }
       - { series: 'lockstep_state_members_diverged{job="a", instance="n1"}', values: '0x60' }
       - { series: 'lockstep_storage_damages_total{job="a", instance="n1"}', values: '0x60' }
+      - { series: 'lockstep_thread_stalls_total{job="a", instance="n1", thread="apply"}', values: '0 1x59' }
       - { series: 'lockstep_http_requests_seconds_count{job="a", instance="n1", route="other", status="429"}', values: '0 1 1x58' }
       - { series: 'lockstep_http_requests_seconds_count{job="a", instance="n1", route="PUT /v1/kv", status="429"}', values: '0+300x60' }
     promql_expr_test:
@@ -51,6 +52,7 @@ tests:
       - { series: 'lockstep_state_agreement{job="a", instance="n2"}', values: '0 1x60' }
       - { series: 'lockstep_state_members_diverged{job="a", instance="n1"}', values: '1x60' }
       - { series: 'lockstep_storage_damages_total{job="a", instance="n1"}', values: '2x60' }
+      - { series: 'lockstep_thread_stalls_total{job="a", instance="n1", thread="apply"}', values: '0+1x60' }
       - { series: 'lockstep_http_requests_seconds_count{job="a", instance="n1", route="other", status="429"}', values: '0+30x60' }
     alert_rule_test:
       - { alertname: LockstepNoLeader, eval_time: 1m, exp_alerts: [] }
@@ -71,6 +73,7 @@ tests:
           - { labels: '{alertname="LockstepStateUndecided", job="a", instance="n2", severity="critical"}', value: 1 }
           - { labels: '{alertname="LockstepStorageDamaged", job="a", instance="n1", severity="warning"}', value: 1 }
           - { labels: '{alertname="LockstepConnectionsRefused", job="a", instance="n1", severity="warning"}', value: 1 }
+          - { labels: '{alertname="LockstepThreadStalled", job="a", instance="n1", severity="warning"}', value: 1 }
 
   - name: no node answers at all
     interval: 30s

@@ -61,7 +61,7 @@ final class HttpServerVerticle implements Deployable {
   private final AtomicInteger openConnections = new AtomicInteger();
   private final ListeningSocket listeningSocket = new ListeningSocket();
   private @Nullable HttpServer server;
-  private @Nullable HttpLoop loop;
+  private volatile @Nullable HttpLoop loop;
   private long sweepTimer;
 
   /**
@@ -146,6 +146,12 @@ final class HttpServerVerticle implements Deployable {
   /** The number of open connections of this server. Callable from any thread. */
   int openConnections() {
     return openConnections.get();
+  }
+
+  /** As {@link HttpLoop#describeRequestOn}. Callable from any thread. */
+  String describeRequestOn(Thread thread) {
+    HttpLoop httpLoop = loop;
+    return httpLoop == null ? "" : httpLoop.describeRequestOn(thread);
   }
 
   /** Closes the listening socket, which all loops share. Callable from any thread. */

@@ -76,6 +76,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -234,6 +235,13 @@ public final class HttpService {
     Future.all(verticles.stream().map(HttpServerVerticle::drain).toList())
         .onComplete(all -> drained.tryComplete());
     return drained.future().onComplete(done -> vertx.cancelTimer(timer));
+  }
+
+  /** The route, user and id of the request that {@code thread} is serving; empty for none. */
+  public String describeRequestOn(Thread thread) {
+    return verticles.stream()
+        .map(verticle -> verticle.describeRequestOn(thread))
+        .collect(Collectors.joining());
   }
 
   /** This node's counts for the quotas of prefixes and users. */

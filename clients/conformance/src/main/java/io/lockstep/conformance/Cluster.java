@@ -2,6 +2,7 @@ package io.lockstep.conformance;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -9,6 +10,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,11 +157,27 @@ public final class Cluster implements AutoCloseable {
     return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
+  /** Stops all nodes. Fails if one has logged a stall. */
   @Override
   public void close() {
     killAll();
     http.shutdownNow();
     Runtime.getRuntime().removeShutdownHook(shutdownHook);
+    for (int node = 0; node < endpoints.size(); node++) {
+      assertNoStall(log(node));
+    }
+  }
+
+  private static void assertNoStall(Path log) {
+    try {
+      String text = Files.exists(log) ? Files.readString(log, StandardCharsets.ISO_8859_1) : "";
+      int stall = text.indexOf("thread stalled for ");
+      if (stall >= 0) {
+        throw new AssertionError(log + ": " + text.substring(stall));
+      }
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   private void killAll() {
@@ -189,6 +207,7 @@ public final class Cluster implements AutoCloseable {
     builder.environment().put("LOCKSTEP_HEAP", "256m");
     // The nodes live too briefly to earn back the time of the optimizing compiler.
     builder.environment().put("LOCKSTEP_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    builder.environment().put("LOCKSTEP_STALL_THRESHOLD", "5s");
     builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log(node).toFile()));
     return builder.start();
   }

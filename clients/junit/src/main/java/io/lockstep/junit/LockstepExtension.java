@@ -46,6 +46,7 @@ public final class LockstepExtension implements ParameterResolver {
                 .getOrComputeIfAbsent(
                     LockstepNode.class, key -> new Resource(LockstepNode.start()), Resource.class)
                 .value;
+    context.getStore(NAMESPACE).put(node, new Resource(node::assertNoStall));
     if (parameter.getParameter().getType() == LockstepNode.class) {
       return node;
     }

@@ -30,6 +30,10 @@ import java.util.stream.Stream;
  * <p>The server must be installed: in the folder that the system property {@code lockstep.home} or
  * the variable {@code LOCKSTEP_HOME} names, or on the {@code PATH}. It needs Java 25, but the test
  * may run on Java 17.
+ *
+ * <p>If the system property {@code lockstep.stallThreshold} has a duration such as {@code 5s}, the
+ * node gets it as {@code --stall-threshold}, and {@link #close} fails if the node has logged a
+ * stall.
  */
 public final class LockstepNode implements AutoCloseable {
   /** The first start of an installation creates its class cache, or even builds a checkout. */
@@ -42,6 +46,7 @@ public final class LockstepNode implements AutoCloseable {
   private static final Set<String> INHERITED =
       Set.of("LOCKSTEP_CACHE", "LOCKSTEP_HEAP", "LOCKSTEP_JAVA_OPTS", "LOCKSTEP_LOG_LEVEL");
 
+  private final String stallThreshold = System.getProperty("lockstep.stallThreshold", "");
   private final Path directory;
   private final String endpoint;
   private final Process process;
@@ -71,6 +76,9 @@ public final class LockstepNode implements AutoCloseable {
         .keySet()
         .removeIf(name -> name.startsWith("LOCKSTEP_") && !INHERITED.contains(name));
     builder.environment().putIfAbsent("LOCKSTEP_HEAP", "256m");
+    if (!stallThreshold.isEmpty()) {
+      builder.environment().put("LOCKSTEP_STALL_THRESHOLD", stallThreshold);
+    }
     process = builder.start();
     Runtime.getRuntime().addShutdownHook(shutdownHook);
   }
@@ -126,7 +134,23 @@ public final class LockstepNode implements AutoCloseable {
   /** Kills the node and deletes its data. A second call has no effect. */
   @Override
   public void close() {
-    destroy();
+    try {
+      assertNoStall();
+    } finally {
+      destroy();
+      removeShutdownHook();
+    }
+  }
+
+  void assertNoStall() {
+    String log = stallThreshold.isEmpty() || !Files.exists(directory) ? "" : log();
+    int stall = log.indexOf("thread stalled for ");
+    if (stall >= 0) {
+      throw new AssertionError("the Lockstep node logged: " + log.substring(stall));
+    }
+  }
+
+  private void removeShutdownHook() {
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException ignored) {

@@ -226,6 +226,7 @@ public final class Exchange {
    * request instead, if its client has lost a permission.
    */
   public void run(Runnable step) {
+    RequestRecord outer = loop.swapRequest(record);
     try {
       if (access.recheck()) {
         step.run();
@@ -239,6 +240,8 @@ public final class Exchange {
                   ProblemCode.INTERNAL,
                   "a bug in Lockstep: search the log of this node for this request's id")
               .withOutcome(RequestOutcome.UNKNOWN));
+    } finally {
+      loop.swapRequest(outer);
     }
   }
 

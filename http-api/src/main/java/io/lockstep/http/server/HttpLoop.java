@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one event loop: its connections, the request bodies that it reads, scratch memory,
- * and an inbox for tasks of other threads. Only {@link #post}, {@link #isCurrent} and {@link
- * #context} may be called from any thread; all other methods are called on the loop.
+ * and an inbox for tasks of other threads. Only {@link #post}, {@link #isCurrent}, {@link
+ * #describeRequestOn} and {@link #context} may be called from any thread; all other methods are
+ * called on the loop.
  */
 public final class HttpLoop {
   private static final int SCRATCH_BYTES = 4096;
@@ -32,6 +33,7 @@ public final class HttpLoop {
   private final Context context;
   private final HttpOptions options;
   private final AtomicReference<@Nullable LoopTask> inbox = new AtomicReference<>();
+  private final AtomicReference<@Nullable RequestRecord> request = new AtomicReference<>();
   private final Handler<@Nullable Void> drain = nothing -> drain();
   private final JsonWriter scratch = new JsonWriter(SCRATCH_BYTES);
   private final DateText date = new DateText();
@@ -88,6 +90,20 @@ public final class HttpLoop {
   /** Whether the caller runs on this loop. */
   public boolean isCurrent() {
     return ((ContextInternal) context).inThread();
+  }
+
+  /** Describes the request that this loop is serving on {@code thread}; empty if there is none. */
+  public String describeRequestOn(Thread thread) {
+    RequestRecord served = request.get();
+    boolean isOwn = ((ContextInternal) context).nettyEventLoop().inEventLoop(thread);
+    return isOwn && served != null ? served.describe() : "";
+  }
+
+  /** Sets the request that this loop is serving, and returns the previous one. */
+  @Nullable RequestRecord swapRequest(@Nullable RequestRecord next) {
+    RequestRecord previous = request.getPlain();
+    request.setRelease(next);
+    return previous;
   }
 
   /** The Vert.x context of this loop. */

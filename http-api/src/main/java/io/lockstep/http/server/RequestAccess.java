@@ -111,6 +111,11 @@ public final class RequestAccess {
     return identified;
   }
 
+  /** The client; null if no step of the request has identified it yet. */
+  @Nullable Caller identifiedCaller() {
+    return caller;
+  }
+
   /** The name of the client's user. */
   public String user() {
     return caller().principal().user();

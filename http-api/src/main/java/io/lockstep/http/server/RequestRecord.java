@@ -1,5 +1,6 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.auth.Caller;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.RequestOutcome;
@@ -68,6 +69,16 @@ public final class RequestRecord {
 
   String operation() {
     return operation == null ? route : operation;
+  }
+
+  /**
+   * The route, user and id for the report of a stall. Callable from any thread: the fields refer to
+   * immutable objects, so at worst it sees an earlier value.
+   */
+  String describe() {
+    Caller caller = exchange.access().identifiedCaller();
+    String user = caller == null ? "" : " user=" + caller.principal().user();
+    return "route=\"" + operation() + '"' + user + " request_id=" + id;
   }
 
   /** Records that the whole body has arrived. The time of a slow write counts from here. */

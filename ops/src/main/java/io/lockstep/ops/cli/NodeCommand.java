@@ -1,5 +1,7 @@
 package io.lockstep.ops.cli;
 
+import io.lockstep.http.request.Durations;
+import io.lockstep.http.request.ProblemException;
 import io.lockstep.kv.command.Zones;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
@@ -18,6 +20,7 @@ import io.lockstep.ops.node.NodeProcess;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.identity.ClusterId;
 import io.lockstep.raft.peer.PeerAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -287,6 +290,15 @@ public final class NodeCommand implements Callable<Integer> {
               + " it later with POST /v1/cluster/limits.")
   private int quotaMebibytes;
 
+  @Option(
+      names = "--stall-threshold",
+      defaultValue = "1s",
+      paramLabel = "DURATION",
+      description =
+          "Logs and counts each turn of a thread that all clients share if it takes more CPU time"
+              + " than this, 10ms to 1h (default: 1s).")
+  private String stallThreshold = "1s";
+
   @Override
   public Integer call() throws StartupException, InterruptedException {
     return NodeProcess.run(toConfig()).status();
@@ -323,7 +335,8 @@ public final class NodeCommand implements Callable<Integer> {
               ? null
               : new TokenIssuer(
                   jwtIssuer.strip(), jwtAudience.strip(), jwtKeys.strip(), jwtClaim.strip()),
-          parse("--zone", zone, Zones::parse));
+          parse("--zone", zone, Zones::parse),
+          stallThresholdOf(stallThreshold));
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(
           Objects.requireNonNull(spec).commandLine(), wrong.getMessage(), wrong);
@@ -367,6 +380,15 @@ public final class NodeCommand implements Callable<Integer> {
       return parser.apply(text.strip());
     } catch (IllegalArgumentException wrong) {
       throw new IllegalArgumentException(option + ": " + wrong.getMessage(), wrong);
+    }
+  }
+
+  private static Duration stallThresholdOf(String text) {
+    try {
+      return Duration.ofMillis(Durations.millis("--stall-threshold", text.strip(), 10, 3_600_000));
+    } catch (ProblemException wrong) {
+      throw new IllegalArgumentException(
+          "--stall-threshold is a duration from 10ms to 1h, not '" + text + "'", wrong);
     }
   }
 

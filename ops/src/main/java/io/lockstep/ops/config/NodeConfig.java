@@ -10,6 +10,7 @@ import io.lockstep.raft.peer.PeerAddress;
 import io.lockstep.raft.storage.Disk;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * @param issuer the external issuer of user tokens; null for none
  * @param tls the certificates; null for a node without TLS, whose peers are on the same machine
  * @param zone the zone of the machine; empty for none
+ * @param stallThreshold the CPU time above which a turn of a shared thread is a stall
  */
 public record NodeConfig(
     NodeId id,
@@ -63,7 +65,10 @@ public record NodeConfig(
     @Nullable TlsFolders tls,
     @Nullable Path audit,
     @Nullable TokenIssuer issuer,
-    String zone) {
+    String zone,
+    Duration stallThreshold) {
+  /** The default of {@code --stall-threshold}. */
+  public static final Duration STALL_THRESHOLD = Duration.ofSeconds(1);
 
   private static final int FOUNDERS_MAX = 7;
   private static final int SEGMENT_MEBIBYTES_MIN = 12;
@@ -97,7 +102,8 @@ public record NodeConfig(
         tls,
         null,
         null,
-        "");
+        "",
+        STALL_THRESHOLD);
   }
 
   /**

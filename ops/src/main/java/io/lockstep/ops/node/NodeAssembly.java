@@ -24,6 +24,9 @@ import io.lockstep.ops.metrics.NodeMetrics;
 import io.lockstep.ops.metrics.QuotaMeters;
 import io.lockstep.ops.metrics.RaftMeters;
 import io.lockstep.ops.metrics.ServiceMeters;
+import io.lockstep.ops.metrics.StallMeters;
+import io.lockstep.ops.stall.CountingTransport;
+import io.lockstep.ops.stall.StallDetector;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.core.RaftCore;
@@ -82,6 +85,7 @@ final class NodeAssembly {
   private final NodeConfig config;
   private final ClusterNameFile clusterName;
   private final @Nullable NodeCertificates certificates;
+  private final StallDetector stalls;
   private final StartupPriority priority = new StartupPriority();
   private final SecureRandom random = new SecureRandom();
 
@@ -98,6 +102,7 @@ final class NodeAssembly {
 
   private NodeAssembly(NodeConfig config) throws StartupException {
     this.config = config;
+    this.stalls = new StallDetector(config.stallThreshold());
     TlsFolders tls = config.tls();
     this.clusterName = new ClusterNameFile(config.data());
     this.certificates =
@@ -117,11 +122,13 @@ final class NodeAssembly {
    * Creates Vert.x without a cache directory, because a killed node would leave the directory
    * behind.
    */
-  private static Vertx vertx() {
+  private Vertx vertx() {
     FileSystemOptions noFiles =
         new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false);
-    return Vertx.vertx(
-        new VertxOptions().setPreferNativeTransport(true).setFileSystemOptions(noFiles));
+    return Vertx.builder()
+        .with(new VertxOptions().setFileSystemOptions(noFiles))
+        .withTransport(new CountingTransport(stalls))
+        .build();
   }
 
   private RunningNode assemble() throws StartupException {
@@ -136,7 +143,7 @@ final class NodeAssembly {
     ThreadLoop transfers = new ThreadLoop("transfers", clock, this::fatal);
     PeerTransport transport = becomeMember(vertx, directory, transfers);
     NodeThreads threads =
-        new NodeThreads(transport.eventLoop(), log, transfers, clock, this::fatal);
+        new NodeThreads(transport.eventLoop(), log, transfers, stalls, clock, this::fatal);
     Identity identity = directory.identity();
     ClusterMarkerFile.of(config.data()).write(identity);
     KnownMembers members = new KnownMembers(config, identity, joined(directory));
@@ -181,6 +188,7 @@ final class NodeAssembly {
     checks.log(LogQueue.ofProcess());
     checks.limits(transport, machine, config, raftOptions());
     checks.signingKeys(keys, machine, config);
+    stalls.start(http::describeRequestOn);
     return new RunningNode(vertx, directory, transport, threads, raft, http, audit, priority);
   }
 
@@ -212,6 +220,7 @@ final class NodeAssembly {
   private void bindNodeMeters(
       NodeMetrics metrics, RaftNode<?> raft, HttpService http, KvStateMachine machine) {
     QuotaMeters.bind(metrics, machine::view, http.quotas());
+    StallMeters.bind(metrics, stalls);
     RaftMeters.bind(metrics, raft::status, raft::stats, raft::room);
     metrics.gauge("lockstep.watchers", "Open watches", http::stats, HttpService.Stats::watches);
     metrics.gauge(
@@ -367,7 +376,7 @@ final class NodeAssembly {
             snapshots,
             directory.repair(),
             transport,
-            machine,
+            threads.countEntries(machine),
             new NodeParts.Loops(
                 threads.raft(), threads.log(), threads.apply(), threads.snapshots()),
             clock,

@@ -1,9 +1,16 @@
 package io.lockstep.ops.node;
 
+import io.lockstep.ops.stall.CountingLoop;
+import io.lockstep.ops.stall.CountingStateMachine;
+import io.lockstep.ops.stall.CountingTransport;
+import io.lockstep.ops.stall.StallDetector;
+import io.lockstep.ops.stall.ThreadKind;
+import io.lockstep.ops.stall.TurnCounter;
 import io.lockstep.raft.node.FatalHandler;
 import io.lockstep.raft.node.Loop;
 import io.lockstep.raft.node.NodeClock;
 import io.lockstep.raft.node.ThreadLoop;
+import io.lockstep.raft.spi.StateMachine;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -15,6 +22,10 @@ final class NodeThreads {
   private final ThreadLoop snapshots;
   private final ThreadLoop transfers;
   private final ThreadLoop service;
+  private final StallDetector stalls;
+  private final TurnCounter applyTurns;
+  private final Loop countedApply;
+  private final Loop countedService;
 
   /**
    * Creates the loops.
@@ -23,11 +34,13 @@ final class NodeThreads {
    * @param log writes the log, the term and the vote
    * @param transfers reads and writes the snapshots that are transferred between members. It is
    *     separate from {@link #snapshots}, because taking a snapshot may block that loop for seconds
+   * @param stalls watches the loops that all clients share, and stops with them
    */
   NodeThreads(
       ScheduledExecutorService peers,
       ThreadLoop log,
       ThreadLoop transfers,
+      StallDetector stalls,
       NodeClock clock,
       FatalHandler fatal) {
     this.raft = new PeerLoop("raft", peers, fatal);
@@ -36,6 +49,11 @@ final class NodeThreads {
     this.snapshots = new ThreadLoop("snapshots", clock, fatal);
     this.transfers = transfers;
     this.service = new ThreadLoop("service", clock, fatal);
+    this.stalls = stalls;
+    this.applyTurns = stalls.newCounter(ThreadKind.APPLY);
+    this.countedApply = new CountingLoop(apply, applyTurns);
+    this.countedService = new CountingLoop(service, stalls.newCounter(ThreadKind.SERVICE));
+    CountingTransport.assignToRaft(peers);
   }
 
   void start() {
@@ -49,6 +67,7 @@ final class NodeThreads {
   }
 
   void stop() {
+    stalls.stop();
     service.stop();
     transfers.stop();
     snapshots.stop();
@@ -65,8 +84,13 @@ final class NodeThreads {
     return log;
   }
 
-  ThreadLoop apply() {
-    return apply;
+  Loop apply() {
+    return countedApply;
+  }
+
+  /** Wraps the state machine, so that the stall detector measures each entry by itself. */
+  <R> StateMachine<R> countEntries(StateMachine<R> machine) {
+    return new CountingStateMachine<>(machine, applyTurns);
   }
 
   /** Takes snapshots and hashes the state, with low priority. */
@@ -75,8 +99,8 @@ final class NodeThreads {
   }
 
   /** Runs the tasks of the {@code Coordinator}. */
-  ThreadLoop service() {
-    return service;
+  Loop service() {
+    return countedService;
   }
 
   /**

@@ -70,6 +70,7 @@ record RehearsalRestart(int transactions, int puts) {
         config.tls(),
         config.audit(),
         config.issuer(),
-        config.zone());
+        config.zone(),
+        config.stallThreshold());
   }
 }

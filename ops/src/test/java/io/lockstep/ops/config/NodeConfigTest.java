@@ -44,7 +44,8 @@ class NodeConfigTest {
         tls,
         null,
         null,
-        "");
+        "",
+        NodeConfig.STALL_THRESHOLD);
   }
 
   private static NodeConfig config(String id, String cluster, int segmentMebibytes) {

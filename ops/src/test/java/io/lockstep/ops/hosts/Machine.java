@@ -85,6 +85,7 @@ final class Machine {
         "--uts",
         "env",
         "LOCKSTEP_JAVA_OPTS=" + TestJvmOptions.TEXT,
+        Stalls.VARIABLE + "=" + Stalls.THRESHOLD,
         "bash",
         "-c",
         "set -e; cd /root; PATH=$0:$PATH\n" + script,

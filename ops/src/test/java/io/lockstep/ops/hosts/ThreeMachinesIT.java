@@ -86,8 +86,15 @@ class ThreeMachinesIT {
       String log = machines.get("n4").run("cat " + NODE + ".log");
       assertTrue(log.contains("is ready"), log);
       assertFalse(log.contains("Public DNS"), "only the system's resolver may be used:\n" + log);
+      assertNoStalls();
       restore(directory, programs);
+      assertNoStalls();
     }
+  }
+
+  private void assertNoStalls() {
+    String printLog = "[ ! -f NODE.log ] || cat NODE.log".replace("NODE", NODE);
+    machines.forEach((name, machine) -> Stalls.assertNone(name, machine.run(printLog)));
   }
 
   /** Restores a backup on a new machine n1, and on n2 and n3, which still have their old data. */

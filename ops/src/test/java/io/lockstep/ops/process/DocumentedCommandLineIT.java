@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.ops.hosts.Stalls;
 import io.lockstep.raft.peer.Ports;
 import java.io.IOException;
 import java.net.URI;
@@ -44,7 +45,7 @@ class DocumentedCommandLineIT {
     int base = Ports.freeWithPeers(3);
     Path upLog = directory.resolve("up.log");
     long started = System.nanoTime();
-    Process up =
+    ProcessBuilder builder =
         new ProcessBuilder(
                 ROOT.resolve("bin/lockstep").toString(),
                 "up",
@@ -53,8 +54,9 @@ class DocumentedCommandLineIT {
                 "--data",
                 data.toString())
             .redirectErrorStream(true)
-            .redirectOutput(upLog.toFile())
-            .start();
+            .redirectOutput(upLog.toFile());
+    builder.environment().put(Stalls.VARIABLE, Stalls.THRESHOLD);
+    Process up = builder.start();
     try {
       Awaitility.await("up greets")
           .atMost(Duration.ofSeconds(60))
@@ -69,6 +71,9 @@ class DocumentedCommandLineIT {
       up.destroy();
       assertTrue(up.waitFor(15, TimeUnit.SECONDS), "up stops its nodes");
       assertEquals(0, up.exitValue(), () -> read(upLog));
+      for (String node : List.of("n1", "n2", "n3")) {
+        Stalls.assertNone(node, read(data.resolve(node + ".log")));
+      }
       System.out.println("three ready nodes after " + millis + " ms");
     } finally {
       up.descendants().forEach(ProcessHandle::destroyForcibly);

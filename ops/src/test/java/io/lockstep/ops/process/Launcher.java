@@ -2,6 +2,7 @@ package io.lockstep.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.ops.hosts.Stalls;
 import io.lockstep.ops.hosts.TestJvmOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ final class Launcher {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     Map<String, String> environment = builder.environment();
     environment.putIfAbsent("LOCKSTEP_JAVA_OPTS", TestJvmOptions.TEXT);
+    environment.putIfAbsent(Stalls.VARIABLE, Stalls.THRESHOLD);
     return builder;
   }
 

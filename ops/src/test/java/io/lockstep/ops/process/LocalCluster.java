@@ -156,23 +156,25 @@ final class LocalCluster implements AutoCloseable {
     return all;
   }
 
-  /** Stops all nodes. Fails if one had ended unexpectedly. */
+  /** Stops all nodes. Fails if one had ended unexpectedly, or has logged a stall. */
   @Override
   public void close() {
-    List<String> ended = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
     for (TestNodeProcess node : all()) {
-      if (node.endedUnnoticed()) {
-        ended.add(node.id + " ended by itself\n" + node.logTail());
-      } else if (node.alive()) {
-        try {
+      try {
+        if (node.alive() || node.endedUnnoticed()) {
           node.kill9();
-        } catch (InterruptedException interrupted) {
-          Thread.currentThread().interrupt();
+        } else {
+          node.assertNoStall();
         }
+      } catch (AssertionError failure) {
+        failures.add(failure.getMessage());
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
       }
     }
-    if (!ended.isEmpty()) {
-      throw new AssertionError(String.join("\n", ended));
+    if (!failures.isEmpty()) {
+      throw new AssertionError(String.join("\n", failures));
     }
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.ops.hosts.Stalls;
 import io.lockstep.ops.hosts.TestJvmOptions;
 import io.lockstep.raft.peer.Ports;
 import java.io.IOException;
@@ -114,6 +115,7 @@ class PackageIT {
       assertFalse(files.stream().anyMatch(file -> file.contains("/bcp")), files::toString);
       node.toHandle().destroy();
       String said = end(143, node);
+      Stalls.assertNone("n1", said);
       assertTrue(said.contains("LOCKSTEP_CACHE"), said);
     } finally {
       node.destroyForcibly();
@@ -200,6 +202,7 @@ class PackageIT {
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().putIfAbsent("LOCKSTEP_JAVA_OPTS", TestJvmOptions.TEXT);
+    builder.environment().putIfAbsent(Stalls.VARIABLE, Stalls.THRESHOLD);
     return builder.start();
   }
 

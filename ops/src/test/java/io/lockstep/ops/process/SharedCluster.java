@@ -126,6 +126,7 @@ final class SharedCluster implements ParameterResolver, AfterEachCallback, After
       kept.end(size(context));
     } else if (used != null) {
       used.healLinks();
+      used.local.nodes.forEach(TestNodeProcess::assertNoStall);
     }
   }
 

@@ -1,8 +1,10 @@
 package io.lockstep.ops.process;
 
 import io.lockstep.ops.hosts.NetworkHost;
+import io.lockstep.ops.hosts.Stalls;
 import io.lockstep.ops.upgrade.Release;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -146,6 +148,7 @@ final class TestNodeProcess {
     if (!process.waitFor(10, TimeUnit.SECONDS)) {
       throw new AssertionError(id + " survived kill -9");
     }
+    assertNoStall();
   }
 
   void signal(String name) throws IOException, InterruptedException {
@@ -169,7 +172,17 @@ final class TestNodeProcess {
       throw new AssertionError(id + " is still running after " + atMost + "\n" + logTail());
     }
     endKnown = true;
+    assertNoStall();
     return process.exitValue();
+  }
+
+  /** Fails if the node has logged a stall in any of its runs. */
+  void assertNoStall() {
+    try {
+      Stalls.assertNone(id, logText());
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   /** Whether the process ended unexpectedly. */
@@ -245,6 +258,6 @@ final class TestNodeProcess {
   }
 
   String logText() throws IOException {
-    return Files.exists(log) ? Files.readString(log, StandardCharsets.UTF_8) : "";
+    return Files.exists(log) ? new String(Files.readAllBytes(log), StandardCharsets.UTF_8) : "";
   }
 }

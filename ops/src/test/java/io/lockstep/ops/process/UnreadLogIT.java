@@ -3,6 +3,7 @@ package io.lockstep.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.ops.hosts.Stalls;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -83,6 +84,7 @@ class UnreadLogIT {
   private static boolean readUntil(BufferedReader log, String text) throws IOException {
     String line = log.readLine();
     while (line != null && !line.contains(text)) {
+      Stalls.assertNone("n1", line);
       line = log.readLine();
     }
     return line != null;

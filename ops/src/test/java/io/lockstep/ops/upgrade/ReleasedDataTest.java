@@ -230,6 +230,7 @@ class ReleasedDataTest {
         null,
         null,
         null,
-        "");
+        "",
+        NodeConfig.STALL_THRESHOLD);
   }
 }
