@@ -16,11 +16,13 @@ import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
+import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.LockQueued;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.primitive.StoredAnswer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,20 @@ final class IdempotentRequests {
   private static final int REMOVALS_MAX = 4_096;
 
   private IdempotentRequests() {}
+
+  /** Answers a retry from its stored answer. Runs {@code execution} for any other request. */
+  static AppliedResult applyOnce(Draft draft, Request request, Supplier<Result> execution) {
+    RequestKey key = request.key();
+    AppliedResult replayed = key == null ? null : replay(draft, key, request.command());
+    if (replayed != null) {
+      return replayed;
+    }
+    Result result = execution.get();
+    if (key != null) {
+      store(draft, key, result);
+    }
+    return answer(draft, result);
+  }
 
   /**
    * Returns the result for a request that must not be executed: a retry, a superseded request, or a
