@@ -109,12 +109,22 @@ public final class KvView {
    * its limits. Equals {@link #compactedRevision} if no compaction is needed.
    */
   public long compactionTarget() {
-    return state.compactionTarget(false);
+    return state.compactionTarget(false, knownMillis());
   }
 
   /** Like {@link #compactionTarget}, but lets the history use the free space of the quota. */
   public long compactionTargetByQuota() {
-    return state.compactionTarget(true);
+    return state.compactionTarget(true, knownMillis());
+  }
+
+  /** See {@link State#historyShortfallMillis}. */
+  public long historyShortfallMillis() {
+    return state.historyShortfallMillis(knownMillis());
+  }
+
+  /** The time given to {@link #at} if it is known, otherwise that of the last entry. */
+  private long knownMillis() {
+    return latestMillis == Long.MAX_VALUE ? clusterTimeMillis() : latestMillis;
   }
 
   /** 0 in a cluster that was never restored. Each restore begins a greater epoch. */
@@ -311,8 +321,7 @@ public final class KvView {
         lock.queue().size(),
         waiters,
         lock.past(),
-        LockResults.of(state, latestMillis == Long.MAX_VALUE ? clusterTimeMillis() : latestMillis)
-            .remainingDelayMillis(lock));
+        LockResults.of(state, knownMillis()).remainingDelayMillis(lock));
   }
 
   /** As {@link #lock(LockName, int)}, for the lock with this name. */

@@ -185,6 +185,7 @@ public final class ClusterResource implements Resource {
     warnings.forEach(json::value);
     CertificateWarnings.of(reports, now).forEach(json::value);
     ZoneWarnings.of(status.membership().voters(), zones, leaderZone).forEach(json::value);
+    HistoryWarnings.of(coordinator.local().view()).forEach(json::value);
     json.endArray();
   }
 

@@ -23,6 +23,11 @@ final class CompactionSchedule {
   private long compactedAtNanos;
   private long quotaBytes;
 
+  /** The last entry that this node has seen as the leader, and when it first saw that entry. */
+  private long seenIndex;
+
+  private long seenAtNanos;
+
   /**
    * When the quota was last lowered, in cluster time; {@link Long#MIN_VALUE} if the quota was not
    * lowered.
@@ -44,7 +49,9 @@ final class CompactionSchedule {
 
   /** The compaction that is due now; null if there is none. */
   Command.@Nullable Compact due(KvView view, long nowNanos) {
-    long target = wasLowered(view) ? view.compactionTargetByQuota() : view.compactionTarget();
+    long now = clusterTimeMillis(view, nowNanos);
+    KvView aged = view.at(now);
+    long target = wasLowered(view, now) ? aged.compactionTargetByQuota() : aged.compactionTarget();
     long revisions = target - view.compactedRevision();
     if (revisions < BATCH_REVISIONS
         && (revisions <= 0 || nowNanos - compactedAtNanos <= BATCH_NANOS)) {
@@ -54,9 +61,18 @@ final class CompactionSchedule {
     return new Command.Compact(target);
   }
 
+  /** A lower bound of the cluster time. The time of the view stands still in an idle cluster. */
+  private long clusterTimeMillis(KvView view, long nowNanos) {
+    if (view.appliedIndex() != seenIndex) {
+      seenIndex = view.appliedIndex();
+      seenAtNanos = nowNanos;
+    }
+    return view.clusterTimeMillis() + TimeUnit.NANOSECONDS.toMillis(nowNanos - seenAtNanos);
+  }
+
   /** Whether the quota was lowered within the maximum age of the history. */
-  private boolean wasLowered(KvView view) {
+  private boolean wasLowered(KvView view, long now) {
     return loweredAtMillis != Long.MIN_VALUE
-        && view.clusterTimeMillis() - loweredAtMillis <= view.limits().historyMillisMax();
+        && now - loweredAtMillis <= view.limits().historyMillisMax();
   }
 }

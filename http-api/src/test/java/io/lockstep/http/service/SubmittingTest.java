@@ -345,4 +345,32 @@ class SubmittingTest {
     long later = newCluster.states.view().revision() - newCluster.states.view().compactedRevision();
     assertTrue(later < 1_000, () -> later + " revisions that are older than an hour");
   }
+
+  @Test
+  void idleLeaderCompactsTheHistoryWhenItBecomesOld() {
+    CoordinatorFixture idle = new CoordinatorFixture(CoordinatorOptions.DEFAULT, 64 << 20);
+    idle.applyElsewhere(new Command.FirstQuota(64 << 20));
+    idle.applyElsewhere(
+        new Command.SetLimits(
+            new TreeMap<>(
+                Map.of(Limit.HISTORY_AGE_MAX, 60_000L, Limit.HISTORY_REVISIONS_MIN, 10L))));
+    idle.coordinator.start();
+    for (int i = 0; i < 50; i++) {
+      idle.applyElsewhere(put("k"));
+    }
+
+    idle.time.advance(50_000);
+    idle.clusterTimeMillis += 50_000;
+    assertTrue(idle.proposed.isEmpty());
+    for (int second = 0; second < 25; second++) {
+      idle.time.advance(1_000);
+      idle.clusterTimeMillis += 1_000;
+      idle.commit();
+    }
+
+    assertEquals(10, idle.states.view().metrics().historyRevisions());
+    assertEquals(0, idle.states.view().historyShortfallMillis());
+    idle.time.advance(120_000);
+    assertTrue(idle.proposed.isEmpty());
+  }
 }

@@ -49,6 +49,11 @@ public final class ServiceMeters {
         "The revision up to which history is compacted",
         views,
         KvView::compactedRevision);
+    metrics.gauge(
+        "lockstep.history.shortfall.seconds",
+        "Time by which the history is shorter than history_age_max for lack of space",
+        views,
+        view -> view.historyShortfallMillis() / 1e3);
     metrics.gauge("lockstep.leases", "Leases", figures, KvMetrics::leases);
     metrics.gauge("lockstep.locks.held", "Locks held", figures, KvMetrics::locksHeld);
     metrics.gauge("lockstep.lock.waiters", "Waiters for all locks", figures, KvMetrics::waiters);

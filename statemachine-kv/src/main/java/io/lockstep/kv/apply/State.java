@@ -14,6 +14,7 @@ import io.lockstep.kv.primitive.RequestTable;
 import io.lockstep.kv.primitive.SequenceFenceTable;
 import io.lockstep.kv.primitive.WorkerTable;
 import io.lockstep.kv.watch.EventLog;
+import io.lockstep.kv.watch.Revision;
 
 /**
  * All replicated state after one entry. Immutable; shares unchanged parts with the states before
@@ -143,29 +144,46 @@ public record State(
    *
    * @param useFreeSpace whether the history may use all space that the quota leaves free, not only
    *     its share
+   * @param now the cluster time, which also passes while no entry is applied
    */
-  public long compactionTarget(boolean useFreeSpace) {
-    long recent = log.floorByAge(clusterTimeMillis - WATCH_LAG_MILLIS_MAX);
+  public long compactionTarget(boolean useFreeSpace, long now) {
+    long recent = log.floorByAge(now - WATCH_LAG_MILLIS_MAX);
     long share = limits.historyBytesMax();
     long kept = useFreeSpace ? Math.max(share, historySpace()) : share;
     long byWeight =
         Math.max(
             log.floorByWeight(Math.max(kept, recentHistoryBytesMax())),
             Math.min(log.floorByWeight(kept), recent));
-    long byAge = log.floorByAge(clusterTimeMillis - limits.historyMillisMax());
-    return Math.max(Math.min(byWeight, floorForEtcd()), Math.min(byAge, floorByCount()));
+    long byAge = log.floorByAge(now - limits.historyMillisMax());
+    return Math.max(Math.min(byWeight, floorForEtcd(now)), Math.min(byAge, floorByCount()));
   }
 
   /**
    * The last revision that a client which compacts through etcd's API does not need. Its revisions
    * of the last ten minutes may use all space that the quota leaves free.
    */
-  private long floorForEtcd() {
+  private long floorForEtcd(long now) {
     if (log.etcdCompaction() == 0) {
       return revision();
     }
-    long byAge = log.floorByAge(clusterTimeMillis - ETCD_HISTORY_MILLIS);
+    long byAge = log.floorByAge(now - ETCD_HISTORY_MILLIS);
     return Math.max(log.floorByWeight(historySpace()), Math.max(byAge, log.etcdCompaction() - 1));
+  }
+
+  /**
+   * The time by which the history is shorter than {@link Limits#historyMillisMax} for lack of
+   * space; 0 if it is not. The state does not record the cause of a compaction. But only a lack of
+   * space leaves fewer revisions than the minimum, or a history that fills its share.
+   */
+  public long historyShortfallMillis(long now) {
+    Revision oldest = log.at(log.compacted() + 1);
+    boolean isComplete = oldest.events().isEmpty();
+    boolean lacksSpace =
+        revision() - log.compacted() < limits.historyRevisionsMin()
+            || log.weightBytes() > limits.historyBytesMax() / 8 * 7;
+    return isComplete || !lacksSpace
+        ? 0
+        : Math.max(0, limits.historyMillisMax() - (now - oldest.clusterTimeMillis()));
   }
 
   /** Whether less than an eighth of the quota is free. */
