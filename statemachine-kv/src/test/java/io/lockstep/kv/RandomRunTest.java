@@ -70,6 +70,9 @@ class RandomRunTest {
       if (subtype == Failure.OfQuota.class) {
         continue; // QuotaRandomTest has the runs with quotas.
       }
+      if (subtype == Failure.TooMuchWork.class || subtype == Failure.ExpiryBacklog.class) {
+        continue; // They need a large state: see ContractWorkTest and ContractBacklogTest.
+      }
       if (subtype.isSealed()) {
         checkCoverage(subtype, resultCounts);
         continue;

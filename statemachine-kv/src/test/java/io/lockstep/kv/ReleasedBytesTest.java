@@ -85,7 +85,9 @@ class ReleasedBytesTest {
             "RevertTooLarge",
             "Reverted",
             "TooManyAccessNames",
-            "TooManyQuotas"),
+            "TooManyQuotas",
+            "TooMuchWork",
+            "ExpiryBacklog"),
         typesOfLaterReleases("results.txt", Result.class));
   }
 

@@ -77,7 +77,11 @@ public final class TestMachine {
 
   /** Returns a cluster at the newest level, like a new cluster after its first election. */
   public static TestMachine newest() {
-    TestMachine cluster = new TestMachine();
+    return newest(new SafetyRules());
+  }
+
+  public static TestMachine newest(SafetyRules rules) {
+    TestMachine cluster = new TestMachine(rules);
     cluster.apply(new RaiseLevel(Level.NEWEST));
     return cluster;
   }

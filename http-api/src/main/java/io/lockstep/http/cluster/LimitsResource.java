@@ -142,7 +142,10 @@ public final class LimitsResource implements Resource {
       case LEASE_TTL_MIN -> new Range(1_000, TimeToLive.TTL_MILLIS_DEFAULT);
       case LEASE_TTL_MAX ->
           new Range(TimeToLive.TTL_MILLIS_DEFAULT, Limits.LEASE_TTL_MILLIS_HIGHEST);
-      case KEYS_ON_LEASE_MAX, KEYS_OF_RANGE_DELETE_MAX, WAITERS_ON_LOCK_MAX -> new Range(1, 10_000);
+      case KEYS_OF_RANGE_DELETE_MAX ->
+          new Range(
+              1, level < Level.FOURTH ? Limits.SMALL_RANGE_KEYS_MAX : Limits.LARGE_RANGE_KEYS_MAX);
+      case KEYS_ON_LEASE_MAX, WAITERS_ON_LOCK_MAX -> new Range(1, 10_000);
       case IDLE_LOCKS_MAX, STORED_ANSWERS_MAX -> new Range(1_000, 10_000_000);
       case SERVER_SILENCE_MAX -> new Range(3_000, 5 * MINUTE);
       case STORED_ANSWER_AGE_MAX -> new Range(MINUTE, 30 * DAY);

@@ -100,6 +100,7 @@ public record EtcdError(int code, String message, int status) {
       case Failure.TtlOutOfRange range -> TTL_TOO_LARGE;
       case Failure.QuotaExceeded quota -> NO_SPACE;
       case Failure.OfQuota quota -> of(QuotaProblems.of(quota));
+      case Failure.TooMuchWork work -> argument("etcdserver: " + Problems.of(work, null).detail());
       case Failure.TooManyKeysOnLease many -> TOO_MANY_REQUESTS;
       case Failure.TxnTooLarge large ->
           switch (large.bound()) {
@@ -145,6 +146,7 @@ public record EtcdError(int code, String message, int status) {
       case DIVERGED -> of(RequestRefusal.DIVERGED);
       case NOT_CONFIRMED -> of(RequestRefusal.NOT_CONFIRMED);
       case BODY_TOO_LARGE -> TOO_LARGE;
+      case KEY_LENGTH -> argument(TOO_LARGE.message() + ": " + problem.detail());
       case FORBIDDEN -> FORBIDDEN;
       // Clients authenticate again when they get this error.
       case UNAUTHENTICATED -> new EtcdError(UNAUTHENTICATED, "etcdserver: invalid auth token");

@@ -47,7 +47,7 @@ final class RevertPreview {
             view.events().keys(),
             prefix,
             id -> acceptsKeys(view.lease(id, 0)),
-            view.limits().keysOfRangeDeleteMax());
+            view.limits().keysOfRevertMax(view.level()));
   }
 
   private static boolean acceptsKeys(@Nullable LeaseView lease) {

@@ -117,11 +117,7 @@ public final class Problems {
     return switch (failure) {
       case Failure.KeyNotFound none ->
           Problem.of(ProblemCode.KEY_NOT_FOUND, "the key does not exist");
-      case Failure.NoLeaseToKeep none ->
-          Problem.of(
-              ProblemCode.KEY_NOT_FOUND,
-              "the key does not exist or has expired, so there is no lease to keep: put it with"
-                  + " ttl, with lease, or without a lease");
+      case Failure.NoLeaseToKeep none -> noLeaseToKeep();
       case Failure.ConditionFailed failed -> ofCondition(failed, condition);
       case Failure.KeyWithoutLease none ->
           Problem.of(ProblemCode.KEY_WITHOUT_LEASE, "the key has no lease, and never expires");
@@ -136,6 +132,8 @@ public final class Problems {
       case Failure.OfQuota quota -> QuotaProblems.of(quota);
       case Failure.TooManyKeysOnLease many ->
           limited(ProblemCode.TOO_MANY_KEYS_ON_LEASE, "keys can share one lease", many.limit());
+      case Failure.TooMuchWork _ -> tooMuchWork();
+      case Failure.ExpiryBacklog _ -> of(RequestRefusal.OVERLOADED);
       case Failure.TooManyKeysInRange many -> ofRange(many);
       case Failure.QueueFull full ->
           limited(
@@ -235,6 +233,20 @@ public final class Problems {
             "all " + full.limit() + " slots for stored answers are in use: retry later")
         .with("limit", full.limit())
         .retryAfter(jittered());
+  }
+
+  private static Problem noLeaseToKeep() {
+    return Problem.of(
+        ProblemCode.KEY_NOT_FOUND,
+        "the key does not exist or has expired, so there is no lease to keep: put it with"
+            + " ttl, with lease, or without a lease");
+  }
+
+  private static Problem tooMuchWork() {
+    return Problem.of(
+        ProblemCode.TOO_MANY_ITEMS,
+        "the request takes too much work for one log entry, and nothing was changed: split it into"
+            + " requests with fewer items or smaller ranges, and sort outside of a transaction");
   }
 
   private static Problem ofRange(Failure.TooManyKeysInRange many) {

@@ -4,6 +4,7 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.Renew;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
@@ -155,7 +156,7 @@ final class RenewalBatcher {
       gate.propose(
           RequestCodec.encode(request),
           new BatchCompletion(
-              begun, clock.nanoTime(), () -> service.execute(this::entryCompleted)));
+              gate, begun, clock.nanoTime(), () -> service.execute(this::entryCompleted)));
     }
   }
 
@@ -170,10 +171,17 @@ final class RenewalBatcher {
    * Gives each proposal its part of the result. Adds the time that the proposal waited in the batch
    * to its queue time. Calls {@code done} last.
    */
-  private record BatchCompletion(List<PendingRenewal> batch, long proposedNanos, Runnable done)
+  private record BatchCompletion(
+      LevelGate gate, List<PendingRenewal> batch, long proposedNanos, Runnable done)
       implements ProposalCompletion<AppliedResult> {
     @Override
     public void applied(long index, AppliedResult result, Timing timing) {
+      if (batch.size() > 1 && result.result() instanceof Failure) {
+        // One expensive request must not cost the other clients their leases.
+        batch.forEach(pending -> gate.propose(pending.proposal().payload, pending.proposal()));
+        done.run();
+        return;
+      }
       int from = 0;
       for (PendingRenewal pending : batch) {
         int to = from + pending.renew().renewals().size();

@@ -1,6 +1,7 @@
 package io.lockstep.http.service;
 
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestPriority;
 import io.lockstep.raft.bytes.Bytes;
@@ -95,7 +96,11 @@ final class Submission extends Proposal implements Sweeper.Task {
 
   @Override
   public void applied(long index, AppliedResult result, Timing timing) {
-    finish(new SubmissionResult.Done(result, timing));
+    if (result.result() instanceof Failure.ExpiryBacklog) {
+      allowRetry(RequestRefusal.OVERLOADED);
+    } else {
+      finish(new SubmissionResult.Done(result, timing));
+    }
   }
 
   @Override

@@ -78,6 +78,20 @@ public final class Bytes implements Comparable<Bytes> {
         && Arrays.equals(array, 0, prefix.array.length, prefix.array, 0, prefix.array.length);
   }
 
+  /** The length of the common prefix. The first {@code known} bytes must be equal. */
+  public int commonLength(Bytes other, int known) {
+    int mismatch =
+        Arrays.mismatch(array, known, array.length, other.array, known, other.array.length);
+    return mismatch < 0 ? array.length : known + mismatch;
+  }
+
+  /** As {@link #compareTo}, but in constant time, because the {@link #commonLength} is known. */
+  public int compareAfter(Bytes other, int commonLength) {
+    return commonLength == Math.min(array.length, other.array.length)
+        ? array.length - other.array.length
+        : Byte.compareUnsigned(array[commonLength], other.array[commonLength]);
+  }
+
   /** The backing array. Callers must not modify it. */
   byte[] shared() {
     return array;

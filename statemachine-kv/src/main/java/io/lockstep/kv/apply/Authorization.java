@@ -11,6 +11,7 @@ import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.lease.Lease;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +23,14 @@ import org.jspecify.annotations.Nullable;
 public final class Authorization {
   private final AccessState access;
   private final Rights rights;
+  private final WorkMeter meter;
   private final LeaseAuthorization leases;
 
-  private Authorization(State state, String principal, Rights rights) {
+  private Authorization(State state, String principal, long clusterTimeMillis, WorkMeter meter) {
     this.access = state.access();
-    this.rights = rights;
-    this.leases = new LeaseAuthorization(state, principal, rights);
+    this.rights = access.table().rights(principal, clusterTimeMillis);
+    this.meter = meter;
+    this.leases = new LeaseAuthorization(state, principal, rights, meter);
   }
 
   /**
@@ -37,8 +40,14 @@ public final class Authorization {
    * @param clusterTimeMillis the time at which the client's token must be valid
    */
   public static Authorization of(State state, String principal, long clusterTimeMillis) {
-    return new Authorization(
-        state, principal, state.access().table().rights(principal, clusterTimeMillis));
+    return new Authorization(state, principal, clusterTimeMillis, new WorkMeter());
+  }
+
+  /**
+   * The authorization of the client whose entry is applied. Its checks charge the entry's meter.
+   */
+  static Authorization of(Draft draft, String principal) {
+    return new Authorization(draft.state(), principal, draft.now, draft.meter);
   }
 
   /** The permissions of the client. */
@@ -87,6 +96,7 @@ public final class Authorization {
 
     @Override
     public void accept(Need next) {
+      meter.search(1);
       if (need == null && !allows(next)) {
         need = next instanceof Need.OnLease onLease ? leases.missing(onLease) : next;
       }

@@ -12,6 +12,7 @@ import io.lockstep.kv.command.LostGrants;
 import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.key.KeySpace;
+import io.lockstep.kv.lease.HolderSearch;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lease.LeaseTable;
@@ -37,6 +38,7 @@ import io.lockstep.kv.watch.Event.NumberKind;
 import io.lockstep.kv.watch.Event.OnceChange;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.RevisionClock;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -52,6 +54,8 @@ final class Draft {
   final SafetyRules rules;
   final long index;
   final long term;
+  final WorkMeter meter = new WorkMeter();
+  private final HolderSearch holders = new HolderSearch(meter);
 
   /** The cluster time of the entry. */
   final long now;
@@ -138,6 +142,7 @@ final class Draft {
 
   /** Replaces a waiter in the queue of {@code lock}, and in the index of tickets. */
   void replace(Lock lock, Waiter before, Waiter after) {
+    meter.change(lock.name().text());
     locks = locks.with(lock.withWaiter(after));
     tickets = tickets.replace(before, after);
   }
@@ -150,7 +155,7 @@ final class Draft {
 
   /** Describes the locks, tickets and leases as they are now. */
   LockResults results() {
-    return new LockResults(leases, tickets, locks, now);
+    return new LockResults(leases, tickets, locks, now, holders);
   }
 
   State state() {
@@ -180,7 +185,9 @@ final class Draft {
 
   /** The keys at {@code revision}; null if it does not exist or etcd's API cannot read it. */
   @Nullable KeySpace keysAt(long revision) {
-    return revision >= oldestRevision() && revision <= revision() ? log.keysAt(revision) : null;
+    return revision >= oldestRevision() && revision <= revision()
+        ? log.keysAt(revision, meter)
+        : null;
   }
 
   /** The closed revisions. */
@@ -255,6 +262,7 @@ final class Draft {
   /** Undoes all changes since {@link #state} returned {@code earlier}. */
   void rollBack(State earlier) {
     load(earlier);
+    confirmedTicket = null;
     events.clear();
     pendingBytes = 0;
   }
@@ -289,13 +297,17 @@ final class Draft {
   void keyChanged(
       KeyChange change, Bytes key, @Nullable KeyRecord current, @Nullable KeyRecord previous) {
     long superseded = previous == null ? 0 : previous.weightBytes();
-    pendingBytes += EventLog.weightOfAppend(superseded);
+    meter.visit(1);
+    pendingBytes +=
+        level < Level.FOURTH
+            ? EventLog.weightOfAppend(superseded)
+            : EventLog.weightOfChange(superseded);
     events.add(new Event.OfKey(nextRevision(), events.size(), change, key, current, previous));
   }
 
   /**
-   * The size of the key changes that are not in the history yet, as the quota counts it. Each
-   * change counts as if it had its own revision.
+   * The size of the key changes that are not in the history yet, as the quota counts it. Below
+   * {@link Level#FOURTH}, each change counts as if it had its own revision.
    */
   long pendingBytes() {
     return pendingBytes;
@@ -316,6 +328,9 @@ final class Draft {
   }
 
   private void lockChanged(LockChange change, Lock lock, @Nullable Grant grant, String reason) {
+    // The lock, its ticket and its lease have changed.
+    meter.change(lock.name().text());
+    meter.change(2);
     events.add(LockEvents.of(nextRevision(), events.size(), change, lock, grant, reason));
   }
 
@@ -363,6 +378,7 @@ final class Draft {
    * Ends {@code lease} at {@code revision}. The caller must end everything that the lease holds.
    */
   void endLease(Lease lease, long revision) {
+    meter.change(1);
     access = access.withoutLease(lease.id());
     List<EndingLease> deferred = endedLeases;
     if (deferred == null) {

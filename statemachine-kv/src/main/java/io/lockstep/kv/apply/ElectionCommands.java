@@ -63,6 +63,7 @@ final class ElectionCommands {
   private static @Nullable Waiter findCandidate(Draft draft, Lock lock, String owner) {
     MapCursor<WaitQueue.Position, Waiter> queue = lock.queue().connected();
     for (Waiter waiter = queue.nextValue(); waiter != null; waiter = queue.nextValue()) {
+      draft.meter.visit(1);
       if (waiter.request().owner().equals(owner) && LockGrants.isEligible(draft, waiter)) {
         return waiter;
       }

@@ -51,6 +51,7 @@ import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Done;
 import io.lockstep.kv.command.Result.LimitsSet;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
@@ -58,8 +59,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies entries: computes the next state and the result from a state and an entry. */
 public final class EntryApplier {
-  /** The state after an entry, and the entry's result. */
-  public record Step(State state, AppliedResult applied) {}
+  /** The state after an entry, the entry's result, and its work as {@link WorkMeter} counts it. */
+  public record Step(State state, AppliedResult applied, long workUnits) {}
 
   private final SafetyRules rules;
 
@@ -84,17 +85,40 @@ public final class EntryApplier {
           case COMMAND -> applyCommand(draft, entry);
         };
     draft.compactForQuota();
-    return new Step(draft.state(), applied);
+    return new Step(draft.state(), applied, draft.meter.units());
   }
 
   private static AppliedResult applyCommand(Draft draft, Entry entry) {
+    draft.meter.bytes(entry.payload().length());
     Request request;
     try {
       request = RequestCodec.decode(entry.payload());
     } catch (Malformed e) {
       return applied(draft, new MalformedCommand(String.valueOf(e.getMessage())));
     }
-    Expiry.endLeasesOf(draft, request);
+    if (!Expiry.endDependenciesOf(draft, request)) {
+      return applied(draft, new Failure.ExpiryBacklog());
+    }
+    return RequestBudget.appliesTo(draft, request)
+        ? applyWithinBudget(draft, request)
+        : applyRequest(draft, request);
+  }
+
+  /** Applies a request, and undoes it if it takes too much work. */
+  private static AppliedResult applyWithinBudget(Draft draft, Request request) {
+    State before = draft.state();
+    draft.meter.limit(draft.rules.requestUnitsMax());
+    try {
+      return applyRequest(draft, request);
+    } catch (WorkMeter.BudgetExceeded e) {
+      draft.rollBack(before);
+      return applied(draft, new Failure.TooMuchWork());
+    } finally {
+      draft.meter.removeLimit();
+    }
+  }
+
+  private static AppliedResult applyRequest(Draft draft, Request request) {
     RequestKey key = request.key();
     Need missing = missingPermission(draft, request);
     if (missing != null) {
@@ -136,8 +160,7 @@ public final class EntryApplier {
         && !(request.command() instanceof ChangeAccess)) {
       return null;
     }
-    return Authorization.of(draft.state(), request.principal(), draft.now)
-        .missing(request.command());
+    return Authorization.of(draft, request.principal()).missing(request.command());
   }
 
   private static Result execute(Draft draft, Request request) {
@@ -172,7 +195,8 @@ public final class EntryApplier {
         yield new Done();
       }
       case ServerGone gone -> {
-        LockGrants.endRequestsOf(draft, gone.server());
+        LockGrants.endRequestsOf(
+            draft, gone.server(), ExpiryStep.ofWaits(draft, draft.rules.expiryStep()));
         yield new Done();
       }
       case Compact compact -> CompactCommands.compact(draft, compact.revision());
@@ -210,6 +234,9 @@ public final class EntryApplier {
     }
     if (draft.level < Level.THIRD && level >= Level.THIRD) {
       draft.limits = draft.limits.withLargeValues();
+    }
+    if (draft.level < Level.FOURTH && level >= Level.FOURTH) {
+      draft.limits = draft.limits.withLargeRanges();
     }
     draft.level = Math.max(draft.level, level);
     draft.setClock(draft.wallMillis);

@@ -2,6 +2,7 @@ package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
@@ -37,7 +38,11 @@ import java.util.List;
  *
  * <p>From {@link Level#THIRD} on, one entry ends only a step of the leases that are due, so that
  * many leases do not delay other requests. The leader appends an empty entry for each further step.
- * Commands in between end only the {@link OverdueLeases} that they depend on.
+ * Commands in between end only the {@link OverdueDependencies} of their own.
+ *
+ * <p>From {@link Level#FOURTH} on, waits, confirmations and lock delays end in steps too. If a step
+ * leaves leases behind, another one ends the leases with locks, because other clients wait for
+ * these.
  */
 final class Expiry {
   /** One entry removes at most this many idle locks and this many stored answers. */
@@ -48,6 +53,9 @@ final class Expiry {
    * clients that create leases faster than the steps end them.
    */
   static final long OVERDUE_MILLIS_MAX = 10_000;
+
+  /** During a backlog, a command ends only this fraction of a step of waits. */
+  private static final long BACKLOG_STEP_DIVISOR = 50;
 
   private Expiry() {}
 
@@ -60,36 +68,76 @@ final class Expiry {
     removeOldAnswers(draft);
     removeIdleLocks(draft);
     draft.skipped = new SkippedWaiters();
-    endWaits(draft);
-    endRequestsOfSilentServers(draft);
-    timeOutConfirmations(draft);
-    endLeases(draft, stepSize(draft, before, kind));
-    endDelays(draft);
+    long overdueMillis = kind == EntryKind.COMMAND ? before.overdueMillis() : 0;
+    boolean inBacklog = overdueMillis > 0 && overdueMillis <= OVERDUE_MILLIS_MAX;
+    long size = draft.level < Level.THIRD ? Long.MAX_VALUE : draft.rules.expiryStep();
+    long waits = inBacklog ? size / BACKLOG_STEP_DIVISOR : size;
+    endWaits(draft, ExpiryStep.ofWaits(draft, waits));
+    endRequestsOf(draft, silentServers(draft), ExpiryStep.ofWaits(draft, waits));
+    timeOutConfirmations(draft, ExpiryStep.ofWaits(draft, waits));
+    if (!inBacklog) {
+      endLeases(draft, new ExpiryStep(draft, size));
+      if (draft.level >= Level.FOURTH) {
+        endLeasesWithLocks(draft, new ExpiryStep(draft, size));
+      }
+    }
+    endDelays(draft, ExpiryStep.ofWaits(draft, waits));
     draft.skipped = null;
     MemberCommands.removeExpiredKeys(draft);
   }
 
-  /** Ends the overdue leases that {@code request} depends on. */
-  static void endLeasesOf(Draft draft, Request request) {
-    if (!hasDueLease(draft)) {
-      return;
+  /**
+   * Ends the overdue objects that {@code request} depends on. Returns false if some remain, because
+   * they are too many for one entry. The request must not be executed then.
+   */
+  static boolean endDependenciesOf(Draft draft, Request request) {
+    if (draft.level < Level.FOURTH
+        ? !hasDueLease(draft)
+        : !draft.rules.due(draft.now, draft.state().nextDueMillis())) {
+      return true;
     }
-    List<Lease> leases = OverdueLeases.of(draft, request);
+    OverdueDependencies overdue = OverdueDependencies.of(draft, request);
+    ExpiryStep step = new ExpiryStep(draft, Long.MAX_VALUE);
     draft.skipped = new SkippedWaiters();
-    if (leases == null) {
-      endLeases(draft, Long.MAX_VALUE);
+    if (overdue == null) {
+      endWaits(draft, step);
+      endRequestsOf(draft, silentServers(draft), step);
+      timeOutConfirmations(draft, step);
+      endLeases(draft, step);
+      endDelays(draft, step);
     } else {
-      leases.forEach(lease -> end(draft, draft.leases.require(lease.id())));
+      endDependencies(draft, overdue, step);
     }
     draft.skipped = null;
+    return step.isComplete();
   }
 
-  private static long stepSize(Draft draft, State before, EntryKind kind) {
-    if (draft.level < Level.THIRD) {
-      return Long.MAX_VALUE;
+  private static void endDependencies(Draft draft, OverdueDependencies overdue, ExpiryStep step) {
+    for (TicketId ticket : overdue.waits) {
+      if (step.take(1)) {
+        endWait(draft, ticket);
+      }
     }
-    long overdueMillis = kind == EntryKind.COMMAND ? before.overdueMillis() : 0;
-    return overdueMillis > 0 && overdueMillis <= OVERDUE_MILLIS_MAX ? 0 : draft.rules.expiryStep();
+    endRequestsOf(draft, overdue.servers, step);
+    for (Waiter found : overdue.confirmations) {
+      // An earlier timeout may have removed or disconnected this waiter.
+      Waiter waiter = draft.locks.require(found.lock()).queue().get(found.ticket());
+      if (waiter != null && isConfirmationDue(draft, waiter) && step.take(1)) {
+        timeOutConfirmation(draft, waiter);
+      }
+    }
+    for (Lease lease : overdue.leases) {
+      if (step.take(1)) {
+        end(draft, draft.leases.require(lease.id()));
+      }
+    }
+    for (LockName name : overdue.delays) {
+      // An expired holder may have extended the delay.
+      Lock lock = draft.locks.require(name);
+      if (isDelayDue(draft, lock) && step.take(1)) {
+        endDelay(draft, lock);
+      }
+    }
   }
 
   private static void removeOldAnswers(Draft draft) {
@@ -115,71 +163,101 @@ final class Expiry {
     }
   }
 
-  private static void endWaits(Draft draft) {
+  private static void endWaits(Draft draft, ExpiryStep step) {
     TicketId ticket = draft.tickets.firstDue();
-    while (ticket != null && draft.rules.due(draft.now, draft.tickets.firstDueMillis())) {
-      LockGrants.endWait(draft, ticket);
-      draft.closeRevision();
+    while (ticket != null
+        && draft.rules.due(draft.now, draft.tickets.firstDueMillis())
+        && step.take(draft.tickets.locksOf(ticket).size())) {
+      endWait(draft, ticket);
       ticket = draft.tickets.firstDue();
     }
   }
 
-  private static void endRequestsOfSilentServers(Draft draft) {
-    long silence = draft.limits.serverSilenceMillis();
-    long longestSilentSince = draft.tickets.oldestContactMillis();
-    if (longestSilentSince == Long.MAX_VALUE || longestSilentSince + silence >= draft.now) {
-      return;
-    }
-    for (Server server : draft.tickets.silentSince(draft.now - silence)) {
-      LockGrants.endRequestsOf(draft, server);
+  private static void endWait(Draft draft, TicketId ticket) {
+    LockGrants.endWait(draft, ticket);
+    draft.closeRevision();
+  }
+
+  /** The nodes whose acquire requests must end. */
+  static List<Server> silentServers(Draft draft) {
+    long since = draft.now - draft.limits.serverSilenceMillis();
+    return draft.tickets.oldestContactMillis() < since
+        ? draft.tickets.silentSince(since)
+        : List.of();
+  }
+
+  private static void endRequestsOf(Draft draft, Iterable<Server> servers, ExpiryStep step) {
+    for (Server server : servers) {
+      LockGrants.endRequestsOf(draft, server, step);
       draft.closeRevision();
     }
   }
 
-  private static void timeOutConfirmations(Draft draft) {
+  private static void timeOutConfirmations(Draft draft, ExpiryStep step) {
     Waiter waiter = draft.tickets.firstConfirming();
-    while (waiter != null
-        && draft.rules.due(draft.now, draft.tickets.firstConfirmationDeadlineMillis())) {
-      WaiterConfirmation.timedOut(
-          draft,
-          waiter,
-          draft.tickets.firstConfirmationDeadlineMillis() - WaiterStatus.CONFIRM_MILLIS);
-      draft.closeRevision();
+    while (waiter != null && isConfirmationDue(draft, waiter) && step.take(1)) {
+      timeOutConfirmation(draft, waiter);
       waiter = draft.tickets.firstConfirming();
     }
   }
 
-  private static void endDelays(Draft draft) {
-    Lock lock = draft.locks.firstDelayed();
-    while (lock != null && draft.rules.due(draft.now, lock.delayEndMillis())) {
-      LockGrants.open(draft, lock);
+  static boolean isConfirmationDue(Draft draft, Waiter waiter) {
+    return waiter.status() instanceof WaiterStatus.Confirming(long _, long until)
+        && draft.rules.due(draft.now, until);
+  }
+
+  private static void timeOutConfirmation(Draft draft, Waiter waiter) {
+    if (waiter.status() instanceof WaiterStatus.Confirming(long _, long until)) {
+      WaiterConfirmation.timedOut(draft, waiter, until - WaiterStatus.CONFIRM_MILLIS);
       draft.closeRevision();
+    }
+  }
+
+  private static void endDelays(Draft draft, ExpiryStep step) {
+    Lock lock = draft.locks.firstDelayed();
+    while (lock != null && isDelayDue(draft, lock) && step.take(1)) {
+      endDelay(draft, lock);
       lock = draft.locks.firstDelayed();
     }
+  }
+
+  static boolean isDelayDue(Draft draft, Lock lock) {
+    return lock.closed() && draft.rules.due(draft.now, lock.delayEndMillis());
+  }
+
+  private static void endDelay(Draft draft, Lock lock) {
+    LockGrants.open(draft, lock);
+    draft.closeRevision();
   }
 
   private static boolean hasDueLease(Draft draft) {
     return draft.rules.due(draft.now, draft.leases.firstDeadlineMillis());
   }
 
-  /** Ends due leases until they and the things on them number {@code stepSize}. */
-  private static void endLeases(Draft draft, long stepSize) {
-    if (stepSize == 0 || !hasDueLease(draft)) {
-      return;
+  private static void endLeases(Draft draft, ExpiryStep step) {
+    if (hasDueLease(draft) && step.take(0)) {
+      draft.deferLeaseRemoval();
+      endInOrder(draft, draft.leases.byDeadline(), step);
+      draft.removeEndedLeases();
     }
-    // Ending a lease never makes another lease due, so this cursor stays valid during the loop.
-    MapCursor<?, LeaseId> byDeadline = draft.leases.byDeadline();
-    draft.deferLeaseRemoval();
-    long ended = 0;
+  }
+
+  private static void endLeasesWithLocks(Draft draft, ExpiryStep step) {
+    if (hasDueLease(draft)) {
+      endInOrder(draft, draft.leases.withLocksByDeadline(), step);
+    }
+  }
+
+  /** Ending a lease never ends another one or makes it due, so the cursor stays valid. */
+  private static void endInOrder(Draft draft, MapCursor<?, LeaseId> byDeadline, ExpiryStep step) {
     for (LeaseId id = byDeadline.nextValue(); id != null; id = byDeadline.nextValue()) {
       Lease lease = draft.leases.require(id);
-      if (ended >= stepSize || !draft.rules.due(draft.now, lease.deadlineMillis())) {
-        break;
+      long items = 1L + lease.keys().size() + lease.locks().size() + lease.waitingFor().size();
+      if (!draft.rules.due(draft.now, lease.deadlineMillis()) || !step.take(items)) {
+        return;
       }
-      ended += 1L + lease.keys().size() + lease.locks().size() + lease.waitingFor().size();
       end(draft, lease);
     }
-    draft.removeEndedLeases();
   }
 
   private static void end(Draft draft, Lease lease) {

@@ -39,8 +39,10 @@ import io.lockstep.kv.command.Result.KeysDeleted;
 import io.lockstep.kv.command.Result.TtlKeyPut;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
+import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.watch.Event.KeyChange;
 import io.lockstep.kv.watch.EventLog;
+import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,8 @@ final class KeyCommands {
     // Reuse the stored key, so that all versions of the key share one byte array.
     Bytes key = previous == null ? put.key() : previous.key();
     KeyRecord record = new KeyRecord(key, put.value(), put.contentType(), meta, draft.stamp());
+    draft.meter.change(key);
+    draft.meter.bytes(put.value().length());
     draft.keys = draft.keys.put(record);
     draft.keyChanged(KeyChange.PUT, key, record, previous);
     return put.lease() instanceof OwnTtl(long ttlMillis, long nonce)
@@ -119,11 +123,19 @@ final class KeyCommands {
 
   /** Removes the first {@code limit} keys of a range that contains {@code count} keys. */
   static KeysDeleted removeFirst(Draft draft, KeyRange range, long count, long limit) {
-    List<KeyRecord> found = draft.keys.first(range, limit);
-    for (KeyRecord record : found) {
-      remove(draft, record, KeyChange.DELETE);
+    int removed = (int) Math.min(count, limit);
+    MapCursor<Bytes, KeyRecord> records = draft.keys.cursor(range.from());
+    for (int i = 0; i < removed; i++) {
+      KeyRecord record = Invariant.present(records.nextValue(), "the range has the counted keys");
+      LeaseId lease = record.meta().lease();
+      if (lease != null) {
+        detach(draft, lease, record.key());
+      }
+      draft.keyChanged(KeyChange.DELETE, record.key(), null, record);
     }
-    return new KeysDeleted(found.size(), count > found.size());
+    draft.meter.change(range.from());
+    draft.keys = draft.keys.removeRange(range.from(), removed);
+    return new KeysDeleted(removed, count > removed);
   }
 
   static Result add(Draft draft, Add add) {
@@ -181,6 +193,7 @@ final class KeyCommands {
 
   /** Removes a key that has no lease, or whose lease is ending. */
   static void removeDetached(Draft draft, KeyRecord record, KeyChange change) {
+    draft.meter.change(record.key());
     draft.keys = draft.keys.remove(record);
     draft.keyChanged(change, record.key(), null, record);
   }
@@ -198,6 +211,7 @@ final class KeyCommands {
    * attached to it any longer. No event reports this end.
    */
   private static void detach(Draft draft, LeaseId id, Bytes key) {
+    draft.meter.change(key);
     Lease after = draft.leases.require(id).withoutKey(key);
     draft.leases = draft.leases.with(after);
     if (after.kind() == LeaseKind.OF_KEY && !after.holdsSomething()) {

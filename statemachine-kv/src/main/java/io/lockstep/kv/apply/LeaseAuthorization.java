@@ -20,6 +20,7 @@ import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.primitive.LatchOnceTable;
 import io.lockstep.kv.primitive.WorkerTable;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,14 +39,16 @@ final class LeaseAuthorization {
   private final State state;
   private final String principal;
   private final Rights rights;
+  private final WorkMeter meter;
 
   /** The leases for which {@link #missingOnContents} has found nothing. */
   private final Set<LeaseId> writable = new TreeSet<>();
 
-  LeaseAuthorization(State state, String principal, Rights rights) {
+  LeaseAuthorization(State state, String principal, Rights rights, WorkMeter meter) {
     this.state = state;
     this.principal = principal;
     this.rights = rights;
+    this.meter = meter;
   }
 
   /**
@@ -167,6 +170,7 @@ final class LeaseAuthorization {
   private @Nullable Need missingOnKeys(OrderedMap<Bytes, ?> keys) {
     Bytes key = keys.firstKey();
     while (key != null) {
+      meter.search(key);
       KeyRange allowed = rights.allowedRange(ObjectKind.KEY, Verb.WRITE, key);
       if (allowed == null) {
         return Need.onKey(Verb.WRITE, key);
@@ -180,6 +184,7 @@ final class LeaseAuthorization {
   private @Nullable Need missingOnLocks(OrderedMap<LockName, ?> locks) {
     LockName name = locks.firstKey();
     while (name != null) {
+      meter.search(name.text());
       KeyRange allowed = rights.allowedRange(ObjectKind.of(name.kind()), Verb.WRITE, name.text());
       if (allowed == null) {
         return Need.onLock(Verb.WRITE, name);

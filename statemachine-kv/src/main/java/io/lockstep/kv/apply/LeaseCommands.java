@@ -86,6 +86,7 @@ final class LeaseCommands {
     GrantReports reports = new GrantReports(draft.latchesAndPeriods);
     List<RenewalResult> results = new ArrayList<>(renew.renewals().size());
     for (Renewal renewal : renew.renewals()) {
+      draft.meter.search(2);
       results.add(
           switch (renewal) {
             case OfLease(LeaseId id) -> renewLease(draft, id, reports);
@@ -231,6 +232,7 @@ final class LeaseCommands {
   }
 
   static Alive renew(Draft draft, Lease lease) {
+    draft.meter.change(1);
     WorkerCommands.recordTime(draft, lease);
     Lease renewed = lease.renewed(draft.now, lease.ttlMillis());
     draft.leases = draft.leases.with(renewed);

@@ -173,6 +173,7 @@ final class LockCommands {
       return;
     }
     for (LockName one : draft.tickets.locksOf(ticket)) {
+      draft.meter.search(one.text());
       Lock lock = draft.locks.require(one);
       Waiter before = lock.queue().get(ticket);
       if (before != null) {

@@ -196,12 +196,20 @@ final class LockGrants {
 
   /**
    * Ends the acquire requests that clients sent to {@code server}, except those with {@code
-   * keepWaiting}.
+   * keepWaiting}. If the step does not cover them all, the node counts as silent, so that further
+   * steps follow.
    */
-  static void endRequestsOf(Draft draft, Server server) {
+  static void endRequestsOf(Draft draft, Server server, ExpiryStep step) {
     SortedSet<LockName> freed = new TreeSet<>();
-    for (TicketId ticket : draft.tickets.ticketsOf(server)) {
+    MapCursor<TicketId, ?> tickets = draft.tickets.ticketsOf(server);
+    TicketId ticket = tickets.nextKey();
+    while (ticket != null && step.take(draft.tickets.locksOf(ticket).size())) {
       freed.addAll(removeRequests(draft, ticket, request -> request.endsWith(server)));
+      ticket = tickets.nextKey();
+    }
+    long silentMillis = Math.max(0, draft.now - draft.limits.serverSilenceMillis() - 1);
+    if (ticket != null && draft.tickets.contactedAfter(server, silentMillis)) {
+      draft.tickets = draft.tickets.withLastContact(server, silentMillis);
     }
     grantNext(draft, freed);
   }
@@ -266,6 +274,7 @@ final class LockGrants {
    * confirm those that may be disconnected, and grant the lock to the others.
    */
   static void grantNext(Draft draft, Lock lock) {
+    draft.meter.search(lock.name().text());
     List<Waiter> confirmed = new ArrayList<>();
     for (Waiter waiter : nextWaiters(draft, lock)) {
       if (mustConfirm(draft, waiter)) {
@@ -295,6 +304,7 @@ final class LockGrants {
    * its wait expires in the current log entry.
    */
   static boolean isEligible(Draft draft, Waiter waiter) {
+    draft.meter.visit(waiter.requests().size());
     if (waiter.isDisconnected()) {
       return false;
     }
@@ -363,6 +373,7 @@ final class LockGrants {
    */
   private static boolean isFirstAtOtherLocks(Draft draft, Lock lock, Waiter waiter) {
     for (LockName name : draft.tickets.locksOf(waiter.ticket())) {
+      draft.meter.search(name.text());
       Lock other = draft.locks.require(name);
       if (!name.equals(lock.name())
           && !draft.rules.isTurn(other, firstEligible(draft, other), waiter)) {

@@ -21,6 +21,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.LockGranted;
 import io.lockstep.kv.command.Result.LockQueued;
 import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.lease.HolderSearch;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseTable;
 import io.lockstep.kv.lease.SharedGrantExpiries;
@@ -31,6 +32,7 @@ import io.lockstep.kv.lock.PastGrant;
 import io.lockstep.kv.lock.TicketIndex;
 import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.lock.WaiterStatus.Confirming;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.Invariant;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,10 +43,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param now the cluster time from which remaining times are computed
  */
-public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable locks, long now) {
+public record LockResults(
+    LeaseTable leases, TicketIndex tickets, LockTable locks, long now, HolderSearch search) {
   /** Describes {@code state} at {@code now}. */
   public static LockResults of(State state, long now) {
-    return new LockResults(state.leases(), state.tickets(), state.locks(), now);
+    return new LockResults(
+        state.leases(), state.tickets(), state.locks(), now, new HolderSearch(new WorkMeter()));
   }
 
   LockGranted granted(Lock lock, Grant grant) {
@@ -122,7 +126,7 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
   private long delayAfterExpiryMillis(Lock lock) {
     Grant latest = lock.grants().latest();
     if (latest == null || latest.request().mode() == LockMode.SHARED) {
-      long last = leases.sharedGrantExpiries().lastDelayMillis(lock.name());
+      long last = search.lastDelayMillis(leases, lock.name());
       return last == 0 ? 0 : last - now + 2;
     }
     long delay = latest.request().delayMillis();
@@ -174,7 +178,7 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
    */
   private @Nullable HolderInfo holderToWaitFor(Lock lock, Permits wanted) {
     long free = lock.permitsFree();
-    SharedGrantExpiries.Holders holders = leases.sharedGrantExpiries().of(lock.name());
+    SharedGrantExpiries.Holders holders = search.byExpiry(leases, lock.name());
     for (LeaseId id = holders.next(); id != null; id = holders.next()) {
       Grant grant = grantOf(lock, id);
       free += grant.request().permits().count();
@@ -229,9 +233,7 @@ public record LockResults(LeaseTable leases, TicketIndex tickets, LockTable lock
     if (latest == null || latest.request().mode() == LockMode.EXCLUSIVE) {
       return latest == null ? null : holder(latest);
     }
-    LeaseId last =
-        Invariant.present(
-            leases.sharedGrantExpiries().last(lock.name()), "a shared lock has a lease");
+    LeaseId last = Invariant.present(search.last(leases, lock.name()), "a shared lock has a lease");
     return holder(grantOf(lock, last));
   }
 

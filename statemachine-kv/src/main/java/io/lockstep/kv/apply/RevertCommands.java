@@ -13,6 +13,7 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.key.KeyDifferences;
 import io.lockstep.kv.key.KeyDifferences.Difference;
+import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.key.RevertPlan;
 import io.lockstep.kv.key.RevertPlan.Action;
 import io.lockstep.kv.key.RevertPlan.Change;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Returns the keys under a prefix to an earlier revision: all of them, or none. */
 final class RevertCommands {
+  /** After one change, two key spaces no longer share a tree node with about this many keys. */
+  private static final int KEYS_PER_CHANGE = 16;
+
   private RevertCommands() {}
 
   static Result revert(Draft draft, Revert revert, String principal) {
@@ -40,12 +44,13 @@ final class RevertCommands {
     }
     RevertPlan plan =
         new RevertPlan(
-            log.keysAt(revert.toRevision()),
+            keysToCompare(draft, revert, revert.toRevision()),
             draft.keys,
             revert.prefix(),
             id -> acceptsKeys(draft.leases.get(id)),
-            draft.limits.keysOfRangeDeleteMax());
+            draft.limits.keysOfRevertMax(draft.level));
     plan.advance(Long.MAX_VALUE);
+    draft.meter.search(plan.changes().size());
     refusal = plan.refusal();
     if (refusal == null) {
       refusal = forbiddenLease(draft, plan, principal);
@@ -62,10 +67,21 @@ final class RevertCommands {
     return plan.totals();
   }
 
+  /**
+   * Returns the keys at {@code revision}, and charges for their comparison with the current keys.
+   * The comparison skips shared tree nodes, which differ between members. So the charge is an
+   * estimate.
+   */
+  private static KeySpace keysToCompare(Draft draft, Revert revert, long revision) {
+    long nearChanges = KEYS_PER_CHANGE * draft.log().eventsAfterMax(revision);
+    draft.meter.visit(Math.min(nearChanges, draft.keys.count(revert.prefix())));
+    return draft.log().keysAt(revision, draft.meter);
+  }
+
   private static @Nullable Failure changedSincePreview(Draft draft, Revert revert) {
     KeyDifferences differences =
         new KeyDifferences(
-            draft.log().keysAt(revert.previewRevision()), draft.keys, revert.prefix());
+            keysToCompare(draft, revert, revert.previewRevision()), draft.keys, revert.prefix());
     while (!differences.isDone()) {
       Difference difference = differences.step();
       if (difference != null) {
@@ -88,7 +104,7 @@ final class RevertCommands {
     if (draft.access.table().mode() != AuthMode.ENFORCE) {
       return null;
     }
-    Authorization client = Authorization.of(draft.state(), principal, draft.now);
+    Authorization client = Authorization.of(draft, principal);
     for (Change change : plan.changes()) {
       KeyRecord target = change.target();
       Need missing = target != null && change.attaches() ? client.missing(putOf(target)) : null;

@@ -31,10 +31,15 @@ public class SafetyRules {
 
   /**
    * How many leases, with their keys, grants and waiters, one entry ends before it leaves the rest
-   * to later entries. A lease always ends whole.
+   * to later entries. A lease always ends whole. Waits and lock delays have steps of the same size.
    */
   protected long expiryStep() {
     return 800;
+  }
+
+  /** The work that a request may take, in the units of {@code WorkMeter}. */
+  protected long requestUnitsMax() {
+    return 500_000_000;
   }
 
   /**

@@ -132,9 +132,10 @@ public record State(
     return Math.min(Math.min(leaseEnd, key), Math.min(waits, locks.firstDelayEndMillis()));
   }
 
-  /** How long ago the deadline of a lease that has not ended yet has passed; 0 if none has. */
+  /** How long ago a deadline has passed that {@link Expiry} has not reached yet; 0 if none has. */
   public long overdueMillis() {
-    return Math.max(0, clusterTimeMillis - leases.firstDeadlineMillis());
+    long first = level < Level.FOURTH ? leases.firstDeadlineMillis() : nextDueMillis();
+    return Math.max(0, clusterTimeMillis - first);
   }
 
   /**

@@ -50,7 +50,7 @@ final class Transactions {
 
   private Transactions(Draft draft) {
     this.draft = draft;
-    this.evaluator = new TxnEvaluator(draft.keys, facts(draft));
+    this.evaluator = new TxnEvaluator(draft.keys, facts(draft), draft.meter);
     this.deletesLeft = draft.limits.keysOfRangeDeleteMax();
   }
 
@@ -109,6 +109,7 @@ final class Transactions {
   private Result branch(boolean then, List<Operation> operations) {
     List<Success> results = new ArrayList<>(operations.size());
     for (int i = 0; i < operations.size(); i++) {
+      draft.meter.search(2);
       switch (execute(operations.get(i))) {
         case Success success -> results.add(success);
         case Failure failure -> {
@@ -141,6 +142,7 @@ final class Transactions {
     long count = draft.keys.count(get.range());
     List<KeyRecord> records = new ArrayList<>();
     for (KeyRecord record : draft.keys.first(get.range(), get.limit())) {
+      draft.meter.visit(1);
       KeyRecord shown =
           get.keysOnly()
               ? new KeyRecord(record.key(), Bytes.EMPTY, record.contentType(), record.meta())
@@ -167,7 +169,8 @@ final class Transactions {
     long bytesMax =
         draft.level >= Level.THIRD ? Transaction.FOUND_BYTES_MAX : Transaction.ANSWER_BYTES_MAX;
     RecordsFound found =
-        QueryEvaluator.find(query, keys, Transaction.READ_KEYS_MAX, bytesMax - answerBytes);
+        QueryEvaluator.find(
+            query, keys, Transaction.READ_KEYS_MAX, bytesMax - answerBytes, draft.meter);
     if (found == null) {
       return new TxnTooLarge(TxnBound.ANSWER_BYTES, bytesMax);
     }

@@ -96,6 +96,7 @@ final class WaiterConfirmation {
       for (LockName name : draft.tickets.locksOf(waiter.ticket())) {
         MapCursor<WaitQueue.Position, Waiter> queue = draft.locks.require(name).queue().connected();
         for (Waiter next = queue.nextValue(); next != null; next = queue.nextValue()) {
+          draft.meter.visit(1);
           if (waitsOnlyAt(next, server)) {
             silent.put(next.ticket(), next);
           }

@@ -124,6 +124,7 @@ final class WorkerCommands {
     WorkerPool current = pool;
     Reservation first = current.firstReserved();
     while (first != null && draft.rules.due(draft.now, first.untilMillis())) {
+      draft.meter.change(1);
       current = current.withoutReservation(first);
       draft.workers = draft.workers.with(name, current);
       first = current.firstReserved();

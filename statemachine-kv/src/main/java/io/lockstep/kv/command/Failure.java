@@ -25,6 +25,15 @@ public sealed interface Failure extends Result {
    */
   record NoLeaseToKeep() implements Failure {}
 
+  /** The request takes more work than one entry may. The client must split it. */
+  record TooMuchWork() implements Failure {}
+
+  /**
+   * The request depends on more expired leases or waits than one entry may end. The entry has ended
+   * some of them, so the node proposes the request again. This result is never stored as an answer.
+   */
+  record ExpiryBacklog() implements Failure {}
+
   /** The key has no lease that could be renewed. */
   record KeyWithoutLease() implements Failure {}
 

@@ -82,6 +82,8 @@ final class FailureCodec {
       case ValueTooLarge(long limit) -> out.u8(49).varint(limit);
       case KeyLengthInvalid(long limit) -> out.u8(50).varint(limit);
       case MalformedCommand(String text) -> out.u8(51).text(text);
+      case Failure.TooMuchWork() -> out.u8(200);
+      case Failure.ExpiryBacklog() -> out.u8(201);
       case KeyWithoutLease() -> out.u8(58);
       case NoLeaseToKeep() -> out.u8(60);
       case Forbidden(Need missing) -> AccessCodec.write(out.u8(112), missing);
@@ -202,17 +204,26 @@ final class FailureCodec {
       case 55 -> new ConditionsFalse(readPosition(in));
       case 56 -> new OperationRefused(in.bool(), readPosition(in), read(in.u8(), in, depth + 1));
       case 57 -> new TxnTooLarge(readBound(in), in.varint());
-      case 112 -> new Forbidden(AccessCodec.readNeed(in));
-      case 117 -> new LevelTooLow((int) FieldCodec.number(in, Integer.MAX_VALUE));
+      case 112, 113, 114, 115, 116, 117 -> readOfAccess(tag, in);
       case 121, 122, 123 -> RevertCodec.readFailure(tag, in);
+      case 59 -> new LimitsContradict(LimitsCodec.readLimit(in));
+      case 96 -> new LeaseExists(FieldCodec.leaseId(in));
+      case 97 -> new RevisionUnreadable(in.varint(), in.varint(), in.varint());
+      case 200 -> new Failure.TooMuchWork();
+      case 201 -> new Failure.ExpiryBacklog();
+      case 176, 177, 178, 179, 180, 181, 182, 183, 184, 185 -> IdResultCodec.readFailure(tag, in);
+      default -> throw new Malformed("unknown result " + tag);
+    };
+  }
+
+  private static Failure readOfAccess(int tag, ByteReader in) {
+    return switch (tag) {
+      case 112 -> new Forbidden(AccessCodec.readNeed(in));
       case 113 -> new AccessHasChanged();
       case 114 -> new AccessNameNotFound(FieldCodec.text(in));
       case 115 -> new ReservedName(FieldCodec.text(in));
       case 116 -> new TooManyAccessNames(in.varint());
-      case 59 -> new LimitsContradict(LimitsCodec.readLimit(in));
-      case 96 -> new LeaseExists(FieldCodec.leaseId(in));
-      case 97 -> new RevisionUnreadable(in.varint(), in.varint(), in.varint());
-      case 176, 177, 178, 179, 180, 181, 182, 183, 184, 185 -> IdResultCodec.readFailure(tag, in);
+      case 117 -> new LevelTooLow((int) FieldCodec.number(in, Integer.MAX_VALUE));
       default -> throw new Malformed("unknown result " + tag);
     };
   }

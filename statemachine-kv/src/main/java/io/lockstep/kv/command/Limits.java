@@ -76,6 +76,12 @@ public record Limits(
   /** The maximum number of bits in a worker id. Part of the format. */
   public static final int WORKER_ID_BITS_MAX = 16;
 
+  /** The upper bound of the keys of a range delete from {@link Level#FOURTH} on. */
+  public static final int LARGE_RANGE_KEYS_MAX = 1_000_000;
+
+  /** The upper bound of the keys of a revert, and of a range delete below {@link Level#FOURTH}. */
+  public static final int SMALL_RANGE_KEYS_MAX = 10_000;
+
   private static final long HISTORY_BYTES_WITHOUT_QUOTA = 64L << 20;
 
   /** The limits of a new cluster, before its level is raised. */
@@ -88,7 +94,7 @@ public record Limits(
           1_000,
           LEASE_TTL_MILLIS_HIGHEST,
           10_000,
-          10_000,
+          SMALL_RANGE_KEYS_MAX,
           10_000,
           100_000,
           3_600_000,
@@ -124,6 +130,22 @@ public record Limits(
     return valueBytesMax == SMALL_VALUE_BYTES_MAX
         ? with(Limit.VALUE_BYTES_MAX, LARGE_VALUE_BYTES_MAX)
         : this;
+  }
+
+  /**
+   * Returns these limits with the largest range deletes, unless an operator has lowered that limit.
+   */
+  public Limits withLargeRanges() {
+    return keysOfRangeDeleteMax == SMALL_RANGE_KEYS_MAX
+        ? with(Limit.KEYS_OF_RANGE_DELETE_MAX, LARGE_RANGE_KEYS_MAX)
+        : this;
+  }
+
+  /** The most keys that one revert covers. */
+  public long keysOfRevertMax(int level) {
+    return level < Level.FOURTH
+        ? keysOfRangeDeleteMax
+        : Math.min(keysOfRangeDeleteMax, SMALL_RANGE_KEYS_MAX);
   }
 
   /** The size above which the history is compacted: a quarter of the quota. */

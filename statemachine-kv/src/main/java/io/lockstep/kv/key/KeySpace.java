@@ -82,6 +82,11 @@ public final class KeySpace {
     return new KeySpace(records.remove(record.key()));
   }
 
+  /** Returns this key space without the first {@code count} keys from {@code from} on. */
+  public KeySpace removeRange(Bytes from, int count) {
+    return new KeySpace(records.removeRange(from, count));
+  }
+
   /**
    * Returns this key space with {@code after} in place of {@code before}.
    *

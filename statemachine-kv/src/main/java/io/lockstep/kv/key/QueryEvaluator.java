@@ -1,13 +1,17 @@
 package io.lockstep.kv.key;
 
+import io.lockstep.kv.command.KeyMeta;
 import io.lockstep.kv.command.KeyQuery;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Result.RecordsFound;
 import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates a {@link KeyQuery} on the keys of one revision. */
@@ -42,6 +46,12 @@ public final class QueryEvaluator {
    */
   public static @Nullable RecordsFound find(
       KeyQuery query, KeySpace keys, int keysMax, long bytesMax) {
+    return find(query, keys, keysMax, bytesMax, new WorkMeter());
+  }
+
+  /** As {@link #find(KeyQuery, KeySpace, int, long)}, as a part of a log entry. */
+  public static @Nullable RecordsFound find(
+      KeyQuery query, KeySpace keys, int keysMax, long bytesMax, WorkMeter meter) {
     long count = keys.count(query.range());
     if (query.countOnly()) {
       return new RecordsFound(List.of(), count, false);
@@ -51,7 +61,8 @@ public final class QueryEvaluator {
       return null;
     }
     List<KeyRecord> matching = matching(query, keys, read);
-    sort(query, matching);
+    meter.search(read);
+    sort(query, matching, meter);
     boolean more = query.limit() > 0 && matching.size() > query.limit();
     List<KeyRecord> page = more ? matching.subList(0, (int) query.limit()) : matching;
     List<KeyRecord> records = new ArrayList<>(page.size());
@@ -88,26 +99,27 @@ public final class QueryEvaluator {
         && (bounds.createMax() == 0 || create <= bounds.createMax());
   }
 
-  private static void sort(KeyQuery query, List<KeyRecord> records) {
-    switch (query.order()) {
-      case NONE -> {
-        if (query.target() != KeyQuery.Target.KEY) {
-          records.sort(comparator(query.target()));
+  /** Sorts records that are in key order. */
+  private static void sort(KeyQuery query, List<KeyRecord> records, WorkMeter meter) {
+    boolean descending = query.order() == KeyQuery.Order.DESCENDING;
+    switch (query.target()) {
+      case KEY -> {
+        if (descending) {
+          Collections.reverse(records);
         }
       }
-      case ASCENDING -> records.sort(comparator(query.target()));
-      case DESCENDING -> records.sort(comparator(query.target()).reversed());
+      case VERSION -> sort(records, descending, KeyMeta::version);
+      case CREATE_REVISION -> sort(records, descending, KeyMeta::createRevision);
+      case MOD_REVISION -> sort(records, descending, KeyMeta::modRevision);
+      case VALUE -> ValueSort.sort(records, descending, meter);
     }
   }
 
-  private static Comparator<KeyRecord> comparator(KeyQuery.Target target) {
-    return switch (target) {
-      case KEY -> Comparator.comparing(KeyRecord::key);
-      case VERSION -> Comparator.comparingLong(record -> record.meta().version());
-      case CREATE_REVISION -> Comparator.comparingLong(record -> record.meta().createRevision());
-      case MOD_REVISION -> Comparator.comparingLong(record -> record.meta().modRevision());
-      case VALUE -> Comparator.comparing(KeyRecord::value);
-    };
+  private static void sort(
+      List<KeyRecord> records, boolean descending, ToLongFunction<KeyMeta> number) {
+    Comparator<KeyRecord> order =
+        Comparator.comparingLong(record -> number.applyAsLong(record.meta()));
+    records.sort(descending ? order.reversed() : order);
   }
 
   private static KeyRecord withoutValue(KeyRecord record) {

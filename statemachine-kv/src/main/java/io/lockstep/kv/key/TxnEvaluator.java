@@ -9,6 +9,7 @@ import io.lockstep.kv.command.Operand;
 import io.lockstep.kv.command.Operator;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class TxnEvaluator {
 
   private final KeySpace keys;
   private final Facts facts;
+  private final WorkMeter meter;
 
   /** How many more keys the conditions may compare. */
   private long keysLeft = Transaction.COMPARED_KEYS_MAX;
@@ -52,13 +54,15 @@ public final class TxnEvaluator {
     record TooLarge() implements Verdict {}
   }
 
-  public TxnEvaluator(KeySpace keys, Facts facts) {
+  public TxnEvaluator(KeySpace keys, Facts facts, WorkMeter meter) {
     this.keys = keys;
     this.facts = facts;
+    this.meter = meter;
   }
 
   public Verdict evaluate(List<Compare> conditions) {
     for (int i = 0; i < conditions.size(); i++) {
+      meter.search(2);
       boolean holds;
       switch (conditions.get(i)) {
         case Compare.Keys compared -> {
@@ -90,6 +94,7 @@ public final class TxnEvaluator {
       return holds(compared, null);
     }
     while (record != null && compared.range().isBeforeEnd(record.key())) {
+      meter.visit(1);
       if (!holds(compared, record)) {
         return false;
       }
@@ -98,7 +103,7 @@ public final class TxnEvaluator {
     return true;
   }
 
-  private static boolean holds(Compare.Keys compared, @Nullable KeyRecord record) {
+  private boolean holds(Compare.Keys compared, @Nullable KeyRecord record) {
     Operator operator = compared.operator();
     return switch (compared.operand()) {
       case Operand.ModRevision(long revision) ->
@@ -109,9 +114,15 @@ public final class TxnEvaluator {
       case Operand.Version(long version) ->
           operator.holds(Long.compare(record == null ? 0 : record.meta().version(), version));
       case Operand.Value(Bytes value) ->
-          record != null && operator.holds(record.value().compareTo(value));
+          record != null && operator.holds(compare(record.value(), value));
       case Operand.OfLease(LeaseId lease) ->
           operator.holds(LEASES.compare(record == null ? null : record.meta().lease(), lease));
     };
+  }
+
+  private int compare(Bytes stored, Bytes given) {
+    int common = stored.commonLength(given, 0);
+    meter.bytes(common);
+    return stored.compareAfter(given, common);
   }
 }

@@ -26,6 +26,8 @@ import java.util.List;
  * @param waitingFor the locks, elections and semaphores that the lease waits for, each with the
  *     ticket of the waiter
  * @param lost the grants that the lease has lost
+ * @param lockKeys how many of {@code keys} are {@linkplain #isLockKey keys of locks}. The state
+ *     digest and snapshots do not contain this number
  */
 public record Lease(
     LeaseId id,
@@ -37,7 +39,8 @@ public record Lease(
     OrderedMap<LockName, TicketId> locks,
     OrderedMap<LockName, SharedGrant> shared,
     OrderedMap<LockName, TicketId> waitingFor,
-    LostGrants lost) {
+    LostGrants lost,
+    int lockKeys) {
   /** How many bytes a lease counts against the quota. */
   public static final long WEIGHT_BYTES = 400;
 
@@ -69,7 +72,8 @@ public record Lease(
         NO_LOCKS,
         NO_SHARED_LOCKS,
         NO_LOCKS,
-        lost);
+        lost,
+        0);
   }
 
   public Lease {
@@ -92,6 +96,24 @@ public record Lease(
   /** Whether the lease has keys, grants or waiters. Watches report the end of such a lease. */
   public boolean holdsSomething() {
     return !keys.isEmpty() || holdsOrAwaitsLock();
+  }
+
+  /**
+   * Whether {@code key} stands for a holder or waiter of a lock or election of etcd's API. Such a
+   * key ends with a slash and the number of its lease in hexadecimal.
+   */
+  public static boolean isLockKey(LeaseId lease, Bytes key) {
+    if (!lease.isNamed()) {
+      return false;
+    }
+    Bytes suffix = Bytes.utf8("/" + Long.toHexString(lease.nonce()));
+    int start = key.length() - suffix.length();
+    return start >= 0 && key.slice(start, key.length()).equals(suffix);
+  }
+
+  /** Whether other clients may wait for the end of this lease, through either API. */
+  boolean mayBlockOthers() {
+    return lockKeys > 0 || holdsOrAwaitsLock();
   }
 
   /** Whether the lease holds a lock or waits for one. */
@@ -125,22 +147,21 @@ public record Lease(
         locks,
         shared,
         waitingFor,
-        lost);
+        lost,
+        lockKeys);
   }
 
   public Lease withKey(Bytes key) {
-    return withKeys(keys.put(key, true));
+    return withKeys(keys.put(key, true), key);
   }
 
   public Lease withoutKey(Bytes key) {
-    return withKeys(keys.remove(key));
+    return withKeys(keys.remove(key), key);
   }
 
   /** Returns this lease after it was granted a lock. */
   public Lease withLock(LockName name, TicketId ticket, LockRequest request) {
     return with(
-        deadlineMillis,
-        keys,
         locks.put(name, ticket),
         request.mode() == LockMode.SHARED
             ? shared.put(name, new SharedGrant(ticket, request))
@@ -149,7 +170,7 @@ public record Lease(
   }
 
   public Lease withoutLock(LockName name) {
-    return with(deadlineMillis, keys, locks.remove(name), shared.remove(name), waitingFor);
+    return with(locks.remove(name), shared.remove(name), waitingFor);
   }
 
   /** Returns this lease with {@code grant} appended to its lost grants. */
@@ -164,17 +185,18 @@ public record Lease(
         locks,
         shared,
         waitingFor,
-        lost.with(grant));
+        lost.with(grant),
+        lockKeys);
   }
 
   /** Returns this lease after it has joined the queue of a lock. */
   public Lease withWaiter(LockName name, TicketId ticket) {
-    return with(deadlineMillis, keys, locks, shared, waitingFor.put(name, ticket));
+    return with(locks, shared, waitingFor.put(name, ticket));
   }
 
   /** Returns this lease after it has left the queue of a lock. */
   public Lease withoutWaiter(LockName name) {
-    return with(deadlineMillis, keys, locks, shared, waitingFor.remove(name));
+    return with(locks, shared, waitingFor.remove(name));
   }
 
   long weightBytes() {
@@ -223,26 +245,37 @@ public record Lease(
     return digest.value();
   }
 
-  private Lease withKeys(OrderedMap<Bytes, Boolean> changed) {
-    return with(deadlineMillis, changed, locks, shared, waitingFor);
+  private Lease withKeys(OrderedMap<Bytes, Boolean> changed, Bytes key) {
+    int more = isLockKey(id, key) ? changed.size() - keys.size() : 0;
+    return new Lease(
+        id,
+        ttlMillis,
+        deadlineMillis,
+        kind,
+        labels,
+        changed,
+        locks,
+        shared,
+        waitingFor,
+        lost,
+        lockKeys + more);
   }
 
   private Lease with(
-      long newDeadlineMillis,
-      OrderedMap<Bytes, Boolean> newKeys,
       OrderedMap<LockName, TicketId> newLocks,
       OrderedMap<LockName, SharedGrant> newShared,
       OrderedMap<LockName, TicketId> newWaitingFor) {
     return new Lease(
         id,
         ttlMillis,
-        newDeadlineMillis,
+        deadlineMillis,
         kind,
         labels,
-        newKeys,
+        keys,
         newLocks,
         newShared,
         newWaitingFor,
-        lost);
+        lost,
+        lockKeys);
   }
 }

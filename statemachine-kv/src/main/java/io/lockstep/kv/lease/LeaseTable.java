@@ -5,6 +5,7 @@ import io.lockstep.kv.command.Failure.LeaseEnded;
 import io.lockstep.kv.command.Failure.LeaseNotFound;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.lease.LeaseDeadlines.Due;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.Fifo;
 import io.lockstep.kv.map.MapCursor;
@@ -13,7 +14,6 @@ import io.lockstep.kv.map.OrderedMapBuilder;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ public final class LeaseTable {
   public static final LeaseTable EMPTY =
       new LeaseTable(
           OrderedMap.natural((id, lease) -> lease.digest()),
-          OrderedMap.natural((due, lease) -> 0),
+          LeaseDeadlines.NONE,
           OrderedMap.natural(LeaseTable::digest),
           Fifo.empty(),
           0,
@@ -54,24 +54,11 @@ public final class LeaseTable {
     }
   }
 
-  /** The order in which leases expire: by deadline, then by id. */
-  private record Due(long deadlineMillis, LeaseId id) implements Comparable<Due> {
-    static Due of(Lease lease) {
-      return new Due(lease.deadlineMillis(), lease.id());
-    }
-
-    @Override
-    public int compareTo(Due other) {
-      int order = Long.compare(deadlineMillis, other.deadlineMillis);
-      return order != 0 ? order : id.compareTo(other.id);
-    }
-  }
-
   /** An {@link Ended} without the lease id. */
   private record End(long order, long revision) {}
 
   private final OrderedMap<LeaseId, Lease> live;
-  private final OrderedMap<Due, LeaseId> due;
+  private final LeaseDeadlines due;
   private final OrderedMap<LeaseId, End> ended;
   private final Fifo<LeaseId> endOrder;
 
@@ -89,18 +76,13 @@ public final class LeaseTable {
    */
   public static LeaseTable restored(List<Lease> leases, List<Ended> ends) {
     OrderedMapBuilder<LeaseId, Lease> live = EMPTY.live.builder();
-    List<Due> deadlines = new ArrayList<>(leases.size());
     SharedGrantExpiries sharedGrantExpiries = SharedGrantExpiries.NONE;
     long weight = 0;
     for (Lease lease : leases) {
       live.add(lease.id(), lease);
-      deadlines.add(Due.of(lease));
       sharedGrantExpiries = sharedGrantExpiries.withLease(lease);
       weight += lease.weightBytes();
     }
-    deadlines.sort(Comparator.naturalOrder());
-    OrderedMapBuilder<Due, LeaseId> due = EMPTY.due.builder();
-    deadlines.forEach(deadline -> due.add(deadline, deadline.id()));
     OrderedMap<LeaseId, End> ended = EMPTY.ended;
     Fifo<LeaseId> endOrder = Fifo.empty();
     long last = 0;
@@ -113,12 +95,18 @@ public final class LeaseTable {
       endOrder = endOrder.with(end.id());
     }
     return new LeaseTable(
-        live.build(), due.build(), ended, endOrder, last, sharedGrantExpiries, weight);
+        live.build(),
+        LeaseDeadlines.of(leases),
+        ended,
+        endOrder,
+        last,
+        sharedGrantExpiries,
+        weight);
   }
 
   private LeaseTable(
       OrderedMap<LeaseId, Lease> live,
-      OrderedMap<Due, LeaseId> due,
+      LeaseDeadlines due,
       OrderedMap<LeaseId, End> ended,
       Fifo<LeaseId> endOrder,
       long lastOrder,
@@ -197,13 +185,18 @@ public final class LeaseTable {
 
   /** The earliest deadline of a live lease; {@link Long#MAX_VALUE} if there is none. */
   public long firstDeadlineMillis() {
-    Due first = due.firstKey();
+    Due first = due.all().firstKey();
     return first == null ? Long.MAX_VALUE : first.deadlineMillis();
   }
 
   /** A cursor over the ids of the live leases, in the order of their deadlines. */
   public MapCursor<?, LeaseId> byDeadline() {
-    return due.cursor();
+    return due.all().cursor();
+  }
+
+  /** As {@link #byDeadline}, for the leases that hold or await a lock of either API. */
+  public MapCursor<?, LeaseId> withLocksByDeadline() {
+    return due.withLocks().cursor();
   }
 
   /**
@@ -247,13 +240,7 @@ public final class LeaseTable {
   }
 
   private LeaseTable with(@Nullable Lease before, Lease lease, SharedGrantExpiries expiries) {
-    OrderedMap<Due, LeaseId> changedDue = due;
-    if (before == null || before.deadlineMillis() != lease.deadlineMillis()) {
-      if (before != null) {
-        changedDue = changedDue.remove(Due.of(before));
-      }
-      changedDue = changedDue.put(Due.of(lease), lease.id());
-    }
+    LeaseDeadlines changedDue = due.with(before, lease);
     long weight = weightBytes - (before == null ? 0 : before.weightBytes()) + lease.weightBytes();
     return new LeaseTable(
         live.put(lease.id(), lease), changedDue, ended, endOrder, lastOrder, expiries, weight);
@@ -279,14 +266,14 @@ public final class LeaseTable {
    */
   public LeaseTable endFirst(List<EndingLease> ends, long endedMax, long nowMillis) {
     LeaseTable remaining = withoutFirst(ends);
-    int overdue = remaining.due.rank(new Due(nowMillis, new LeaseId(0, Long.MIN_VALUE)));
+    int overdue = remaining.due.all().rank(new Due(nowMillis, new LeaseId(0, Long.MIN_VALUE)));
     return overdue > endedMax ? remaining : remaining.remembering(ends, endedMax);
   }
 
   private LeaseTable without(Lease lease) {
     return new LeaseTable(
         live.remove(lease.id()),
-        due.remove(Due.of(lease)),
+        due.without(lease),
         ended,
         endOrder,
         lastOrder,
@@ -305,9 +292,10 @@ public final class LeaseTable {
     }
     OrderedMap<LeaseId, Lease> remaining =
         (long) ends.size() * REBUILD_RATIO > live.size() ? liveAfter(last) : liveWithout(ends);
-    OrderedMap<Due, LeaseId> remainingDue = due.from(last).remove(last);
+    LeaseDeadlines remainingDue = due.after(last);
     Invariant.check(
-        remaining.size() == remainingDue.size() && remaining.size() == live.size() - ends.size(),
+        remaining.size() == remainingDue.all().size()
+            && remaining.size() == live.size() - ends.size(),
         "the leases that end together have the earliest deadlines",
         remaining.size(),
         ends.size());

@@ -113,6 +113,16 @@ public final class SharedGrantExpiries {
         grants.small.lastDelayMillis(), grants.large.sorted(deadlines).lastDelayMillis());
   }
 
+  /**
+   * Identifies the large holders of a lock and their deadlines. Equal inputs need only one sort.
+   */
+  record SortInput(Object holders, Object version, int size) {}
+
+  SortInput sortInput(LockName lock) {
+    LargeHolders large = grantsOf(lock).large;
+    return new SortInput(large, deadlines.version(), large.grants.size());
+  }
+
   private GrantsOfLock grantsOf(LockName lock) {
     GrantsOfLock grants = byLock.get(lock);
     return grants == null ? NO_GRANTS : grants;

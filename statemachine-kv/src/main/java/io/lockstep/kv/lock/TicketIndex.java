@@ -259,16 +259,9 @@ public final class TicketIndex {
   }
 
   /** The tickets that lose a request if {@code server} goes silent, sorted. */
-  public List<TicketId> ticketsOf(Server server) {
-    List<TicketId> tickets = new ArrayList<>();
+  public MapCursor<TicketId, ?> ticketsOf(Server server) {
     WaitingNode node = servers.get(server);
-    if (node != null) {
-      MapCursor<TicketId, Boolean> cursor = node.tickets().cursor();
-      for (TicketId next = cursor.nextKey(); next != null; next = cursor.nextKey()) {
-        tickets.add(next);
-      }
-    }
-    return tickets;
+    return (node == null ? WaitingNode.NONE : node.tickets()).cursor();
   }
 
   /**

@@ -75,6 +75,13 @@ public final class OrderedMap<K, V> {
     return changed == root ? this : ofRoot(changed);
   }
 
+  /** Returns this map without the first {@code count} entries from {@code key} on, in O(log n). */
+  public OrderedMap<K, V> removeRange(K key, int count) {
+    int from = rank(key);
+    int removed = Math.min(count, size() - from);
+    return removed == 0 ? this : ofRoot(root.removeRanks(from, from + removed));
+  }
+
   /** Returns a map of the entries whose keys are greater than or equal to {@code key}. */
   public OrderedMap<K, V> from(K key) {
     return isEmpty() ? this : ofRoot(root.from(kind, key));

@@ -1,5 +1,6 @@
 package io.lockstep.kv.map;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -186,6 +187,36 @@ final class TreeBranch<K, V> extends TreeNode<K, V> {
       return tail(position + 1);
     }
     return ((TreeBranch<K, V>) tail(position)).withChild(0, child);
+  }
+
+  @Override
+  TreeNode<K, V> removeRanks(int from, int end) {
+    List<TreeNode<K, V>> kept = new ArrayList<>(children.length);
+    int offset = 0;
+    for (TreeNode<K, V> child : children) {
+      int childFrom = Math.max(0, from - offset);
+      int childEnd = Math.min(child.size(), end - offset);
+      if (childEnd - childFrom < child.size()) {
+        append(kept, childFrom < childEnd ? child.removeRanks(childFrom, childEnd) : child);
+      }
+      offset += child.size();
+    }
+    return of(kept);
+  }
+
+  /** Appends a node, and joins it with its neighbour if one of the two is too narrow. */
+  private static <K, V> void append(List<TreeNode<K, V>> nodes, TreeNode<K, V> node) {
+    if (nodes.isEmpty() || Math.min(nodes.getLast().width(), node.width()) >= WIDTH_MIN) {
+      nodes.add(node);
+      return;
+    }
+    TreeNode<K, V> joined = nodes.removeLast().joined(node);
+    if (joined.width() <= WIDTH_MAX) {
+      nodes.add(joined);
+    } else {
+      nodes.add(joined.head(joined.width() / 2));
+      nodes.add(joined.tail(joined.width() / 2));
+    }
   }
 
   @Override

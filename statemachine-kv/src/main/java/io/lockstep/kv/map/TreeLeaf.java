@@ -141,6 +141,11 @@ final class TreeLeaf<K, V> extends TreeNode<K, V> {
   }
 
   @Override
+  TreeNode<K, V> removeRanks(int from, int end) {
+    return head(from).joined(tail(end));
+  }
+
+  @Override
   K firstKey() {
     return key(0);
   }

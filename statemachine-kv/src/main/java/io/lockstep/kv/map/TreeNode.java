@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An operation on a child can leave it one wider than {@link #WIDTH_MAX}, or narrower than
  * {@link #WIDTH_MIN}. Its parent then splits it, or joins it with a neighbour. The nodes at the
  * right edge can be narrow, because appending fills each node before it starts the next one. The
- * nodes at the left edge can be narrow after {@link #from}.
+ * nodes at the left edge can be narrow after {@link #from}, and those beside the gap after {@link
+ * #removeRanks}.
  */
 abstract sealed class TreeNode<K, V> permits TreeLeaf, TreeBranch {
   static final int WIDTH_MAX = 16;
@@ -49,6 +50,9 @@ abstract sealed class TreeNode<K, V> permits TreeLeaf, TreeBranch {
 
   /** Returns a node with the entries whose keys are greater than or equal to {@code key}. */
   abstract TreeNode<K, V> from(MapKind<K, V> kind, K key);
+
+  /** Returns this node without the entries of the ranks {@code from} to {@code end}, exclusive. */
+  abstract TreeNode<K, V> removeRanks(int from, int end);
 
   abstract K firstKey();
 

@@ -36,6 +36,7 @@ final class LeaseTableBuilder {
     private final OrderedMapBuilder<LockName, SharedGrant> shared;
     private final OrderedMapBuilder<LockName, TicketId> waitingFor;
     private LostGrants lost = LostGrants.UNKNOWN;
+    private int lockKeys;
 
     Holdings(LeaseId id, long ttlMillis, long deadlineMillis, LeaseKind kind, List<Label> labels) {
       empty = Lease.start(id, ttlMillis, kind, labels, lost, deadlineMillis - ttlMillis);
@@ -56,7 +57,8 @@ final class LeaseTableBuilder {
           locks.build(),
           shared.build(),
           waitingFor.build(),
-          lost);
+          lost,
+          lockKeys);
     }
   }
 
@@ -81,7 +83,9 @@ final class LeaseTableBuilder {
   }
 
   void attachKey(LeaseId lease, Bytes key) {
-    holdings(lease).keys.add(key, true);
+    Holdings holdings = holdings(lease);
+    holdings.keys.add(key, true);
+    holdings.lockKeys += Lease.isLockKey(lease, key) ? 1 : 0;
   }
 
   void attachLock(LockName name, Grant grant) {

@@ -232,7 +232,8 @@ public final class NewEpoch {
         empty.locks(),
         empty.shared(),
         empty.waitingFor(),
-        empty.lost());
+        empty.lost(),
+        lease.lockKeys());
   }
 
   /** The lost grants of a lease, including those that the new epoch ends. */

@@ -6,6 +6,7 @@ import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.Invariant;
 import java.util.List;
 
@@ -168,6 +169,32 @@ public final class EventLog {
     return chunkOf(number).keysAt(number);
   }
 
+  /**
+   * As {@link #keysAt(long)}. The chunks differ between members, so this method charges for all
+   * later changes that can share a chunk with the revision.
+   */
+  public KeySpace keysAt(long number, WorkMeter meter) {
+    RevisionCursor revisions = from(number);
+    int changes = 0;
+    for (Revision next = revisions.next(); next != null; next = revisions.next()) {
+      changes += next.events().size();
+      if (changes > RevisionChunk.CHANGES_MAX) {
+        break;
+      }
+      for (Event event : next.events()) {
+        if (event instanceof Event.OfKey change) {
+          meter.search(change.key());
+        }
+      }
+    }
+    return keysAt(number);
+  }
+
+  /** An upper bound of the number of events after a revision that the log contains. */
+  public long eventsAfterMax(long number) {
+    return (latest().weightSum() - at(number).weightSum()) / EVENT_OVERHEAD_BYTES;
+  }
+
   /** A cursor before a revision; the log must {@linkplain #contains contain} it. */
   public RevisionCursor from(long number) {
     Invariant.check(contains(number), "the log contains the revision", number, compacted);
@@ -204,7 +231,12 @@ public final class EventLog {
    * @param previousWeight the size of the record that the change replaces; 0 if the key is new
    */
   public static long weightOfAppend(long previousWeight) {
-    return REVISION_OVERHEAD_BYTES + EVENT_OVERHEAD_BYTES + previousWeight;
+    return REVISION_OVERHEAD_BYTES + weightOfChange(previousWeight);
+  }
+
+  /** As {@link #weightOfAppend}, for a further change in the same revision. */
+  public static long weightOfChange(long previousWeight) {
+    return EVENT_OVERHEAD_BYTES + previousWeight;
   }
 
   public EventLog append(long clusterTimeMillis, Stamp stamp, KeySpace keys, List<Event> events) {

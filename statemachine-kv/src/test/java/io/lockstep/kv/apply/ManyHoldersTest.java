@@ -13,10 +13,12 @@ import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.LockRequest;
 import io.lockstep.kv.command.Permits;
 import io.lockstep.kv.command.Result.LockGranted;
+import io.lockstep.kv.lease.HolderSearch;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseTable;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.snapshot.KvSnapshot;
+import io.lockstep.kv.work.WorkMeter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +62,12 @@ class ManyHoldersTest {
     LeaseTable leaseTable = LeaseTable.restored(decidingLeases, List.of());
     assertNull(leaseTable.get(lock.grants().first(1).getFirst().lease()));
     LockHeld held =
-        new LockResults(leaseTable, state.tickets(), state.locks(), cluster.now)
+        new LockResults(
+                leaseTable,
+                state.tickets(),
+                state.locks(),
+                cluster.now,
+                new HolderSearch(new WorkMeter()))
             .held(lock, Permits.NONE);
     assertEquals(last.lease(), held.holder().lease());
     assertEquals(69_002, held.retryAfterMillis());

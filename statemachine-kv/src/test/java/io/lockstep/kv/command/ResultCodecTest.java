@@ -237,6 +237,8 @@ class ResultCodecTest {
           new StaleToken(GuardKind.ONCE, NAME, 46, 47),
           new QuotaExceeded(10, 9),
           new TooManyKeysOnLease(10_000),
+          new Failure.TooMuchWork(),
+          new Failure.ExpiryBacklog(),
           new TooManyKeysInRange(20_000, 10_000),
           new Failure.KeysChanged(Bytes.utf8("k")),
           new Failure.RevertTooLarge(10_000),

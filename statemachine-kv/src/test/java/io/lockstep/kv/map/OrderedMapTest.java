@@ -93,6 +93,11 @@ class OrderedMapTest {
       expected.put(key, "v" + step);
       return map.put(key, "v" + step);
     }
+    if (kind < 62) {
+      int count = random.nextInt(1 << random.nextInt(10));
+      expected.tailMap(key).keySet().stream().limit(count).toList().forEach(expected::remove);
+      return map.removeRange(key, count);
+    }
     if (kind < 99) {
       Integer first = expected.isEmpty() ? null : expected.firstKey();
       int removed = kind < 70 && first != null ? first : key;

@@ -207,6 +207,9 @@ public final class KvModel {
     if (level < 3 && to >= 3 && limits.valueBytesMax() == 512 << 10) {
       limits = limits.with(new TreeMap<>(Map.of(Limit.VALUE_BYTES_MAX, 1_536L << 10)));
     }
+    if (level < 4 && to >= 4 && limits.keysOfRangeDeleteMax() == 10_000) {
+      limits = limits.with(new TreeMap<>(Map.of(Limit.KEYS_OF_RANGE_DELETE_MAX, 1_000_000L)));
+    }
     level = Math.max(level, to);
     return new Done();
   }

@@ -207,12 +207,12 @@ public final class ModelHistory {
     openEvents.clear();
   }
 
-  /** The weight of the pending events, counted as if each had its own revision. */
+  /** The weight of the pending events. Below the fourth level, each counts as a revision. */
   long openWeight() {
     long sum = 0;
     for (Event event : openEvents) {
       KeyRecord previous = event instanceof Event.OfKey ofKey ? ofKey.previous() : null;
-      sum += 1300 + (previous == null ? 0 : ModelKeys.weight(previous));
+      sum += (model.level < 4 ? 1300 : 100) + (previous == null ? 0 : ModelKeys.weight(previous));
     }
     return sum;
   }

@@ -21,10 +21,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * Applies each random request twice: to a state with overdue leases, and to the same state after
- * all these leases have ended. The results must be equal, except for the numbers of new revisions.
+ * Applies each random request twice: to a state with overdue leases and waits, and to the same
+ * state after all of them have ended. The results must be equal, except for the numbers of new
+ * revisions.
  */
-class OverdueLeasesRandomTest {
+class OverdueDependenciesRandomTest {
   private static final int SEEDS = Integer.getInteger("kv.seeds", 8);
   private static final int REQUESTS = 2_000;
 
@@ -72,7 +73,8 @@ class OverdueLeasesRandomTest {
       Step step = apply(endsNone, tick(endsNone, state, now), request);
       String actual = text(step, state);
       // Only one of the two states may have reached a revision that the request names.
-      boolean comparable = !(expected + actual).contains("RevisionUnreadable");
+      boolean comparable =
+          !(expected + actual).matches("(?s).*(RevisionUnreadable|RevertOutOfHistory).*");
       if (comparable && !awaitsHandOver(step.state(), allEnded)) {
         assertEquals(expected, actual, () -> "seed " + seed + ": " + request);
         requestsWithOverdueLeases += step.state().overdueMillis() > 0 ? 1 : 0;

@@ -9,6 +9,7 @@ import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Operation;
@@ -16,16 +17,21 @@ import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.RenewalResult;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.command.Transaction;
+import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.Lease;
+import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
+import io.lockstep.kv.lock.Waiter;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.primitive.StoredAnswer;
 import io.lockstep.kv.primitive.WorkerPool;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
@@ -34,33 +40,41 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the overdue leases that a request depends on. A lease is overdue if its deadline has passed
- * and the steps of {@link Expiry} have not reached it yet. These leases end before the request is
- * executed, so that no command or guard treats an expired lease as alive.
+ * Finds the overdue leases, waits, confirmations and lock delays that a request depends on. An
+ * object is overdue if its deadline has passed and the steps of {@link Expiry} have not reached it
+ * yet. These objects end before the request is executed, so that no command or guard treats one of
+ * them as alive.
  *
  * <p>A request depends on the leases that it names, and on those of the keys, locks, periods and
- * worker ids that it reads or changes.
+ * worker ids that it reads or changes. It also depends on the waiters and delays of these locks.
  */
-final class OverdueLeases {
+final class OverdueDependencies {
   /**
    * The most keys, holders and waiters that are examined for one request. A request that covers
-   * more depends on all overdue leases.
+   * more depends on everything that is overdue.
    */
   static final int EXAMINED_MAX = 20_000;
 
-  private final Draft draft;
-  private final SortedSet<Lease> found =
+  final SortedSet<Lease> leases =
       new TreeSet<>(Comparator.comparingLong(Lease::deadlineMillis).thenComparing(Lease::id));
+  final SortedSet<TicketId> waits = new TreeSet<>();
+  final SortedSet<Server> servers = new TreeSet<>();
+  final List<Waiter> confirmations = new ArrayList<>();
+  final List<LockName> delays = new ArrayList<>();
+
+  private final Draft draft;
+  private final List<Server> silentServers;
   private final SortedSet<LockName> examinedLocks = new TreeSet<>();
   private long examined;
 
-  private OverdueLeases(Draft draft) {
+  private OverdueDependencies(Draft draft) {
     this.draft = draft;
+    silentServers = Expiry.silentServers(draft);
   }
 
-  /** The leases in the order of their deadlines; null if the request may depend on any lease. */
-  static @Nullable List<Lease> of(Draft draft, Request request) {
-    OverdueLeases search = new OverdueLeases(draft);
+  /** Returns null if the request may depend on anything. */
+  static @Nullable OverdueDependencies of(Draft draft, Request request) {
+    OverdueDependencies search = new OverdueDependencies(draft);
     search.command(request.command());
     if (request.command() instanceof Guarded guarded) {
       guarded.guards().forEach(search::guard);
@@ -70,7 +84,7 @@ final class OverdueLeases {
     if (first != null) {
       search.answer(first);
     }
-    return search.examined > EXAMINED_MAX ? null : List.copyOf(search.found);
+    return search.examined > EXAMINED_MAX ? null : search;
   }
 
   private void command(Command command) {
@@ -80,8 +94,7 @@ final class OverdueLeases {
       case Command.DeletePrefix delete -> range(KeyRange.prefix(delete.prefix()));
       case Command.Add add -> key(add.key());
       case Command.Txn txn -> transaction(txn.transaction());
-      // A revert can attach keys to the leases of any past revision.
-      case Command.Revert _ -> examined = EXAMINED_MAX + 1;
+      case Command.Revert revert -> revert(revert);
       case Command.NamedLeaseGrant grant -> lease(new LeaseId(0, grant.name()));
       case Command.Renew renew -> renew.renewals().forEach(this::renewal);
       case Command.LeaseRevoke revoke -> lease(revoke.lease());
@@ -90,7 +103,13 @@ final class OverdueLeases {
       case Command.ReleaseAfter release -> grant(release.name(), release.grant());
       case Command.RenewWithTtl renew -> grant(renew.name(), renew.grant());
       case Command.CancelWait cancel -> ticket(cancel.ticket());
-      case Command.ConfirmWaiter answer -> ticket(answer.ticket());
+      case Command.ConfirmWaiter answer -> {
+        ticket(answer.ticket());
+        server(answer.server());
+      }
+      case Command.ServerAlive alive -> server(alive.server());
+      // The command can raise the time after which a node is silent.
+      case Command.SetLimits _ -> servers.addAll(silentServers);
       case Command.LockForce force -> lock(force.name());
       case Command.Proclaim proclaim -> grant(proclaim.name(), proclaim.claim());
       case Command.Transfer transfer -> grant(transfer.name(), transfer.claim());
@@ -105,7 +124,6 @@ final class OverdueLeases {
           Command.AdvanceFence _,
           Command.ArriveLatch _,
           Command.RemoveLatch _,
-          Command.ServerAlive _,
           Command.ServerGone _,
           Command.AnnounceAddress _,
           Command.PublishKey _,
@@ -113,11 +131,28 @@ final class OverdueLeases {
           Command.Compact _,
           Command.EtcdCompact _,
           Command.RaiseRevision _,
-          Command.SetLimits _,
           Command.SetQuota _,
           Command.FirstQuota _,
           Command.ChangeAccess _,
           Command.RaiseLevel _ -> {}
+    }
+  }
+
+  /** A revert can attach keys to the leases that they had at the target revision. */
+  private void revert(Command.Revert revert) {
+    if (draft.level < Level.FOURTH) {
+      examined = EXAMINED_MAX + 1;
+    } else if (draft.log().contains(revert.toRevision())) {
+      KeyRange range = KeyRange.prefix(revert.prefix());
+      range(range);
+      range(draft.log().keysAt(revert.toRevision(), draft.meter), range);
+    }
+  }
+
+  /** The requests of a silent node must end before a contact makes them eligible again. */
+  private void server(Server server) {
+    if (silentServers.contains(server)) {
+      servers.add(server);
     }
   }
 
@@ -173,14 +208,31 @@ final class OverdueLeases {
   private void renewal(Renewal renewal) {
     switch (renewal) {
       case Renewal.OfLease(LeaseId id) -> lease(id);
-      case Renewal.OfGrant(LockName name, GrantReference reference) -> grant(name, reference);
+      case Renewal.OfGrant(LockName name, GrantReference reference) -> {
+        if (draft.level < Level.FOURTH || !isHeld(name, reference)) {
+          grant(name, reference);
+        }
+      }
       case Renewal.OfKey(Bytes key) -> key(key);
       case Renewal.OfTicket(LockName _, TicketId ticket) -> ticket(ticket);
     }
   }
 
+  /** The renewal of a live grant must not wait for the other clients of its lock. */
+  private boolean isHeld(LockName name, GrantReference reference) {
+    Lock lock = draft.locks.get(name);
+    if (lock == null
+        || reference instanceof GrantReference.ByToken(long token) && lock.ambiguous(token)) {
+      return false;
+    }
+    Grant grant = LockCommands.currentGrant(draft, lock, reference);
+    return grant != null
+        && !draft.rules.due(draft.now, draft.leases.require(grant.lease()).deadlineMillis());
+  }
+
   private void acquire(Command.LockAcquire acquire) {
     acquire.names().forEach(this::lock);
+    server(acquire.server());
     if (acquire.leaseSource() instanceof LeaseSource.ExistingLease(LeaseId id)) {
       lease(id);
     }
@@ -210,8 +262,22 @@ final class OverdueLeases {
     Lock lock = examinedLocks.add(name) ? draft.locks.get(name) : null;
     if (lock != null && mayExamine((long) lock.grants().size() + lock.queue().size())) {
       lock.grants().first(lock.grants().size()).forEach(grant -> lease(grant.lease()));
-      lock.queue().first(lock.queue().size()).forEach(waiter -> lease(waiter.lease()));
+      lock.queue().first(lock.queue().size()).forEach(this::waiter);
+      if (Expiry.isDelayDue(draft, lock)) {
+        delays.add(name);
+      }
     }
+  }
+
+  private void waiter(Waiter waiter) {
+    lease(waiter.lease());
+    if (draft.rules.due(draft.now, waiter.deadlineMillis())) {
+      waits.add(waiter.ticket());
+    }
+    if (Expiry.isConfirmationDue(draft, waiter)) {
+      confirmations.add(waiter);
+    }
+    waiter.requests().forEach(request -> server(request.server()));
   }
 
   private void periods(Bytes name) {
@@ -239,9 +305,14 @@ final class OverdueLeases {
   }
 
   private void range(KeyRange range) {
-    long count = draft.keys.count(range);
+    range(draft.keys, range);
+  }
+
+  private void range(KeySpace keys, KeyRange range) {
+    draft.meter.search(range.from());
+    long count = keys.count(range);
     if (count > 0 && mayExamine(count)) {
-      draft.keys.first(range, count).forEach(record -> lease(record.meta().lease()));
+      keys.first(range, count).forEach(record -> lease(record.meta().lease()));
     }
   }
 
@@ -258,9 +329,13 @@ final class OverdueLeases {
   }
 
   private void lease(@Nullable LeaseId id) {
+    draft.meter.search(1);
     Lease lease = id == null ? null : draft.leases.get(id);
     if (lease != null && draft.rules.due(draft.now, lease.deadlineMillis())) {
-      found.add(lease);
+      leases.add(lease);
+    } else if (id != null && lease == null && draft.level >= Level.FOURTH) {
+      // The id can be that of the lease which a waiter gets with its lock.
+      ticket(new TicketId(id.index(), id.nonce()));
     }
   }
 }

@@ -1,0 +1,37 @@
+package io.lockstep.kv.apply;
+
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Request;
+import io.lockstep.kv.command.RequestKey;
+import io.lockstep.kv.primitive.StoredAnswer;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which requests are refused if their work exceeds {@link SafetyRules#requestUnitsMax}. */
+final class RequestBudget {
+  private RequestBudget() {}
+
+  static boolean appliesTo(Draft draft, Request request) {
+    return draft.level >= Level.FOURTH
+        && !endsOneObject(request.command())
+        && !isRetry(draft, request.key());
+  }
+
+  /** A client cannot split these commands, and an expiry would do the same work later. */
+  private static boolean endsOneObject(Command command) {
+    return command instanceof Command.LeaseRevoke
+        || command instanceof Command.LockRelease
+        || command instanceof Command.ReleaseAfter
+        || command instanceof Command.LockForce
+        || command instanceof Command.Transfer
+        || command instanceof Command.CancelWait
+        || command instanceof Command.FinishOnce
+        || command instanceof Command.ServerGone;
+  }
+
+  /** A retry is not executed, and its refusal would deny the effect of the first attempt. */
+  private static boolean isRetry(Draft draft, @Nullable RequestKey key) {
+    StoredAnswer first = key == null ? null : IdempotentRequests.firstAnswer(draft, key);
+    return key != null && first != null && first.key().isSameRequest(key);
+  }
+}
