@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * headers, content type and body of each response against the OpenAPI document.
  */
 class ContractTest {
-  private static final String TOO_LONG = "y".repeat(17 << 10);
+  private static final String TOO_LONG = "y".repeat(41 << 10);
 
   /** Expects no particular status. */
   private static final int ANY_STATUS = 0;

@@ -85,7 +85,7 @@ class Http2Test {
       Call watch = http.request("GET", "/v1/watch/refused", LINES);
       assertEquals(200, watch.status());
       String half = "a".repeat(9_000);
-      assertEquals("target-too-long", code(http.request("GET", "/v1/kv/" + half + half)));
+      assertEquals("target-too-long", code(http.request("GET", "/v1/kv/" + half.repeat(5))));
       assertEquals("headers-too-large", code(http.request("GET", "/", "A: " + half, "B: " + half)));
       assertEquals("malformed-http", code(http.request("GET", "/livez", "A: b\r\nC: d")));
       assertEquals("malformed-http", code(http.request("GET", "/v1/kv/a b")));

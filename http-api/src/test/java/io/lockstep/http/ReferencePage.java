@@ -62,7 +62,7 @@ final class ReferencePage {
       """
       | 422 | `key-length`, `name-length`, `duration-out-of-range`, `request-mismatch`, \
       `request-superseded` | A key or \
-      name does not have 1 to 1,024 bytes, a duration is out of range, or the `Idempotency-Key` \
+      name is empty or too long, a duration is out of range, or the `Idempotency-Key` \
       was used for another request or is superseded. |
       | 429 | `too-many-connections`, `answers-full`, `prefix-quota-exceeded`, \
       `user-quota-exceeded`, `rate-limited` | Too many connections are open, a prefix or the user \

@@ -158,7 +158,7 @@ final class StateScript {
     request(404, "POST", "/v1/touch/sessions/bob", "");
     request(409, "POST", "/v1/touch/for-ever", "");
     request(412, "POST", "/v1/touch/sessions/ann", "", "If-Lock: nobody;token=1");
-    request(422, "DELETE", "/v1/kv/" + "k".repeat(1025), "");
+    request(422, "DELETE", "/v1/kv/" + "k".repeat(8193), "");
     http.call("PUT", "/v1/kv/%ff%fe", new byte[] {(byte) 0xff});
     request(200, "GET", "/v1/kv/%ff%fe", "");
     request(200, "GET", "/v1/kv/%ff?keys", "");
@@ -437,7 +437,7 @@ final class StateScript {
       request(200, "GET", target + "prefix&limit=1&consistency=stale", "");
       request(504, "GET", target + "min_revision=99999", "", SHORT_TIMEOUT);
     }
-    request(422, "GET", "/v1/changes/" + "k".repeat(1025), "");
+    request(422, "GET", "/v1/changes/" + "k".repeat(8193), "");
     request(422, "GET", "/v1/changes", "");
   }
 
@@ -458,14 +458,14 @@ final class StateScript {
     }
     String watch = "{\"id\":\"a\",\"key\":\"app\"}";
     watchSeveral(200, "{\"watches\":[" + watch + "]}");
-    watchSeveral(422, "{\"watches\":[{\"id\":\"a\",\"key\":\"" + "k".repeat(1025) + "\"}]}");
+    watchSeveral(422, "{\"watches\":[{\"id\":\"a\",\"key\":\"" + "k".repeat(8193) + "\"}]}");
     request(422, "GET", "/v1/watch", "");
     request(410, "GET", "/v1/watch/app?epoch=2", "");
     request(410, "GET", "/v1/watch?key_b64=YQ&epoch=2", "");
     request(410, "POST", "/v1/watch?epoch=2", "{\"watches\":[" + watch + "]}");
     request(410, "GET", "/v1/kv/app?since=1&epoch=2", "");
     request(410, "GET", "/v1/kv?key_b64=YQ&since=1&epoch=2", "");
-    request(422, "GET", "/v1/watch/" + "k".repeat(1025), "");
+    request(422, "GET", "/v1/watch/" + "k".repeat(8193), "");
   }
 
   private void watchSeveral(int status, String body) throws IOException {

@@ -90,7 +90,7 @@ class StatusTableTest {
   }
 
   static List<Row> keys() {
-    String longest = "k".repeat(1024);
+    String longest = "k".repeat(8192);
     return List.of(
         refused("PUT", "/v1/kv/", 422, "key-length"),
         refused("GET", "/v1/kv", 422, "key-length"),
@@ -100,7 +100,8 @@ class StatusTableTest {
         refused("PUT", "/v1/kv/" + longest + "k", 422, "key-length"),
         refused("GET", "/v1/kv/" + longest + "k", 422, "key-length"),
         refused("DELETE", "/v1/kv/" + longest + "k", 422, "key-length"),
-        refused("POST", "/v1/locks/" + longest + "k:acquire", 422, "name-length").body("{}"),
+        refused("POST", "/v1/locks/" + "k".repeat(1025) + ":acquire", 422, "name-length")
+            .body("{}"),
         refused("POST", "/v1/locks/:acquire", 422, "name-length").body("{}"),
         refused("GET", "/v1/watch/", 422, "key-length"),
         refused("GET", "/v1/kv/absent", 404, "key-not-found"),
@@ -316,7 +317,7 @@ class StatusTableTest {
         success("PUT", "/v1/kv/big", 201).body("v".repeat(512 << 10)),
         refused("PUT", "/v1/kv/big", 413, "value-too-large").body("v".repeat((512 << 10) + 1)),
         refused("POST", "/v1/leases", 413, "body-too-large").body(" ".repeat((1536 << 10) + 1)),
-        refused("GET", "/v1/kv/there?x=" + "y".repeat(17 << 10), 414, "target-too-long"),
+        refused("GET", "/v1/kv/there?x=" + "y".repeat(41 << 10), 414, "target-too-long"),
         refused("GET", "/v1/kv/there", 431, "headers-too-large")
             .headers("X-Long: " + "y".repeat(17 << 10)));
   }

@@ -18,7 +18,7 @@ final class WrongRequests {
   static final String USED_KEY = "taken";
 
   private static final String SHORT_TIMEOUT = "Request-Timeout: 100ms";
-  private static final String TOO_LONG = "k".repeat(1_025);
+  private static final String TOO_LONG = "k".repeat(8_193);
   private static final List<String> VALUES = List.of("", "***", "5", "25h", TOO_LONG);
   private static final List<String> FIELDS =
       List.of("[]", "5", "\"5\"", "\"\"", "\"25h\"", "\"1ms\"", "\"" + TOO_LONG + "\"", "[\"a\"]");

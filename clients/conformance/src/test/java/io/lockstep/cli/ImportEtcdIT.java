@@ -188,14 +188,29 @@ class ImportEtcdIT {
   }
 
   @Test
+  void longestKeysAndALeaseOfAYearAreCopied() {
+    String start = "long/" + "k".repeat(8_184);
+    etcd.putAll(IntStream.range(100, 200).mapToObj(i -> start + i).toList());
+    etcd.put("long/lease", "x", etcd.grant(0xa2, 31_536_000));
+
+    run("--no-follow", "--prefix", "long/").ok();
+
+    assertTrue(etcd.contents("long/").equals(lockstep.contents("long/")));
+    for (var side : List.of(etcd, lockstep)) {
+      side.delete("long/");
+      side.call("lease/revoke", Json.object().put("ID", 0xa2));
+    }
+  }
+
+  @Test
   void keyOrLeaseBeyondALimitIsNamed() {
-    etcd.putAll(List.of("limit/key/a", "limit/key/" + "k".repeat(1_024)));
-    etcd.put("limit/lease", "x", etcd.grant(0xa1, 90_000));
+    etcd.putAll(List.of("limit/key/a", "limit/key/" + "k".repeat(8_192)));
+    etcd.put("limit/lease", "x", etcd.grant(0xa1, 40_000_000));
     try {
       String key = run("--no-follow", "--prefix", "limit/key/").failed(1);
-      assertTrue(key.contains("too large, for the key 'limit/key/kkk"), key);
+      assertTrue(key.contains("has 8202, for the key 'limit/key/kkk"), key);
       String lease = run("--no-follow", "--prefix", "limit/lease").failed(1);
-      assertTrue(lease.contains("lease a1 has a TTL of 90000 s"), lease);
+      assertTrue(lease.contains("lease a1 has a TTL of 40000000 s"), lease);
     } finally {
       etcd.delete("limit/");
       etcd.call("lease/revoke", Json.object().put("ID", 0xa1));

@@ -291,7 +291,7 @@ class KeyValuesIT {
   @Test
   void invalidInputIsRefusedWithItsCause() {
     assertRefused("key-length", () -> kv.get(""));
-    assertRefused("key-length", () -> kv.put("k".repeat(1025), ""));
+    assertRefused("key-length", () -> kv.put("k".repeat(8193), ""));
     assertRefused("value-too-large", () -> kv.put("kv/huge", "x".repeat(600_000)));
     assertRefused("prefix-is-everything", () -> kv.deletePrefix(""));
     assertThrows(IllegalArgumentException.class, () -> Step.put("a", "b", Condition.ifAbsent()));

@@ -11,16 +11,12 @@ import io.lockstep.kv.command.KeyQuery.Bounds;
 import io.lockstep.kv.command.KeyQuery.Order;
 import io.lockstep.kv.command.KeyQuery.Target;
 import io.lockstep.kv.command.KeyRange;
-import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Result.RecordsFound;
 import io.lockstep.raft.bytes.Bytes;
 
 /** Converts requests for ranges of keys, and the keys that were found. */
 final class EtcdRange {
   private static final Bytes ZERO = Bytes.wrap(new byte[1]);
-
-  /** Clients append a zero byte to a key to name the next possible key. */
-  private static final int BOUND_BYTES_MAX = Limits.NAME_BYTES_MAX + 1;
 
   private EtcdRange() {}
 
@@ -37,9 +33,8 @@ final class EtcdRange {
    * single zero byte selects {@code key} and all greater keys.
    */
   static KeyRange range(Bytes key, Bytes end) {
-    if (key.length() > BOUND_BYTES_MAX || end.length() > BOUND_BYTES_MAX) {
-      throw new EtcdException(EtcdError.TOO_LARGE);
-    }
+    EtcdKeys.requireBoundLength(key);
+    EtcdKeys.requireBoundLength(end);
     if (end.isEmpty()) {
       return KeyRange.of(key);
     }

@@ -9,7 +9,6 @@ import io.lockstep.http.etcd.proto.TxnRequest;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseId;
-import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Operand;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Operator;
@@ -18,7 +17,6 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the operations of etcd's KV service. Applies the same checks that etcd makes before it
@@ -34,9 +32,7 @@ final class OpReader {
     if (key.isEmpty()) {
       throw new EtcdException(EtcdError.KEY_NOT_PROVIDED);
     }
-    if (key.length() > Limits.NAME_BYTES_MAX) {
-      throw new EtcdException(EtcdError.TOO_LARGE);
-    }
+    EtcdKeys.requireLength(key);
     EtcdOp.Put put =
         new EtcdOp.Put(
             key,
@@ -98,10 +94,7 @@ final class OpReader {
     }
     List<Compare> conditions = new ArrayList<>(request.getCompareCount());
     for (var compare : request.getCompareList()) {
-      Compare condition = compare(compare);
-      if (condition != null) {
-        conditions.add(condition);
-      }
+      conditions.add(compare(compare));
     }
     return new EtcdOp.Txn(
         conditions,
@@ -127,8 +120,7 @@ final class OpReader {
     };
   }
 
-  /** Reads a comparison. Returns null if it is always true. */
-  private static @Nullable Compare compare(io.lockstep.http.etcd.proto.Compare compare) {
+  private static Compare compare(io.lockstep.http.etcd.proto.Compare compare) {
     KeyRange range = EtcdRange.range(compare.getKey(), compare.getRangeEnd());
     Operator operator =
         switch (compare.getResult()) {
@@ -139,10 +131,11 @@ final class OpReader {
           case UNRECOGNIZED -> throw EtcdException.unknownValue("result");
         };
     return switch (compare.getTarget()) {
-      case VERSION -> number(range, operator, compare.getVersion(), Operand.Version::new);
+      case VERSION -> compareNumber(range, operator, compare.getVersion(), Operand.Version::new);
       case CREATE ->
-          number(range, operator, compare.getCreateRevision(), Operand.CreateRevision::new);
-      case MOD -> number(range, operator, compare.getModRevision(), Operand.ModRevision::new);
+          compareNumber(range, operator, compare.getCreateRevision(), Operand.CreateRevision::new);
+      case MOD ->
+          compareNumber(range, operator, compare.getModRevision(), Operand.ModRevision::new);
       case LEASE -> {
         long lease = compare.getLease();
         yield new Compare.Keys(
@@ -156,17 +149,19 @@ final class OpReader {
 
   /**
    * Returns a condition that compares a version or revision with {@code number}. Versions and
-   * revisions are never negative, so a negative {@code number} gives a constant result. Then this
-   * method returns null for "always true", and an unsatisfiable condition for "always false".
+   * revisions are never negative, so a negative {@code number} gives a constant result. The log
+   * cannot encode it, so the condition gets another number with the same result. It keeps its
+   * range, which decides the permission that the client needs.
    */
-  private static @Nullable Compare number(
+  static Compare compareNumber(
       KeyRange range, Operator operator, long number, LongFunction<Operand> operand) {
     if (number >= 0) {
       return new Compare.Keys(range, operand.apply(number), operator);
     }
     return switch (operator) {
-      case NOT_EQUAL, GREATER -> null;
-      case EQUAL, LESS -> new Compare.Existence(new KeyRange(Bytes.EMPTY, Bytes.EMPTY), true);
+      case NOT_EQUAL, GREATER ->
+          new Compare.Keys(range, operand.apply(Long.MAX_VALUE), Operator.LESS);
+      case EQUAL, LESS -> new Compare.Keys(range, operand.apply(0), Operator.LESS);
     };
   }
 }

@@ -3,6 +3,7 @@ package io.lockstep.http.etcd;
 import static io.lockstep.http.etcd.Conversions.toByteString;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.http.auth.LongKeys;
 import io.lockstep.http.etcd.proto.AuthRoleAddRequest;
 import io.lockstep.http.etcd.proto.AuthRoleDeleteRequest;
 import io.lockstep.http.etcd.proto.AuthRoleGetRequest;
@@ -15,6 +16,7 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.AccessTable;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Role;
 import io.lockstep.raft.bytes.Bytes;
@@ -170,6 +172,10 @@ final class RoleCalls {
       throw new EtcdException(PERMISSION_MISSING);
     }
     KeyRange names = EtcdRange.range(request.getPerm().getKey(), request.getPerm().getRangeEnd());
+    Bytes bound = LongKeys.longBound(names);
+    if (bound != null) {
+      throw EtcdKeys.tooLong("key in a permission", bound, Limits.NAME_BYTES_MAX);
+    }
     Permission.Type type = request.getPerm().getPermType();
     if (type == Permission.Type.UNRECOGNIZED) {
       throw EtcdException.unknownValue("permType");

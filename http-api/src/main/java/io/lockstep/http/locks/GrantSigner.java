@@ -12,6 +12,7 @@ import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.service.LocalState;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.lock.GrantView;
 import java.util.ArrayList;
@@ -124,7 +125,8 @@ public final class GrantSigner {
       if (grant == null) {
         return SignedGrants.NOT_HELD;
       }
-      long safeForMillis = grant.expiresInMillis();
+      // A lease of etcd's API can last longer than a replaced signing key stays published.
+      long safeForMillis = Math.min(grant.expiresInMillis(), Limits.LEASE_TTL_MILLIS_HIGHEST);
       if (safeForMillis == 0) {
         return SignedGrants.NOT_CONFIRMED;
       }

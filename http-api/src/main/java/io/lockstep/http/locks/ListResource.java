@@ -79,7 +79,7 @@ public final class ListResource implements Resource {
     ListPage.Range range = range(query, sorted != null);
     Consistency consistency = Consistency.of(query);
     query.finish();
-    Keys.requirePrefix(range.prefix());
+    Keys.requireNamePrefix(range.prefix());
     reads.readStale(
         exchange,
         consistency,

@@ -78,7 +78,7 @@ public final class QuotasResource implements Resource {
           "the prefix is empty: give one, or limit all keys"
               + " with quota_bytes in /v1/cluster/limits");
     }
-    Keys.requirePrefix(prefix);
+    Keys.requireNamePrefix(prefix);
     return QuotaSubject.prefix(prefix);
   }
 

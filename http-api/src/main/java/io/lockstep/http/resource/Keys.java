@@ -2,6 +2,7 @@ package io.lockstep.http.resource;
 
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
+import io.lockstep.http.request.KeyProblems;
 import io.lockstep.http.request.PageCursor;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
@@ -47,34 +48,31 @@ public final class Keys {
 
   /** Throws if a key is too short or too long. */
   public static void require(Bytes key) {
-    checkLength(ProblemCode.KEY_LENGTH, "key", key);
+    checkLength(ProblemCode.KEY_LENGTH, "key", key, Limits.KEY_BYTES_MAX);
   }
 
   /** Throws if a name, such as that of a lock, is too short or too long. */
   public static void requireName(Bytes name) {
-    checkLength(ProblemCode.NAME_LENGTH, "name", name);
+    checkLength(ProblemCode.NAME_LENGTH, "name", name, Limits.NAME_BYTES_MAX);
   }
 
   /** Throws if a prefix is longer than any key. It may be empty. */
   public static void requirePrefix(Bytes prefix) {
     if (!prefix.isEmpty()) {
-      checkLength(ProblemCode.KEY_LENGTH, "prefix", prefix);
+      checkLength(ProblemCode.KEY_LENGTH, "prefix", prefix, Limits.KEY_BYTES_MAX);
     }
   }
 
-  private static void checkLength(ProblemCode code, String field, Bytes bytes) {
-    if (bytes.isEmpty() || bytes.length() > Limits.NAME_BYTES_MAX) {
-      throw new ProblemException(
-          Problem.of(
-                  code,
-                  "a "
-                      + field
-                      + " is 1 to "
-                      + Limits.NAME_BYTES_MAX
-                      + " bytes long, and this one has "
-                      + bytes.length())
-              .with("field", field)
-              .with("limit", Limits.NAME_BYTES_MAX));
+  /** Throws if a prefix of names, or that of a quota, is too long. It may be empty. */
+  public static void requireNamePrefix(Bytes prefix) {
+    if (!prefix.isEmpty()) {
+      checkLength(ProblemCode.KEY_LENGTH, "prefix", prefix, Limits.NAME_BYTES_MAX);
+    }
+  }
+
+  private static void checkLength(ProblemCode code, String field, Bytes bytes, int bytesMax) {
+    if (bytes.isEmpty() || bytes.length() > bytesMax) {
+      throw new ProblemException(KeyProblems.length(code, field, bytes, bytesMax));
     }
   }
 

@@ -27,18 +27,19 @@ public final class SelectionParser {
    * @param field the parameter or field that contained the kind
    */
   public static Selection of(@Nullable String kind, Bytes name, boolean prefix, String field) {
-    if (prefix) {
-      Keys.requirePrefix(name);
-    }
     if (kind == null || kind.equals(KEY)) {
-      if (!prefix) {
+      if (prefix) {
+        Keys.requirePrefix(name);
+      } else {
         Keys.require(name);
       }
       return prefix ? new Selection.KeyPrefix(name) : new Selection.OneKey(name);
     }
     for (Topic topic : Topic.values()) {
       if (kind.equals(text(topic))) {
-        if (!prefix) {
+        if (prefix) {
+          Keys.requireNamePrefix(name);
+        } else {
           Keys.requireName(name);
         }
         return prefix ? new Selection.Prefix(topic, name) : new Selection.One(topic, name);

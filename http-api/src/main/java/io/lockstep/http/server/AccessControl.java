@@ -4,6 +4,7 @@ import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.auth.BearerToken;
 import io.lockstep.http.auth.Caller;
 import io.lockstep.http.auth.LoginTokens;
+import io.lockstep.http.auth.LongKeys;
 import io.lockstep.http.auth.RefusedRequests;
 import io.lockstep.http.auth.TokenUsers;
 import io.lockstep.http.auth.TokenVerifier;
@@ -11,6 +12,7 @@ import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.AppliedResults;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.IdempotencyKey;
+import io.lockstep.http.request.KeyProblems;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
@@ -30,6 +32,7 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -140,12 +143,21 @@ public final class AccessControl {
         !isEnforced(present, check) || missing == null && isKnown(exchange, present);
     // The log entry of a command names the client, so this node must identify the client first.
     boolean isNamed = !(check instanceof AccessCheck.ForCommand) || isIdentified(exchange);
-    if (isAllowed && isNamed && present.level() >= check.level()) {
+    if (isAllowed && isNamed && levelRefusal(present.level(), check) == null) {
       admit(exchange, check, missing);
       then.run();
     } else {
       whenCurrent(exchange, check, then);
     }
+  }
+
+  /** The error if the request needs a level above {@code level}; null if it does not. */
+  private static @Nullable Problem levelRefusal(int level, AccessCheck check) {
+    if (level < check.level()) {
+      return Problems.of(new LevelTooLow(check.level()), null);
+    }
+    Bytes key = LongKeys.refusedAt(level, check);
+    return key == null ? null : KeyProblems.needsHigherLevel(key);
   }
 
   /**
@@ -182,8 +194,9 @@ public final class AccessControl {
             if (refusal != null) {
               throw new ProblemException(Problems.of(refusal));
             }
-            if (coordinator.view().level() < check.level()) {
-              throw new ProblemException(Problems.of(new LevelTooLow(check.level()), null));
+            Problem tooLow = levelRefusal(coordinator.view().level(), check);
+            if (tooLow != null) {
+              throw new ProblemException(tooLow);
             }
             exchange.access().identifyAgain();
             require(exchange, coordinator.view(), check);

@@ -60,7 +60,7 @@ public record HttpOptions(
     public static final Sizes DEFAULT =
         new Sizes(
             16 << 10,
-            16 << 10,
+            40 << 10, // The longest prefix with each byte escaped, and a cursor.
             1_536 << 10,
             Runtime.getRuntime().maxMemory() / 8,
             1 << 20,

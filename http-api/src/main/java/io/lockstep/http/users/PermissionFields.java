@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class PermissionFields {
   private static final String BASE64 = "_b64";
 
-  /** A zero byte after the longest key names the next possible key. */
+  /** A zero byte after the longest name gives the next possible name. */
   private static final int BOUND_BYTES_MAX = Limits.NAME_BYTES_MAX + 1;
 
   private PermissionFields() {}

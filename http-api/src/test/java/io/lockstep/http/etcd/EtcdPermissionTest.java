@@ -12,9 +12,11 @@ import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -219,6 +221,28 @@ class EtcdPermissionTest {
     ok("lease/revoke", "{'ID':77}", token);
     ok("cluster/member/list", "{}", token);
     ok("maintenance/status", "{}", token);
+  }
+
+  @Test
+  void comparisonWithANegativeNumberNeedsOnlyThePermissionForItsKey() throws Exception {
+    KeyRange own = KeyRange.prefix(Bytes.utf8("a"));
+    String token = users.user("app", new Permission(ObjectKind.KEY, own, true, true, false));
+    users.mode(AuthMode.ENFORCE);
+    ok("kv/put", "{'key':'YQ=='}", token);
+    for (String target :
+        List.of("'MOD','mod_revision'", "'CREATE','create_revision'", "'VERSION','version'")) {
+      for (String result : List.of("EQUAL", "LESS", "GREATER", "NOT_EQUAL")) {
+        String txn =
+            "{'compare':[{'key':'KEY','result':'" + result + "','target':" + target + ":-1}]}";
+        boolean holds = result.equals("GREATER") || result.equals("NOT_EQUAL");
+        for (String key : List.of("YQ==", "YTE=")) {
+          JsonNode response = ok("kv/txn", txn.replace("KEY", key), token);
+          assertEquals(holds, response.path("succeeded").asBoolean(), txn);
+        }
+        String foreign = txn.replace("KEY", "Yg==").replace('\'', '"');
+        assertEquals(403, http.post("/v3/kv/txn", foreign, token).status(), txn);
+      }
+    }
   }
 
   @Test

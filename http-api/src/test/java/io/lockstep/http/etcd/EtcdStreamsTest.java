@@ -182,14 +182,14 @@ class EtcdStreamsTest {
     long second = open(stream, prefix("second"));
 
     WatchResponse canceled = next(stream.send(cancel(first)));
-    WatchResponse invalid = next(stream.send(create(prefix("k".repeat(2_000)))));
+    WatchResponse invalid = next(stream.send(create(prefix("k".repeat(8_200)))));
     stream.end();
     put("first/2", ByteString.EMPTY);
     put("second/1", ByteString.EMPTY);
 
     assertTrue(canceled.getCanceled() && canceled.getWatchId() == first, canceled::toString);
     assertTrue(invalid.getCreated() && invalid.getCanceled(), invalid::toString);
-    assertEquals("etcdserver: request is too large", invalid.getCancelReason());
+    assertTrue(invalid.getCancelReason().contains("kkk...' has 8201"), invalid::toString);
     WatchResponse events = next(stream);
     assertEquals(second, events.getWatchId());
     assertEquals(List.of("second/1"), keys(events));

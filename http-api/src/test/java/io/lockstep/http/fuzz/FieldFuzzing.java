@@ -38,7 +38,8 @@ final class FieldFuzzing {
   private static final List<String> VALUES =
       Stream.concat(
               RequestSeeds.resource("/fuzz/values.txt").lines(),
-              IntStream.of(64, 65, 128, 129, 256, 257, 1_010, 1_024, 1_025, 4_097, 70_000)
+              IntStream.of(
+                      64, 65, 128, 129, 256, 257, 1_010, 1_024, 1_025, 4_097, 8_192, 8_193, 70_000)
                   .boxed()
                   .flatMap(FieldFuzzing::texts))
           .toList();

@@ -42,7 +42,7 @@ final class TargetVariants {
         default -> {}
       }
     }
-    all.variants.add(base.withTarget("long target", true, base.target() + "x".repeat(16 << 10)));
+    all.variants.add(base.withTarget("long target", true, base.target() + "x".repeat(40 << 10)));
     all.variants.add(base.withHeader("long headers", true, "Padding: " + "x".repeat(16 << 10)));
     return all.variants;
   }

@@ -177,7 +177,8 @@ final class ImportFile {
         Bytes.of(ByteBuffer.allocate(prefix.length + name.length).put(prefix).put(name).array());
     if (name.length == 0 || key.size() > Input.KEY_BYTES_MAX) {
       int size = name.length == 0 ? 0 : key.size();
-      throw new IllegalArgumentException("the key has " + size + " bytes, but needs 1 to 1024");
+      throw new IllegalArgumentException(
+          "the key has " + size + " bytes, but needs 1 to " + Input.KEY_BYTES_MAX);
     }
     Bytes value = entry.value();
     if (value.size() > Input.VALUE_BYTES_MAX) {

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 
 /** Opens the input of a command, and knows the sizes that no cluster accepts. */
 final class Input {
-  static final int KEY_BYTES_MAX = 1024;
+  static final int KEY_BYTES_MAX = 8192;
   static final int VALUE_BYTES_MAX = 512 * 1024;
   static final int BODY_BYTES_MAX = 1536 * 1024;
 

@@ -32,7 +32,7 @@ final class KeyArgument {
   /** The key, which unlike a prefix cannot be empty. */
   Bytes single() {
     if (key.isEmpty()) {
-      throw CommandException.usage("the key is empty: give a key of 1 to 1024 bytes");
+      throw CommandException.usage("the key is empty: give a key of at least one byte");
     }
     return bytes();
   }

@@ -66,7 +66,7 @@ final class KeyWriter {
       if (!refusal.isTooLarge()) {
         throw refusal;
       }
-      // The error does not name the key that exceeds a limit.
+      // The error does not name the key of a value that is too large.
       for (Entry entry : puts.values()) {
         sendAlone(entry);
       }

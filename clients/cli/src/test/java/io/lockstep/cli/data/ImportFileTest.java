@@ -89,7 +89,7 @@ class ImportFileTest {
     assertRefused(items("\"key\":\"a\",\"value\":5"), "\"value\" must be a string");
     assertRefused(items("\"key\":\"a\",\"vaule\":\"\""), "exactly one of \"value\"");
     assertRefused(items("\"key\":\"\",\"value\":\"\""), "the key has 0 bytes");
-    assertRefused(items("\"key\":\"" + "ü".repeat(513) + "\",\"value\":\"\""), "1026 bytes");
+    assertRefused(items("\"key\":\"" + "ü".repeat(4_097) + "\",\"value\":\"\""), "8194 bytes");
     assertRefused(items("\"key\":\"a\",\"value\":\"" + "x".repeat(524_289) + "\""), "512 KiB");
   }
 

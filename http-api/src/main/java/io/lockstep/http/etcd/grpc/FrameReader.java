@@ -1,16 +1,14 @@
 package io.lockstep.http.etcd.grpc;
 
 import io.lockstep.http.etcd.EtcdException;
+import io.lockstep.kv.command.Limits;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Splits the body of a bidirectional call into messages while it arrives. */
 final class FrameReader {
-  /**
-   * The requests of watches and renewals hold at most two keys. This limit keeps them so small that
-   * an open stream needs no reservation of memory for them.
-   */
-  static final int MESSAGE_BYTES_MAX = 8 << 10;
+  /** The requests of watches and renewals hold at most two keys and a few numbers. */
+  static final int MESSAGE_BYTES_MAX = 2 * Limits.KEY_BYTES_MAX + 1_024;
 
   private static final ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
@@ -41,6 +39,11 @@ final class FrameReader {
     unread.position(Frames.PREFIX_BYTES).get(message);
     unread = unread.hasRemaining() ? unread.slice() : EMPTY;
     return message;
+  }
+
+  /** The number of bytes that {@link #next} has not returned yet. */
+  int unreadBytes() {
+    return unread.remaining();
   }
 
   /** Whether {@link #next} has returned all bytes so far. */

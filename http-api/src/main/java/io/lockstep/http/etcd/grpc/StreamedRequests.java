@@ -2,9 +2,11 @@ package io.lockstep.http.etcd.grpc;
 
 import com.google.protobuf.Message;
 import io.lockstep.http.connection.BodyListener;
+import io.lockstep.http.etcd.EtcdError;
 import io.lockstep.http.etcd.EtcdException;
 import io.lockstep.http.etcd.RequestStream;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.RequestMemory;
 import io.vertx.core.buffer.Buffer;
 
 /**
@@ -93,11 +95,22 @@ final class StreamedRequests implements BodyListener {
       }
       byte[] message = frames.next();
       if (message == null) {
+        chargeIncompleteMessage();
         passEnd();
         return;
       }
       receiver.accept(RequestParser.parse(message, empty));
     }
+  }
+
+  /** A client may never send the rest of a message, so a large start counts like a watch. */
+  private void chargeIncompleteMessage() {
+    RequestMemory memory = exchange.serverContext().requestMemory();
+    memory.release(exchange);
+    if (!memory.reserve(exchange, frames.unreadBytes())) {
+      throw new EtcdException(EtcdError.TOO_MANY_REQUESTS);
+    }
+    memory.moveToWatches(exchange);
   }
 
   private void passEnd() {

@@ -138,7 +138,7 @@ class GrpcTest {
           KV/Range       | 00ffffffff           |  8 | larger than max (4294967295 vs. 2097152)
           KV/Range       | 0000000000           |  3 | etcdserver: key is not provided
           KV/Range       | 0000000005 0a01612809 |  3 | sort
-          Watch/Watch    | 0000002001           |  8 | larger than max (8193 vs. 8192)
+          Watch/Watch    | 0000004401           |  8 | larger than max (17409 vs. 17408)
           Watch/Watch    | 0000000002 0a        | 13 | ends inside a message
           Watch/Watch    | 0000000001 0a        | 13 | not a valid etcdserverpb.WatchRequest
           KV/RangeStream | 0000000000           | 12 | unknown method RangeStream for service etcd
