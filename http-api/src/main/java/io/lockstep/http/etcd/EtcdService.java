@@ -11,10 +11,9 @@ import io.lockstep.http.watch.WatchHub;
 /** Starts the calls of etcd's API that the transports of one event loop receive. */
 public final class EtcdService {
   /**
-   * The etcd version that this node reports. It is the first 3.5 release that handles watch
-   * progress requests reliably, which Kubernetes requires.
+   * The etcd version that this node reports. It is the lowest that kubeadm 1.34 accepts. From 3.5.13 on, Kubernetes relies on the progress requests of watches.
    */
-  public static final String SERVER_VERSION = "3.5.13";
+  public static final String SERVER_VERSION = "3.5.24";
 
   private final EtcdNode node;
   private final Reads reads;

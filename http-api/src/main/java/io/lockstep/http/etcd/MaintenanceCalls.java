@@ -141,6 +141,10 @@ final class MaintenanceCalls {
 
   static void transfer(EtcdCall call, MoveLeaderRequest request) {
     Coordinator coordinator = call.coordinator();
+    if (!coordinator.status().isLeader()) {
+      throw new EtcdException(
+          new EtcdError(EtcdError.FAILED_PRECONDITION, "etcdserver: not leader"));
+    }
     NodeId to = call.node().member(request.getTargetID());
     if (to == null || !coordinator.status().membership().isVoter(to)) {
       throw new EtcdException(

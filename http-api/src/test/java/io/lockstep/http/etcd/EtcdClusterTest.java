@@ -124,6 +124,12 @@ class EtcdClusterTest {
       HttpTestNode follower = trio.follower;
       String id =
           post(follower.client(), "/v3/maintenance/status", "").at("/header/member_id").asText();
+      assertRefused(
+          follower.client(),
+          "maintenance/transfer-leadership",
+          "{\"targetID\":\"" + id + "\"}",
+          412,
+          "etcdserver: not leader");
       post(http, "/v3/maintenance/transfer-leadership", "{\"targetID\":\"" + id + "\"}");
       Waiting.until("the follower leads", () -> follower.raft.status().isLeader());
       assertEquals(

@@ -53,7 +53,7 @@ class EtcdToozTest {
       lease: (True, 60, [b'k/c'])
       ended: (-1, -1, [])
       members: ['n1', 'n2', 'n3']
-      version: 3.5.13
+      version: 3.5.24
       """;
 
   @Test

@@ -178,7 +178,7 @@ class EtcdWireTest {
   @Test
   void versionAndPathsAreThoseThatClientsExpect() throws IOException {
     assertEquals(
-        "{'etcdserver':'3.5.13','etcdcluster':'3.5.0'}", singleQuoted(http.get("/version").text()));
+        "{'etcdserver':'3.5.24','etcdcluster':'3.5.0'}", singleQuoted(http.get("/version").text()));
     assertEquals("{'health':'true'}", singleQuoted(http.get("/health").text()));
     String response = post("/v3/kv/range", key("YQ=="));
     assertEquals(response, post("/v3beta/kv/range", key("YQ==")));
