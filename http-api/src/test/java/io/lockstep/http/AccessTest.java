@@ -141,6 +141,8 @@ class AccessTest {
     assertEquals(201, http.put("/v1/kv/billing/x", "1", pod).status());
     assertEquals(403, http.put("/v1/kv/x", "1", pod).status());
     assertEquals(401, http.put("/v1/kv/x", "1", "Authorization: Bearer jwt-lockstep").status());
+    String refusal = http.get("/v1/kv/x", "Authorization: Bearer jwt-a/b").text();
+    assertTrue(refusal.contains("'a/b' cannot be a user"), refusal);
     assertEquals(401, http.put("/v1/kv/x", "1", "Authorization: Bearer a.b.c").status());
   }
 

@@ -11,7 +11,8 @@ import io.lockstep.http.watch.WatchHub;
 /** Starts the calls of etcd's API that the transports of one event loop receive. */
 public final class EtcdService {
   /**
-   * The etcd version that this node reports. It is the lowest that kubeadm 1.34 accepts. From 3.5.13 on, Kubernetes relies on the progress requests of watches.
+   * The etcd version that this node reports. It is the lowest that kubeadm 1.34 accepts. From
+   * 3.5.13 on, Kubernetes relies on the progress requests of watches.
    */
   public static final String SERVER_VERSION = "3.5.24";
 

@@ -18,6 +18,7 @@ import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.RequestOutcome;
+import io.lockstep.http.request.Utf8;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.http.tls.ClientIdentity;
@@ -31,6 +32,7 @@ import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.RequestKey;
+import io.lockstep.kv.command.User;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.concurrent.TimeUnit;
@@ -101,9 +103,7 @@ public final class AccessControl {
     if (bearer != null && otherTokens != null) {
       return identify(otherTokens.verify(bearer));
     }
-    return exchange.client() instanceof ClientIdentity.Known known
-            && Principal.isValidName(known.name())
-            && (known.isMember() || !known.name().equals(Principal.NODES))
+    return exchange.client() instanceof ClientIdentity.Known known && known.namesUser()
         ? Caller.of(known.toPrincipal(), "certificate")
         : Caller.ANONYMOUS;
   }
@@ -115,7 +115,7 @@ public final class AccessControl {
       case TokenVerifier.Verified(String user, long untilMillis) ->
           Principal.isValidName(user) && !user.equals(Principal.NODES)
               ? new Caller(new Principal(user, ""), "jwt", null, untilMillis)
-              : Caller.UNKNOWN;
+              : Caller.refused("the token is valid, but " + notAUser(user));
     };
   }
 
@@ -404,17 +404,34 @@ public final class AccessControl {
   Problem unauthenticated(Exchange exchange, KvView view) {
     String refusal = tokenRefusal(exchange, view);
     Problem problem =
-        Problem.of(
-            ProblemCode.UNAUTHENTICATED,
-            refusal != null ? refusal : whyUnknown(exchange.access().caller()));
+        Problem.of(ProblemCode.UNAUTHENTICATED, refusal != null ? refusal : whyUnknown(exchange));
     // The token may have been valid at the first attempt, and this node does not know its user.
     boolean mayBeRetry = refusal != null && exchange.header(HeaderNames.IDEMPOTENCY_KEY) != null;
     return mayBeRetry ? problem.withOutcome(RequestOutcome.UNKNOWN) : problem;
   }
 
-  private static String whyUnknown(Caller caller) {
+  private static String whyUnknown(Exchange exchange) {
+    Caller caller = exchange.access().caller();
+    if (!caller.isAuthenticated()
+        && exchange.client() instanceof ClientIdentity.Known known
+        && !known.namesUser()) {
+      String reason =
+          "the client certificate is valid, but its common name "
+              + notAUser(known.name())
+              + ". Use a certificate with another name, or send a token";
+      // Clients of etcd's API get etcd's fixed error texts, so only the log can tell the cause.
+      HttpLoop loop = exchange.loop();
+      loop.log().client(exchange.address(), "was refused: " + reason, loop.sweptNanos());
+      return reason;
+    }
     return caller.isAuthenticated()
         ? "there is no user '" + caller.principal().user() + "': ask an administrator to create it"
         : "this request needs a user: send 'Authorization: Bearer TOKEN' or a client certificate";
+  }
+
+  private static String notAUser(String name) {
+    return ("'%s' cannot be a user: a user's name has 1 to %s bytes, no spaces, control"
+            + " characters, '/' or '?', and is not '%s'")
+        .formatted(Utf8.printable(name), User.NAME_BYTES_MAX, Principal.NODES);
   }
 }

@@ -19,6 +19,11 @@ public sealed interface ClientIdentity {
       return (isMember ? "member " : "user ") + name;
     }
 
+    /** Whether a user can have this name. If not, the client is anonymous. */
+    public boolean namesUser() {
+      return Principal.isValidName(name) && (isMember || !name.equals(Principal.NODES));
+    }
+
     /** The principal that log entries record for this client. A member has all permissions. */
     public Principal toPrincipal() {
       return isMember ? new Principal(Principal.NODES, name) : new Principal(name, "");

@@ -20,6 +20,7 @@ import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.peer.Ports;
+import io.lockstep.raft.tls.ForeignCertificate;
 import io.lockstep.raft.tls.TlsEngine;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.raft.tls.TlsSource;
@@ -27,6 +28,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.vertx.core.Vertx;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +44,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Responses of a node with TLS to clients with and without a certificate. */
@@ -260,6 +263,34 @@ class ClientTlsTest {
       assertEquals(
           404, http.get("/v1/kv/none").status(), "the certificate of a member is valid too");
     }
+  }
+
+  @Test
+  void commonNameThatCannotBeAUserIsNamedInTheRefusal(@TempDir Path folder) throws Exception {
+    ForeignCertificate root = ForeignCertificate.root("company", 9);
+    TlsIdentity port = load(folder.resolve("port"), root.member(9), root);
+    TlsIdentity sam = load(folder.resolve("sam"), root.named("Sam Sample", 9), root);
+    TlsSource cluster = TlsSource.of(PROD.node(), TlsEngine.JAVA);
+    try (HttpTestNode other = HttpTestNode.lone(OPTIONS.withTls(cluster, TlsSource.of(port)))) {
+      RawHttpClient http = new RawHttpClient(other.port(), TestCertificates.sockets(sam, VERTX));
+      assertEquals(404, http.get("/v1/kv/none").status());
+      TestUsers users = new TestUsers(other);
+      String token = users.administrator();
+      users.mode(AuthMode.ENFORCE);
+
+      String cause = "its common name 'Sam Sample' cannot be a user";
+      assertEquals(401, http.post("/v3/kv/range", "{\"key\":\"YQ==\"}").status());
+      Waiting.until("the log has the cause", () -> logText().contains(cause));
+      Response refused = http.get("/v1/kv/none");
+      assertEquals(401, refused.status());
+      assertTrue(refused.text().contains(cause), refused::text);
+      assertEquals(404, http.get("/v1/kv/none", token).status());
+    }
+  }
+
+  private static TlsIdentity load(Path folder, ForeignCertificate own, ForeignCertificate root)
+      throws Exception {
+    return TlsIdentity.load(ForeignCertificate.trust(own.writeTo(folder, own), root));
   }
 
   @Test

@@ -66,6 +66,19 @@ public record ForeignCertificate(X509Certificate certificate, KeyPair keys) {
     return issue(days, own, KeyPurposeId.id_kp_serverAuth);
   }
 
+  /** As {@link #member}, with another common name. */
+  public ForeignCertificate named(String name, int days) {
+    X500Principal owner = new X500Principal("CN=" + name);
+    return sign(
+        subject(),
+        keys,
+        owner,
+        keys("secp256r1"),
+        days,
+        KeyPurposeId.id_kp_serverAuth,
+        KeyPurposeId.id_kp_clientAuth);
+  }
+
   private ForeignCertificate issue(int days, KeyPair own, KeyPurposeId... purposes) {
     return sign(subject(), keys, new X500Principal("CN=n1"), own, days, purposes);
   }
