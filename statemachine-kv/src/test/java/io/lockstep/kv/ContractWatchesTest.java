@@ -117,7 +117,9 @@ class ContractWatchesTest {
     Changes first = (Changes) next(cursor);
     assertEquals(List.of(), first.frames());
     assertTrue(first.more(), "one step reads a limited number of revisions");
-    next(cursor);
+    while (((Changes) next(cursor)).more()) {
+      assertTrue(cursor.position() < cluster.revision());
+    }
     assertEquals(cluster.revision(), cursor.position());
   }
 

@@ -9,6 +9,11 @@ import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +24,16 @@ import org.jspecify.annotations.Nullable;
  * @param prefix the name of the lock or election, followed by a slash
  */
 record ContenderKeys(Bytes prefix) {
+  /** The most keys that a search reads in one turn. */
+  static final int STEP_KEYS = 512;
+
+  /** The work of such a step, as a number of bytes that take as long to send. */
+  static final int STEP_COST_BYTES = 8 * STEP_KEYS;
+
+  /** Oldest first. If one transaction created two keys, the smaller key counts as older. */
+  private static final Comparator<KeyRecord> BY_AGE =
+      Comparator.<KeyRecord>comparingLong(record -> record.meta().createRevision())
+          .thenComparing(KeyRecord::key);
 
   static ContenderKeys of(Bytes name) {
     if (name.length() > Limits.KEY_BYTES_MAX) {
@@ -44,45 +59,45 @@ record ContenderKeys(Bytes prefix) {
     return KeyRange.prefix(prefix);
   }
 
-  /** The oldest key; null if there is none. Reads every key. */
-  @Nullable KeyRecord first(KeySpace keys) {
-    KeyRecord first = null;
-    MapCursor<Bytes, KeyRecord> cursor = keys.cursor(prefix);
-    for (KeyRecord next = next(cursor); next != null; next = next(cursor)) {
-      if (first == null || isBefore(next, first)) {
-        first = next;
-      }
-    }
-    return first;
-  }
-
   /**
-   * Returns the newest key that is older than {@code waiter}; null if {@code waiter} is the oldest
-   * key. Reads every key.
+   * Finds the oldest key.
+   *
+   * @param later runs the further steps of a long search
    */
-  @Nullable KeyRecord predecessor(KeySpace keys, KeyRecord waiter) {
-    KeyRecord last = null;
-    MapCursor<Bytes, KeyRecord> cursor = keys.cursor(prefix);
-    for (KeyRecord next = next(cursor); next != null; next = next(cursor)) {
-      if (isBefore(next, waiter) && (last == null || isBefore(last, next))) {
-        last = next;
+  void first(KeySpace keys, Executor later, Consumer<Optional<KeyRecord>> then) {
+    new Search(prefix, keys.cursor(prefix), _ -> true, BY_AGE, later, then).step(null);
+  }
+
+  /** As {@link #first}, for the newest key that is older than {@code waiter}. */
+  void predecessor(
+      KeySpace keys, KeyRecord waiter, Executor later, Consumer<Optional<KeyRecord>> then) {
+    Predicate<KeyRecord> older = record -> BY_AGE.compare(record, waiter) < 0;
+    new Search(prefix, keys.cursor(prefix), older, BY_AGE.reversed(), later, then).step(null);
+  }
+
+  /** A search for the least key by {@code order} that passes {@code filter}. */
+  private record Search(
+      Bytes prefix,
+      MapCursor<Bytes, KeyRecord> cursor,
+      Predicate<KeyRecord> filter,
+      Comparator<KeyRecord> order,
+      Executor later,
+      Consumer<Optional<KeyRecord>> then) {
+    void step(@Nullable KeyRecord leastSoFar) {
+      KeyRecord least = leastSoFar;
+      for (int i = 0; i < STEP_KEYS; i++) {
+        KeyRecord next = cursor.nextValue();
+        if (next == null || !next.key().startsWith(prefix)) {
+          then.accept(Optional.ofNullable(least));
+          return;
+        }
+        if (filter.test(next) && (least == null || order.compare(next, least) < 0)) {
+          least = next;
+        }
       }
+      KeyRecord found = least;
+      later.execute(() -> step(found));
     }
-    return last;
-  }
-
-  private @Nullable KeyRecord next(MapCursor<Bytes, KeyRecord> cursor) {
-    KeyRecord record = cursor.nextValue();
-    return record != null && record.key().startsWith(prefix) ? record : null;
-  }
-
-  /**
-   * Whether {@code one} is older than {@code other}. If one transaction created both keys, the
-   * smaller key counts as older.
-   */
-  private static boolean isBefore(KeyRecord one, KeyRecord other) {
-    int byRevision = Long.compare(one.meta().createRevision(), other.meta().createRevision());
-    return byRevision == 0 ? one.key().compareTo(other.key()) < 0 : byRevision < 0;
   }
 
   /** The permission to read these keys. */

@@ -11,6 +11,7 @@ import io.lockstep.http.etcd.proto.LeaderRequest;
 import io.lockstep.http.etcd.proto.LeaderResponse;
 import io.lockstep.http.etcd.proto.ProclaimRequest;
 import io.lockstep.http.etcd.proto.ResignRequest;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseBinding;
@@ -20,6 +21,7 @@ import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of etcd's election service. */
@@ -111,14 +113,27 @@ final class ElectionCalls {
 
   static void leader(EtcdCall call, LeaderRequest request) {
     ContenderKeys candidates = ContenderKeys.of(toBytes(request.getName()));
+    findLeader(call, candidates);
+  }
+
+  private static void findLeader(EtcdCall call, ContenderKeys candidates) {
     call.read(
         candidates.need(),
-        view -> {
-          KeyRecord first = candidates.first(view.events().keys());
-          if (first == null) {
-            throw new EtcdException(NO_LEADER);
-          }
-          call.answer(view.revision(), LeaderResponse.newBuilder().setKv(toKeyValue(first)));
-        });
+        view ->
+            candidates.first(
+                view.events().keys(),
+                call::later,
+                found -> answerLeader(call, candidates, view, found)));
+  }
+
+  private static void answerLeader(
+      EtcdCall call, ContenderKeys candidates, KvView view, Optional<KeyRecord> found) {
+    KeyRecord first = found.orElseThrow(() -> new EtcdException(NO_LEADER));
+    ExpiryCheck.run(
+        call,
+        view,
+        first,
+        () -> call.answer(view.revision(), LeaderResponse.newBuilder().setKv(toKeyValue(first))),
+        () -> findLeader(call, candidates));
   }
 }

@@ -8,6 +8,7 @@ import io.lockstep.http.etcd.proto.LeaderResponse;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.http.watch.CallbackWatch;
 import io.lockstep.http.watch.WatchCallback;
+import io.lockstep.http.watch.WatchQueue;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.watch.Event;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ElectionObserver implements WatchCallback {
   private final EtcdCall call;
   private final ContenderKeys candidates;
+  private final WatchQueue queue;
   private final EtcdStream out;
   private @Nullable CallbackWatch watch;
   private @Nullable KeyRecord leader;
@@ -31,7 +33,8 @@ final class ElectionObserver implements WatchCallback {
   private ElectionObserver(EtcdCall call, ContenderKeys candidates) {
     this.call = call;
     this.candidates = candidates;
-    this.out = new EtcdStream(call, this::drained);
+    this.queue = new WatchQueue(call.hub());
+    this.out = new EtcdStream(call, queue::resume);
   }
 
   static void serve(EtcdCall call, LeaderRequest request) {
@@ -43,24 +46,33 @@ final class ElectionObserver implements WatchCallback {
     call.access().quota().openWatches(1);
     call.onEnd(this::cancel);
     out.begin(view.revision());
-    follow(candidates.first(view.events().keys()), view.revision());
+    followAt(view.revision());
   }
 
   /** Sends the leader at {@code revision}, if there is one, and watches for the next change. */
   private void follow(@Nullable KeyRecord first, long revision) {
     leader = first;
-    if (first != null) {
-      send(first, revision);
+    if (first == null) {
+      watch(new Selection.KeyPrefix(candidates.prefix()), revision);
+      return;
     }
-    cancel();
-    watch =
-        call.hub()
-            .watch(
-                first == null
-                    ? new Selection.KeyPrefix(candidates.prefix())
-                    : new Selection.OneKey(first.key()),
-                revision,
-                this);
+    Runnable watchLeader = () -> watch(new Selection.OneKey(first.key()), revision);
+    call.restartTimeout();
+    ExpiryCheck.run(
+        call,
+        call.coordinator().view(),
+        first,
+        () -> {
+          send(first, revision);
+          watchLeader.run();
+        },
+        watchLeader);
+  }
+
+  private void watch(Selection selection, long after) {
+    if (!call.isOver()) {
+      watch = call.hub().watch(queue, selection, after, this);
+    }
   }
 
   private void send(KeyRecord record, long revision) {
@@ -79,8 +91,8 @@ final class ElectionObserver implements WatchCallback {
       KeyRecord proclaimed = proclaimed(frame);
       if (proclaimed == null) {
         // The new watch delivers the events after this frame.
-        followAt(frame.revision());
-        break;
+        call.runIfStillAllowed(() -> followAt(frame.revision()));
+        return sent + ContenderKeys.STEP_COST_BYTES;
       }
       send(proclaimed, frame.revision());
     }
@@ -107,11 +119,10 @@ final class ElectionObserver implements WatchCallback {
    */
   private void followAt(long revision) {
     KvView view = call.coordinator().view();
-    if (view.readable(revision)) {
-      follow(candidates.first(view.events().keysAt(revision)), revision);
-    } else {
-      follow(candidates.first(view.events().keys()), view.revision());
-    }
+    long readable = view.readable(revision) ? revision : view.revision();
+    cancel();
+    candidates.first(
+        view.events().keysAt(readable), call::later, found -> follow(found.orElse(null), readable));
   }
 
   @Override
@@ -132,12 +143,6 @@ final class ElectionObserver implements WatchCallback {
   @Override
   public void abort() {
     call.cut();
-  }
-
-  private void drained() {
-    if (watch != null) {
-      watch.resume();
-    }
   }
 
   private void cancel() {

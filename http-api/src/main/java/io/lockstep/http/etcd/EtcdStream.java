@@ -3,8 +3,6 @@ package io.lockstep.http.etcd;
 import com.google.protobuf.Message;
 import io.lockstep.http.server.ResponseStream;
 import java.util.ArrayDeque;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
@@ -55,42 +53,52 @@ final class EtcdStream {
     }
   }
 
+  /** Undoes {@link #readsFrom}. */
+  void readsNoState() {
+    Objects.requireNonNull(out).readsNoState();
+  }
+
   /** Adds the header to a message, and sends it. Returns the number of bytes written now. */
   int send(long revision, Message.Builder response) {
     Message message = call.withHeader(revision, response);
     if (backlog.isEmpty()) {
       return call.isOver() ? 0 : transport.send(message);
     }
-    sendEach(List.of(message).iterator());
-    return 0;
-  }
-
-  /** Sends one or more messages while the client reads them. */
-  void sendEach(Iterator<Message> messages) {
     enqueue(
         () -> {
-          transport.send(messages.next());
-          return messages.hasNext();
+          transport.send(message);
+          return false;
         });
+    return 0;
   }
 
   /** Sends one message while the client reads it. */
   void sendInParts(MessageParts parts) {
     enqueue(
         () -> {
-          Objects.requireNonNull(out).beginPieces();
-          transport.beginParts(parts.size());
+          beginParts(parts.size());
           return false;
         });
     enqueue(
         () -> {
-          transport.sendPart(parts.next());
-          if (!parts.hasNext() && !call.isOver()) {
-            transport.endParts();
-            Objects.requireNonNull(out).endPieces();
-          }
+          sendPart(parts.next(), !parts.hasNext());
           return parts.hasNext();
         });
+  }
+
+  /** Begins a message of {@code size} bytes. Only for a task of {@link #enqueue}. */
+  void beginParts(int size) {
+    Objects.requireNonNull(out).beginPieces();
+    transport.beginParts(size);
+  }
+
+  /** Continues the message of {@link #beginParts}. */
+  void sendPart(Message part, boolean isLast) {
+    transport.sendPart(part);
+    if (isLast && !call.isOver()) {
+      transport.endParts();
+      Objects.requireNonNull(out).endPieces();
+    }
   }
 
   /** Whether the sender must wait for the client to read. */
@@ -111,7 +119,11 @@ final class EtcdStream {
     }
   }
 
-  private void enqueue(BooleanSupplier task) {
+  /**
+   * Runs {@code task} after the earlier output, once in each turn in which the client has room,
+   * until it returns false. The stream is {@link #full} until then.
+   */
+  void enqueue(BooleanSupplier task) {
     backlog.add(task);
     schedule();
   }

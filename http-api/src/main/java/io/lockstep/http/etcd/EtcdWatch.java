@@ -3,7 +3,6 @@ package io.lockstep.http.etcd;
 import static io.lockstep.http.etcd.Conversions.toByteString;
 import static io.lockstep.http.etcd.Conversions.toKeyValue;
 
-import com.google.protobuf.Message;
 import io.lockstep.http.etcd.proto.Event;
 import io.lockstep.http.etcd.proto.Event.EventType;
 import io.lockstep.http.etcd.proto.KeyValue;
@@ -11,23 +10,19 @@ import io.lockstep.http.etcd.proto.WatchResponse;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.http.watch.CallbackWatch;
 import io.lockstep.http.watch.WatchCallback;
+import io.lockstep.http.watch.WatchQueue;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.watch.Event.OfKey;
+import io.lockstep.kv.watch.WatchCursor;
 import io.lockstep.kv.watch.WatchStep;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One watch of a {@link WatchCall}. Runs only on the call's event loop. */
 final class EtcdWatch implements WatchCallback {
-  /** A larger message is split if the client allows fragments. */
-  private static final int UNFRAGMENTED_BYTES_MAX = 1_536 << 10;
-
-  /** A larger message is written in parts. The limit is above the size of any single event. */
-  private static final int WHOLE_BYTES_MAX = 4 << 20;
-
   private static final String TOO_LARGE =
       "etcdserver: the events of one revision exceed 2 GiB: set fragment, or omit prev_kv";
 
@@ -36,15 +31,24 @@ final class EtcdWatch implements WatchCallback {
   private final EtcdStream out;
   private final long id;
   private final WatchSpec spec;
+
+  /** The revision at which the watch was created. */
+  private final long created;
+
+  /** The revision of the last compaction before the watch was created. */
+  private final long compaction;
+
   private @Nullable CallbackWatch watch;
   private boolean hadEvents;
 
-  EtcdWatch(WatchCall stream, long id, WatchSpec spec) {
+  EtcdWatch(WatchCall stream, long id, WatchSpec spec, KvView view) {
     this.stream = stream;
     this.call = stream.call();
     this.out = stream.out();
     this.id = id;
     this.spec = spec;
+    this.created = view.revision();
+    this.compaction = view.events().etcdCompaction();
   }
 
   long id() {
@@ -55,22 +59,18 @@ final class EtcdWatch implements WatchCallback {
     return spec;
   }
 
-  /** Starts to send the events after revision {@code after}, in a later turn of the loop. */
-  void open(long after) {
-    watch = call.hub().watch(spec.selection(), after, this);
+  /** The revision after which the events begin. */
+  long after() {
+    return spec.start() > 0 ? spec.start() - 1 : created;
+  }
+
+  /** Starts to send the events, in a later turn of the loop. */
+  void open(WatchQueue queue) {
+    watch = call.hub().watch(queue, spec.selection(), after(), this);
   }
 
   void cancel() {
     Objects.requireNonNull(watch).cancel();
-  }
-
-  void resume() {
-    Objects.requireNonNull(watch).resume();
-  }
-
-  /** Makes the watch catch up with the current revision, even if it has no events. */
-  void catchUp() {
-    Objects.requireNonNull(watch).catchUp();
   }
 
   /**
@@ -95,15 +95,40 @@ final class EtcdWatch implements WatchCallback {
 
   @Override
   public boolean full() {
-    boolean full = out.full();
-    if (full) {
-      stream.resumeLater(this);
-    }
-    return full;
+    return out.full();
   }
 
   @Override
   public int changes(WatchStep.Changes changes) {
+    List<OfKey> wanted = wanted(changes);
+    if (wanted.isEmpty()) {
+      return 0; // A message without events would be a progress message.
+    }
+    hadEvents = true;
+    WatchCursor cursor = Objects.requireNonNull(watch).cursor();
+    long bytes = 0;
+    for (OfKey change : wanted) {
+      bytes += change.weightBytes(spec.returnPrevious());
+    }
+    if (bytes > MessageParts.PART_BYTES
+        || cursor.isInsideRevision()
+        || isCatchingUp(changes.through())) {
+      new WatchBatch(stream, this, cursor, changes).start();
+      return (int) Math.min(bytes, MessageParts.PART_BYTES);
+    }
+    WatchResponse.Builder response = responseAt(changes.through());
+    wanted.forEach(change -> response.addEvents(convert(change)));
+    call.transport().send(response.build());
+    return (int) bytes;
+  }
+
+  /** Whether revisions after {@code revision} existed when the watch was created. */
+  boolean isCatchingUp(long revision) {
+    return revision < created;
+  }
+
+  /** The events that pass the filters. */
+  List<OfKey> wanted(WatchStep.Changes changes) {
     List<OfKey> wanted = new ArrayList<>();
     for (WatchStep.Frame frame : changes.frames()) {
       for (var event : frame.events()) {
@@ -113,57 +138,20 @@ final class EtcdWatch implements WatchCallback {
         }
       }
     }
-    if (wanted.isEmpty()) {
-      return 0; // A message without events would be a progress message.
-    }
-    hadEvents = true;
-    return send(changes.through(), wanted);
+    return wanted;
   }
 
-  private int send(long revision, List<OfKey> changes) {
-    WatchResponse.Builder response = WatchResponse.newBuilder().setWatchId(id);
-    long wholeMax = spec.fragments() ? UNFRAGMENTED_BYTES_MAX : WHOLE_BYTES_MAX;
-    long bytes = 0;
-    for (OfKey change : changes) {
-      Event event = convert(change);
-      bytes += MessageParts.sizeOf(WatchResponse.EVENTS_FIELD_NUMBER, event);
-      if (bytes <= wholeMax) {
-        response.addEvents(event);
-      }
-    }
-    if (bytes <= wholeMax) {
-      return out.send(revision, response);
-    }
-    WatchResponse head = response.clearEvents().setHeader(call.node().header(revision)).build();
-    Iterator<Event> events = changes.stream().map(this::convert).iterator();
-    if (spec.fragments()) {
-      out.sendEach(fragments(head, events));
-    } else if (bytes + head.getSerializedSize() > Integer.MAX_VALUE) {
-      stream.cancel(this, revision, WatchResponse.newBuilder().setCancelReason(TOO_LARGE));
-    } else {
-      out.sendInParts(new MessageParts(head, WatchResponse.EVENTS_FIELD_NUMBER, events, bytes));
-    }
-    return (int) wholeMax;
+  /** Begins the response with the events up to {@code revision}. */
+  WatchResponse.Builder responseAt(long revision) {
+    stream.progress().raiseTo(revision);
+    return WatchResponse.newBuilder().setHeader(call.node().header(revision)).setWatchId(id);
   }
 
-  /** Splits the events into messages. All but the last one are marked as fragments. */
-  private static Iterator<Message> fragments(WatchResponse head, Iterator<Event> events) {
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return events.hasNext();
-      }
-
-      @Override
-      public Message next() {
-        WatchResponse.Builder fragment = head.toBuilder();
-        MessageParts.fill(fragment, WatchResponse.EVENTS_FIELD_NUMBER, events);
-        return fragment.setFragment(events.hasNext()).build();
-      }
-    };
+  void cancelAsTooLarge(long revision) {
+    stream.cancel(this, revision, WatchResponse.newBuilder().setCancelReason(TOO_LARGE));
   }
 
-  private Event convert(OfKey change) {
+  Event convert(OfKey change) {
     Event.Builder event = Event.newBuilder();
     KeyRecord current = change.current();
     if (current == null) {
@@ -177,7 +165,8 @@ final class EtcdWatch implements WatchCallback {
       event.setKv(toKeyValue(current));
     }
     KeyRecord before = change.previous();
-    if (spec.returnPrevious() && before != null) {
+    // etcd reads the previous value at the revision before the event, which may be compacted.
+    if (spec.returnPrevious() && before != null && change.revision() > compaction) {
       event.setPrevKv(toKeyValue(before));
     }
     return event.build();

@@ -5,6 +5,7 @@ import io.lockstep.http.service.ReadCallback;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.http.watch.CallbackWatch;
 import io.lockstep.http.watch.WatchCallback;
+import io.lockstep.http.watch.WatchQueue;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.key.KeySpace;
@@ -24,21 +25,28 @@ final class PredecessorWatch implements WatchCallback {
 
   private final Contender contender;
   private final EtcdCall call;
+  private final WatchQueue queue;
   private @Nullable CallbackWatch ownWatch;
   private @Nullable CallbackWatch predecessorWatch;
   private @Nullable KeyRecord predecessor;
+  private boolean searching;
+
+  /** Whether a search has found no older key. Keys that are created later are never older. */
+  private boolean oldest;
+
   private boolean done;
 
   PredecessorWatch(Contender contender) {
     this.contender = contender;
     this.call = contender.call();
+    this.queue = new WatchQueue(call.hub());
   }
 
   /**
    * Starts watching at {@code revision}. Checks the queue once this node has applied that revision.
    */
   void start(long revision) {
-    ownWatch = call.hub().watch(new Selection.OneKey(contender.key()), revision, this);
+    ownWatch = call.hub().watch(queue, new Selection.OneKey(contender.key()), revision, this);
     Coordinator coordinator = call.coordinator();
     coordinator.awaitRevision(
         revision,
@@ -78,19 +86,39 @@ final class PredecessorWatch implements WatchCallback {
     if (done) {
       return;
     }
-    KvView view = call.coordinator().view();
+    KvView view = call.coordinator().local().view();
     KeySpace keys = view.events().keys();
     KeyRecord own = keys.get(contender.key());
     if (own == null || own.meta().createRevision() != contender.created()) {
-      finish(() -> call.refuse(EtcdError.LEASE_NOT_FOUND));
-    } else if (!exists(keys, predecessor)) {
-      predecessor = contender.contenders().predecessor(keys, own);
-      if (predecessor == null) {
-        finish(() -> contender.won(view.revision()));
-      } else {
-        watch(predecessor, view.revision());
-      }
+      finish(this::leaseEnded);
+    } else if (oldest) {
+      call.restartTimeout();
+      finish(
+          () ->
+              ExpiryCheck.run(
+                  call, view, own, () -> contender.won(view.revision()), this::leaseEnded));
+    } else if (!searching && !exists(keys, predecessor)) {
+      searching = true;
+      contender
+          .contenders()
+          .predecessor(
+              keys, own, call::later, found -> searched(found.orElse(null), view.revision()));
     }
+  }
+
+  private void searched(@Nullable KeyRecord found, long revision) {
+    searching = false;
+    predecessor = found;
+    if (found == null) {
+      oldest = true;
+      checkPosition(); // The contender's own key may have ended during the search.
+    } else if (!done) {
+      watch(found, revision);
+    }
+  }
+
+  private void leaseEnded() {
+    call.refuse(EtcdError.LEASE_NOT_FOUND);
   }
 
   private static boolean exists(KeySpace keys, @Nullable KeyRecord record) {
@@ -104,7 +132,7 @@ final class PredecessorWatch implements WatchCallback {
     if (predecessorWatch != null) {
       predecessorWatch.cancel();
     }
-    predecessorWatch = call.hub().watch(new Selection.OneKey(record.key()), revision, this);
+    predecessorWatch = call.hub().watch(queue, new Selection.OneKey(record.key()), revision, this);
   }
 
   @Override
@@ -115,7 +143,7 @@ final class PredecessorWatch implements WatchCallback {
   @Override
   public int changes(WatchStep.Changes changes) {
     checkPosition();
-    return 0;
+    return ContenderKeys.STEP_COST_BYTES;
   }
 
   /**

@@ -45,4 +45,9 @@ public interface Transport {
 
   /** Continues to pass requests. Does nothing unless they are paused. */
   void resumeRequests();
+
+  /** Whether some clients can parse a message of a stream only if it is not sent in parts. */
+  default boolean prefersWholeMessages() {
+    return false;
+  }
 }

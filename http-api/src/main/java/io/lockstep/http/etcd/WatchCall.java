@@ -5,11 +5,11 @@ import io.lockstep.http.etcd.proto.WatchCreateRequest;
 import io.lockstep.http.etcd.proto.WatchRequest;
 import io.lockstep.http.etcd.proto.WatchResponse;
 import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.watch.WatchQueue;
 import io.lockstep.kv.KvView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -50,7 +50,7 @@ final class WatchCall implements RequestStream {
   private final EtcdCall call;
   private final EtcdStream out;
   private final TreeMap<Long, EtcdWatch> watches = new TreeMap<>();
-  private final Set<EtcdWatch> paused = new LinkedHashSet<>();
+  private final WatchQueue queue;
   private final WatchProgress progress;
   private final List<Request> waiting = new ArrayList<>();
   private int waitingBytes;
@@ -64,7 +64,8 @@ final class WatchCall implements RequestStream {
   WatchCall(EtcdCall call) {
     this.call = call;
     this.out = new EtcdStream(call, this::drained);
-    this.progress = new WatchProgress(call, out, watches.values());
+    this.queue = new WatchQueue(call.hub());
+    this.progress = new WatchProgress(call, out, queue, watches);
   }
 
   @Override
@@ -81,6 +82,9 @@ final class WatchCall implements RequestStream {
 
   /** An invalid request fails a new stream. On a running one, it must not end other watches. */
   private Request read(WatchCreateRequest create) {
+    if (create.getStartRevision() < 0) {
+      return new Request.Invalid(EtcdError.COMPACTED.message());
+    }
     try {
       return new Request.Create(WatchSpec.of(create));
     } catch (EtcdException e) {
@@ -135,9 +139,10 @@ final class WatchCall implements RequestStream {
 
   private void handle(List<Request> batch, KvView view) {
     Set<Request> forbidden = forbidden(batch, view);
-    anyRefused |= !forbidden.isEmpty();
+    anyRefused |=
+        !forbidden.isEmpty() || batch.stream().anyMatch(Request.Invalid.class::isInstance);
     if (!out.hasBegun()) {
-      call.onEnd(() -> List.copyOf(watches.values()).forEach(this::remove));
+      call.onEnd(() -> call.hub().inSlices(this::removeFirst));
       out.begin(view.revision());
     }
     for (Request request : batch) {
@@ -189,14 +194,13 @@ final class WatchCall implements RequestStream {
     }
     weightBytes += spec.weightBytes();
     long id = spec.id() == 0 ? freeId() : spec.id();
-    EtcdWatch watch = new EtcdWatch(this, id, spec);
+    EtcdWatch watch = new EtcdWatch(this, id, spec, view);
     watches.put(id, watch);
-    watch.open(spec.start() > 0 ? spec.start() - 1 : view.revision());
+    watch.open(queue);
+    progress.add(watch);
     out.send(view.revision(), WatchResponse.newBuilder().setWatchId(id).setCreated(true));
     if (spec.start() > 0 && spec.start() < view.events().etcdCompaction()) {
       watch.gap(view.events().oldestForEtcd());
-    } else if (spec.notifiesProgress()) {
-      progress.startNotifying();
     }
   }
 
@@ -241,15 +245,26 @@ final class WatchCall implements RequestStream {
 
   /** Ends a watch, and sends {@code response} as its last message. */
   void cancel(EtcdWatch watch, long revision, WatchResponse.Builder response) {
+    if (!watch.equals(watches.get(watch.id()))) {
+      return; // The client has canceled it during its last batch.
+    }
     remove(watch);
     call.access().noLongerNeeds(watch.spec().need());
     out.send(revision, response.setWatchId(watch.id()).setCanceled(true));
     progress.check();
   }
 
+  /** Removes one watch after the end of the call. Returns whether more are left. */
+  private boolean removeFirst() {
+    if (!watches.isEmpty()) {
+      remove(watches.firstEntry().getValue());
+    }
+    return !watches.isEmpty();
+  }
+
   private void remove(EtcdWatch watch) {
     watches.remove(watch.id());
-    paused.remove(watch);
+    progress.remove(watch);
     watch.cancel();
     call.access().quota().closeWatch();
     long remaining = weightBytes - watch.spec().weightBytes();
@@ -269,14 +284,8 @@ final class WatchCall implements RequestStream {
     return progress;
   }
 
-  /** Resumes {@code watch} when the client has read enough. */
-  void resumeLater(EtcdWatch watch) {
-    paused.add(watch);
-  }
-
   private void drained() {
-    paused.forEach(EtcdWatch::resume);
-    paused.clear();
+    queue.resume();
     progress.check();
     scheduleBatch();
   }

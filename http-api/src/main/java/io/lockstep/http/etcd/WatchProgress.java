@@ -1,17 +1,32 @@
 package io.lockstep.http.etcd;
 
 import io.lockstep.http.etcd.proto.WatchResponse;
-import java.util.Collection;
-import java.util.List;
+import io.lockstep.http.watch.WatchQueue;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /**
  * Sends the progress messages of a {@link WatchCall}. Such a message has a revision, and promises
  * that every event up to this revision was sent. Runs only on the call's event loop.
  */
 final class WatchProgress {
+  /** The most messages in one turn. */
+  private static final int TURN_MESSAGES = 256;
+
+  /** The intervals between checks while the hub is behind, and before the start of a watch. */
+  private static final long BEHIND_MILLIS = 5;
+
+  private static final long FUTURE_MILLIS = 100;
+
   private final EtcdCall call;
   private final EtcdStream out;
-  private final Collection<EtcdWatch> watches;
+  private final WatchQueue queue;
+  private final NavigableMap<Long, EtcdWatch> watches;
+  private final NavigableSet<EtcdWatch> byStart =
+      new TreeSet<>(Comparator.comparingLong(EtcdWatch::after).thenComparingLong(EtcdWatch::id));
 
   /** The number of progress requests without an answer. */
   private long requests;
@@ -23,70 +38,93 @@ final class WatchProgress {
   private boolean notifying;
 
   /** Creates the sender for a stream. {@code watches} is a view of its open watches. */
-  WatchProgress(EtcdCall call, EtcdStream out, Collection<EtcdWatch> watches) {
+  WatchProgress(
+      EtcdCall call, EtcdStream out, WatchQueue queue, NavigableMap<Long, EtcdWatch> watches) {
     this.call = call;
     this.out = out;
+    this.queue = queue;
     this.watches = watches;
+  }
+
+  void add(EtcdWatch watch) {
+    byStart.add(watch);
+    if (watch.spec().notifiesProgress() && !notifying) {
+      notifying = true;
+      notifyAfter(call.hub().progressMillis());
+    }
+  }
+
+  void remove(EtcdWatch watch) {
+    byStart.remove(watch);
+  }
+
+  /** Keeps later answers from going back before {@code revision}, where a client would resume. */
+  void raiseTo(long revision) {
+    revisionMin = Math.max(revisionMin, revision);
   }
 
   /** Handles a progress request, after a linearizable read has returned {@code revision}. */
   void request(long revision) {
     requests++;
-    revisionMin = revision;
-    answer();
+    raiseTo(revision);
+    check();
   }
 
-  /** Called when an answer may have become possible. Checks that at most once in a loop turn. */
+  /** Answers the pending requests, unless a watch has not reached their revision yet. */
   void check() {
+    if (requests == 0 || !queue.isEmpty() || out.full()) {
+      return; // The last watch that catches up checks again, and so does a drained stream.
+    }
+    long head = call.coordinator().view().revision();
+    long complete = byStart.isEmpty() ? head : call.hub().position();
+    long required = Math.max(revisionMin, byStart.isEmpty() ? 0 : byStart.last().after());
+    for (int i = 0; i < TURN_MESSAGES && requests > 0 && complete >= required; i++) {
+      requests--;
+      out.send(complete, WatchResponse.newBuilder().setWatchId(WatchCall.NO_WATCH));
+    }
     if (requests > 0 && !checkScheduled) {
       checkScheduled = true;
-      call.later(
+      call.hub().wake();
+      call.after(
+          required > head ? FUTURE_MILLIS : BEHIND_MILLIS,
           () -> {
             checkScheduled = false;
-            answer();
+            check();
           });
     }
   }
 
-  /** Answers the pending requests, unless a watch has not reached their revision yet. */
-  private void answer() {
-    long complete = call.coordinator().view().revision();
-    for (EtcdWatch watch : watches) {
-      long own = watch.completeRevision();
-      if (own < revisionMin) {
-        if (own >= 0) {
-          // The hub has not seen the revision yet, and no event may follow that wakes this watch.
-          watch.catchUp();
-        }
-        return;
-      }
-      complete = Math.min(complete, own);
-    }
-    for (; requests > 0 && !out.full(); requests--) {
-      out.send(complete, WatchResponse.newBuilder().setWatchId(WatchCall.NO_WATCH));
+  /** Waits in short intervals, because a timer keeps an ended call in memory. */
+  private void notifyAfter(long millis) {
+    long interval = call.hub().progressMillis();
+    if (millis > interval) {
+      call.after(interval, () -> notifyAfter(millis - interval));
+    } else {
+      call.after(millis, () -> notifyIdleWatches(Long.MIN_VALUE));
     }
   }
 
-  /** Starts the periodic messages for watches with {@code progress_notify}. */
-  void startNotifying() {
-    if (!notifying) {
-      notifying = true;
-      call.after(call.hub().progressMillis(), this::notifyIdleWatches);
-    }
-  }
-
-  private void notifyIdleWatches() {
-    notifying = false;
+  /**
+   * Sends the periodic message for the watches with {@code progress_notify}, from {@code firstId}
+   * on.
+   */
+  private void notifyIdleWatches(long firstId) {
     boolean isCurrent = call.hub().isCurrent();
-    for (EtcdWatch watch : List.copyOf(watches)) {
-      if (watch.spec().notifiesProgress()) {
-        startNotifying();
-        boolean hadEvents = watch.takeHadEvents();
-        long complete = watch.completeRevision();
-        if (isCurrent && !hadEvents && complete > 0 && !out.full()) {
-          out.send(complete, WatchResponse.newBuilder().setWatchId(watch.id()));
-        }
+    Map.Entry<Long, EtcdWatch> next = watches.ceilingEntry(firstId);
+    for (int i = 0; i < TURN_MESSAGES && next != null; i++) {
+      EtcdWatch watch = next.getValue();
+      boolean isDue = watch.spec().notifiesProgress() && !watch.takeHadEvents();
+      long complete = watch.completeRevision();
+      if (isDue && isCurrent && complete > 0 && !out.full()) {
+        out.send(complete, WatchResponse.newBuilder().setWatchId(watch.id()));
       }
+      next = watches.higherEntry(watch.id());
+    }
+    if (next == null) {
+      notifyAfter(call.hub().progressMillis());
+    } else {
+      long nextId = next.getKey();
+      call.later(() -> notifyIdleWatches(nextId));
     }
   }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * The parameters of a watch.
  *
- * @param start the first revision; 0 or less for the one after the current revision
+ * @param start the first revision; 0 for the one after the current revision
  * @param id the id that the client chose; 0 for none
  * @param returnPrevious whether events have the old value
  * @param notifiesProgress whether the watch reports its revision while it has no events

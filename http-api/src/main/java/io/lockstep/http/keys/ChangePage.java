@@ -12,6 +12,7 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds one page of changes in the history, and sends it. The history has no index of keys, so the
@@ -23,7 +24,10 @@ final class ChangePage {
   private final Exchange exchange;
   private final EventLog log;
   private final ChangeQuery query;
-  private final Predicate<Bytes> keys;
+
+  /** Null if no key is selected, so that there is nothing to search for. */
+  private final @Nullable Predicate<Bytes> keys;
+
   private final long first;
   private final long last;
 
@@ -39,7 +43,7 @@ final class ChangePage {
   /** The events of {@link #revision} that the search has not read. */
   private List<Event> unread = List.of();
 
-  ChangePage(Exchange exchange, KvView view, ChangeQuery query, Predicate<Bytes> keys) {
+  ChangePage(Exchange exchange, KvView view, ChangeQuery query, @Nullable Predicate<Bytes> keys) {
     this.exchange = exchange;
     this.log = view.events();
     this.query = query;
@@ -68,6 +72,10 @@ final class ChangePage {
 
   /** Runs one step of the search. The last step sends the page. */
   void search() {
+    if (keys == null) {
+      send(false);
+      return;
+    }
     int budget = STEP_EVENTS;
     while (budget > 0) {
       if (unread.isEmpty()) {
@@ -81,20 +89,20 @@ final class ChangePage {
       int size = unread.size();
       int count = Math.min(budget, size);
       for (int i = 0; i < count; i++) {
-        if (!take(unread.get(query.newestFirst() ? size - 1 - i : i))) {
+        if (!take(unread.get(query.newestFirst() ? size - 1 - i : i), keys)) {
           send(true);
           return;
         }
       }
       unread = query.newestFirst() ? unread.subList(0, size - count) : unread.subList(count, size);
-      budget -= count;
+      budget -= Math.max(1, count);
     }
     exchange.later(this::search);
   }
 
   /** Adds the event to the page if it is selected. Returns false if the page has no room for it. */
-  private boolean take(Event event) {
-    if (event instanceof Event.OfKey change && keys.test(change.key())) {
+  private boolean take(Event event, Predicate<Bytes> selected) {
+    if (event instanceof Event.OfKey change && selected.test(change.key())) {
       bytes += change.weightBytes(true);
       boolean tooLarge = bytes > exchange.loop().options().sizes().pageBytesMax();
       if (found.size() == query.limit() || tooLarge && !found.isEmpty()) {

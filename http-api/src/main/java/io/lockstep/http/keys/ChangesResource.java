@@ -11,11 +11,13 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.apply.Authorization;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/changes}: lists the past changes of a key, or of the keys with a prefix. */
 public final class ChangesResource implements Resource {
@@ -57,13 +59,18 @@ public final class ChangesResource implements Resource {
     }
   }
 
-  /** Selects the keys with {@code prefix} that the client may read. */
-  private static Predicate<Bytes> readable(Exchange exchange, KvView view, Bytes prefix) {
+  /** Selects the keys with {@code prefix} that the client may read; null if it may read none. */
+  private static @Nullable Predicate<Bytes> readable(Exchange exchange, KvView view, Bytes prefix) {
     Authorization reader = exchange.access().reader(view);
     if (reader == null) {
       return key -> key.startsWith(prefix);
     }
     Rights rights = reader.rights();
+    KeyRange wanted = KeyRange.prefix(prefix);
+    if (rights.allowedRanges(ObjectKind.KEY, Verb.READ).stream()
+        .noneMatch(allowed -> allowed.isBeforeEnd(prefix) && wanted.isBeforeEnd(allowed.from()))) {
+      return null;
+    }
     return key -> key.startsWith(prefix) && rights.allows(ObjectKind.KEY, Verb.READ, key);
   }
 }

@@ -130,6 +130,11 @@ public final class ResponseStream {
     beforeEarlyEnd = beforeEnd;
   }
 
+  /** Undoes {@link #readsFrom}. */
+  public void readsNoState() {
+    readsFrom(Long.MAX_VALUE, () -> {});
+  }
+
   /** Ends the response. */
   public void end() {
     end(() -> exchange.response().end(status));
@@ -181,7 +186,7 @@ public final class ResponseStream {
   boolean sweep() {
     resume();
     boolean over = exchange.isOver();
-    if (retainsState && over) {
+    if (retainsState && (over || !isStateCompacted())) {
       retainsState = false;
       exchange.serverContext().retainedStates().release();
     } else if (!retainsState && !over && paused && isStateCompacted()) {

@@ -18,25 +18,30 @@ public final class CallbackWatch implements Watcher {
     IDLE,
     /** There may be more changes for the callback. */
     READY,
-    /** The callback cannot receive changes now. */
-    PAUSED,
     /** The watch is over. */
     ENDED
   }
 
   private final WatchHub hub;
+  private final WatchQueue queue;
   private final WatchCursor cursor;
   private final WatchCallback callback;
   private Phase phase = Phase.READY;
 
-  CallbackWatch(WatchHub hub, Selection selection, long after, WatchCallback callback) {
+  CallbackWatch(WatchHub hub, WatchQueue queue, WatchCursor cursor, WatchCallback callback) {
     this.hub = hub;
-    this.cursor = new WatchCursor(selection, after);
+    this.cursor = cursor;
+    this.queue = queue;
     this.callback = callback;
   }
 
   void start() {
     hub.ready(this);
+  }
+
+  @Override
+  public WatchQueue queue() {
+    return queue;
   }
 
   @Override
@@ -53,17 +58,12 @@ public final class CallbackWatch implements Watcher {
     return complete ? hub.position() : INCOMPLETE;
   }
 
-  /** Resumes a paused watch. Call this when the callback can receive changes again. */
-  public void resume() {
-    if (phase == Phase.PAUSED) {
-      phase = Phase.READY;
-      hub.ready(this);
-    }
-  }
-
-  /** Makes an idle watch catch up with the current revision, even if it has no changes. */
-  public void catchUp() {
-    wake(hub.position());
+  /**
+   * The cursor of this watch. After a step with {@code more} changes, the callback may advance it
+   * for as long as the callback is full.
+   */
+  public WatchCursor cursor() {
+    return cursor;
   }
 
   /** Ends the watch. The callback is not called again. */
@@ -78,13 +78,6 @@ public final class CallbackWatch implements Watcher {
   public void wake(long hubPosition) {
     if (phase == Phase.IDLE) {
       cursor.skipTo(hubPosition);
-      recheck();
-    }
-  }
-
-  @Override
-  public void recheck() {
-    if (phase == Phase.IDLE) {
       phase = Phase.READY;
       hub.ready(this);
     }
@@ -96,7 +89,7 @@ public final class CallbackWatch implements Watcher {
       return 0;
     }
     if (callback.full()) {
-      phase = Phase.PAUSED;
+      queue.pause(this);
       return 0;
     }
     return switch (cursor.next(view.events(), STEP_BYTES)) {
@@ -110,7 +103,7 @@ public final class CallbackWatch implements Watcher {
           hub.ready(this);
         } else {
           phase = Phase.IDLE;
-          hub.idle(this);
+          hub.idle(this, cursor.position());
         }
         int bytes = changes.frames().isEmpty() ? 0 : callback.changes(changes);
         if (phase == Phase.IDLE) {

@@ -2,9 +2,12 @@ package io.lockstep.http.watch;
 
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.kv.watch.Event;
-import io.lockstep.kv.watch.Selection;
+import io.lockstep.kv.watch.EventLog;
+import io.lockstep.kv.watch.WatchCursor;
 import io.lockstep.kv.watch.WatchStep;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Queue;
 
 /**
  * A frame that is too long to write at once, for example because it reports one large value, or the
@@ -14,18 +17,28 @@ import java.util.Arrays;
 final class ChunkedFrame {
   private static final int PIECE_BYTES = 64 << 10;
 
-  private final WatchStep.Frame frame;
+  private final WatchStep.Frame first;
   private final WatchFormat format;
+  private final WatchCursor cursor;
 
-  /** The index of the next event to send. */
-  private int next;
+  /** The events that the cursor has returned, and that are not completely sent. */
+  private final Queue<Event> unsent;
 
   /** How many bytes of the next event were already sent. Always 0 unless this event is large. */
   private int sent;
 
-  private ChunkedFrame(WatchStep.Frame frame, WatchFormat format) {
-    this.frame = frame;
+  private boolean begun;
+  private boolean complete;
+
+  /**
+   * Creates a frame with the events of {@code first}, and those that {@code cursor} finds in the
+   * rest of that revision.
+   */
+  ChunkedFrame(WatchStep.Frame first, WatchFormat format, WatchCursor cursor) {
+    this.first = first;
     this.format = format;
+    this.cursor = cursor;
+    this.unsent = new ArrayDeque<>(first.events());
   }
 
   /** Whether a frame must be sent in pieces. */
@@ -40,65 +53,71 @@ final class ChunkedFrame {
     return false;
   }
 
-  static ChunkedFrame of(WatchStep.Frame frame, WatchFormat format) {
-    return new ChunkedFrame(frame, format);
-  }
-
   /** The revision of the frame. */
   long revision() {
-    return frame.revision();
+    return first.revision();
   }
 
   /** Whether the whole frame was sent. */
   boolean isComplete() {
-    return next == frame.events().size();
+    return complete;
   }
 
   /**
-   * Sends the next piece, and returns its size in bytes.
+   * Sends the next piece, or searches for more events. Returns the work as a number of bytes.
    *
    * @param cache shares the encoding of a large event with other watches that send the same event
    */
-  int sendPiece(WatchOutput out, FrameCache cache, Selection selection) {
-    if (isLarge(next)) {
-      return sendPart(out, cache.event(out, format, selection, frame, next));
+  int sendPiece(WatchOutput out, FrameCache cache, EventLog log) {
+    if (unsent.isEmpty() && cursor.isInsideRevision()) {
+      if (cursor.next(log, PIECE_BYTES) instanceof WatchStep.Changes part) {
+        part.frames().forEach(frame -> unsent.addAll(frame.events()));
+      }
+      return cursor.costBytes();
+    }
+    if (!unsent.isEmpty() && isLarge(unsent.element())) {
+      return sendPart(out, cache);
     }
     JsonWriter text = out.json();
-    do {
-      write(text, format, frame, next);
-      next++;
-    } while (!isComplete() && !isLarge(next) && text.size() < PIECE_BYTES);
+    while (!unsent.isEmpty() && !isLarge(unsent.element()) && text.size() < PIECE_BYTES) {
+      WatchFrameWriter.write(beforeEvent(text), format, unsent.remove());
+    }
+    complete = unsent.isEmpty() && !cursor.isInsideRevision();
+    if (complete) {
+      WatchFrameWriter.endItems(text, format);
+    }
     int size = text.size();
     out.write(text);
     return size;
   }
 
   /** Sends the next part of a large event. */
-  private int sendPart(WatchOutput out, byte[] event) {
+  private int sendPart(WatchOutput out, FrameCache cache) {
+    if (sent == 0) {
+      out.write(beforeEvent(out.json()));
+    }
+    byte[] event = cache.event(out, format, cursor.selection(), unsent.element());
     byte[] part = Arrays.copyOfRange(event, sent, Math.min(event.length, sent + PIECE_BYTES));
     sent += part.length;
     if (sent == event.length) {
       sent = 0;
-      next++;
+      unsent.remove();
     }
     out.write(part);
     return part.length;
   }
 
-  private boolean isLarge(int event) {
-    return frame.events().get(event).weightBytes(format.previous()) > PIECE_BYTES;
+  private boolean isLarge(Event event) {
+    return event.weightBytes(format.previous()) > PIECE_BYTES;
   }
 
-  /** Writes one event of a frame. The first one also begins the frame, and the last one ends it. */
-  static void write(JsonWriter text, WatchFormat format, WatchStep.Frame frame, int event) {
-    if (event == 0) {
-      WatchFrameWriter.beginChange(text, format, frame);
-    } else {
-      text.plain(",");
+  /** Begins the frame, or separates the next event from the previous one. */
+  private JsonWriter beforeEvent(JsonWriter text) {
+    if (begun) {
+      return text.plain(",");
     }
-    WatchFrameWriter.write(text, format, frame.events().get(event));
-    if (event == frame.events().size() - 1) {
-      WatchFrameWriter.endItems(text, format);
-    }
+    begun = true;
+    WatchFrameWriter.beginChange(text, format, first);
+    return text;
   }
 }

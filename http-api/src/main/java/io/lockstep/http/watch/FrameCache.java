@@ -1,6 +1,7 @@
 package io.lockstep.http.watch;
 
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.WatchStep;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import java.util.Map;
 final class FrameCache {
   private static final int BYTES_MAX = 1 << 20;
 
-  /** The event index in a {@link Key} that refers to a whole frame. */
+  /** The ordinal in a {@link Key} that refers to a whole frame. */
   private static final int ALL = -1;
 
   private record Key(long revision, WatchFormat format, Selection selection, int event) {}
@@ -69,13 +70,12 @@ final class FrameCache {
    * Returns the encoding of one large event. If the cache has no room for it, the cache is cleared
    * first.
    */
-  byte[] event(
-      WatchOutput out, WatchFormat format, Selection selection, WatchStep.Frame frame, int event) {
-    Key key = new Key(frame.revision(), format, selection, event);
+  byte[] event(WatchOutput out, WatchFormat format, Selection selection, Event event) {
+    Key key = new Key(event.revision(), format, selection, event.ordinal());
     byte[] cached = frames.get(key);
     if (cached == null) {
       JsonWriter text = out.json();
-      ChunkedFrame.write(text, format, frame, event);
+      WatchFrameWriter.write(text, format, event);
       cached = text.toArray();
       if (bytes + cached.length > BYTES_MAX) {
         clear();

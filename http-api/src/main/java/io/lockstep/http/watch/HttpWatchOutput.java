@@ -55,12 +55,14 @@ final class HttpWatchOutput implements WatchOutput {
   }
 
   @Override
-  public void hold() {
+  public void hold(long revision) {
+    out.readsFrom(revision, () -> {});
     out.beginPieces();
   }
 
   @Override
   public void release() {
+    out.readsNoState();
     out.endPieces();
   }
 

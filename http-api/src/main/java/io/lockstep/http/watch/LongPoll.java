@@ -5,9 +5,11 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.http.service.LocalState;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.WatchCursor;
 import io.lockstep.kv.watch.WatchStep;
+import io.lockstep.raft.bytes.Bytes;
 import io.vertx.core.Vertx;
 
 /**
@@ -35,6 +37,7 @@ public final class LongPoll implements Watcher {
   }
 
   private final WatchHub hub;
+  private final WatchQueue queue;
   private final Exchange exchange;
   private final WatchCursor cursor;
   private final Ending ending;
@@ -46,7 +49,8 @@ public final class LongPoll implements Watcher {
   LongPoll(WatchHub hub, Exchange exchange, Selection selection, long after, Ending ending) {
     this.hub = hub;
     this.exchange = exchange;
-    this.cursor = new WatchCursor(selection, after);
+    this.cursor = hub.cursor(selection, after, false);
+    this.queue = new WatchQueue(hub);
     this.ending = ending;
   }
 
@@ -70,6 +74,11 @@ public final class LongPoll implements Watcher {
   }
 
   @Override
+  public WatchQueue queue() {
+    return queue;
+  }
+
+  @Override
   public Selection selection() {
     return cursor.selection();
   }
@@ -78,13 +87,6 @@ public final class LongPoll implements Watcher {
   public void wake(long hubPosition) {
     if (idle) {
       cursor.skipTo(hubPosition);
-      recheck();
-    }
-  }
-
-  @Override
-  public void recheck() {
-    if (idle) {
       idle = false;
       hub.ready(this);
     }
@@ -103,17 +105,24 @@ public final class LongPoll implements Watcher {
       case WatchStep.Changes changes -> {
         if (!changes.frames().isEmpty()) {
           finish(() -> ending.changed(exchange, state));
+          return cursor.costBytes() + responseBytes(state.view());
         } else if (changes.more()) {
           hub.ready(this);
         } else if (timedOut) {
           finish(() -> ending.unchanged(exchange, state));
         } else {
           idle = true;
-          hub.idle(this);
+          hub.idle(this, cursor.position());
         }
       }
     }
-    return 0;
+    return cursor.costBytes();
+  }
+
+  /** The approximate size of the response after a change. */
+  private int responseBytes(KvView view) {
+    KeyRecord record = selection() instanceof Selection.OneKey(Bytes key) ? view.get(key) : null;
+    return record == null ? 0 : record.value().length();
   }
 
   private void onTimeout() {

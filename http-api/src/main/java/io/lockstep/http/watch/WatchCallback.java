@@ -8,12 +8,15 @@ import io.lockstep.kv.watch.WatchStep;
  */
 public interface WatchCallback {
   /**
-   * Whether the callback cannot receive changes now. The watch then pauses until {@link
-   * CallbackWatch#resume}.
+   * Whether the callback cannot receive changes now. All watches of its queue then pause until
+   * {@link WatchQueue#resume}.
    */
   boolean full();
 
-  /** Receives the next selected changes, at least one. Returns the number of bytes written. */
+  /**
+   * Receives the next selected changes, at least one. A large revision takes several calls. Returns
+   * the work, as a number of bytes written.
+   */
   int changes(WatchStep.Changes changes);
 
   /** Called when the callback has received every selected change up to the current revision. */

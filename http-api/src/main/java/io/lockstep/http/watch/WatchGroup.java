@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * hub.
  */
 final class WatchGroup implements ProgressStream {
+  private final WatchQueue queue;
   private final WatchOutput out;
   private final WatchFormat format;
   private final Set<Part> parts = new LinkedHashSet<>();
@@ -30,9 +31,14 @@ final class WatchGroup implements ProgressStream {
 
   private List<WatchStream> streams = List.of();
 
-  WatchGroup(WatchOutput out, WatchFormat format) {
+  WatchGroup(WatchQueue queue, WatchOutput out, WatchFormat format) {
+    this.queue = queue;
     this.out = out;
     this.format = format;
+  }
+
+  WatchQueue queue() {
+    return queue;
   }
 
   /** Creates the output of one watch. */
@@ -130,9 +136,9 @@ final class WatchGroup implements ProgressStream {
     }
 
     @Override
-    public void hold() {
+    public void hold(long revision) {
       frameOwner = this;
-      out.hold();
+      out.hold(revision);
     }
 
     @Override

@@ -4,20 +4,21 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.service.LocalState;
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.watch.Event;
-import io.lockstep.kv.watch.EventLog;
-import io.lockstep.kv.watch.Revision;
-import io.lockstep.kv.watch.RevisionCursor;
+import io.lockstep.kv.watch.EventBlocks;
 import io.lockstep.kv.watch.Selection;
+import io.lockstep.kv.watch.WatchCursor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,30 +26,43 @@ import org.jspecify.annotations.Nullable;
  * finds the watches that match one of the changes, and lets each of them send in turn. The other
  * watches cost nothing: they have no unsent changes up to the hub's {@link #position}.
  *
- * <p>The hub works in <em>turns</em>. A turn is one task on the event loop, and sends a limited
- * number of bytes.
+ * <p>The hub works in <em>turns</em>. A turn is one task on the event loop, and does a limited
+ * amount of work, whatever the number of watches and events.
  */
 public final class WatchHub {
   private static final int TURN_BYTES = 128 << 10;
+
+  /** The most watches that one turn serves or ends, and the most steps of a slice. */
+  private static final int TURN_WATCHES = 256;
+
   private static final long RETRY_MILLIS_MIN = 500;
   private static final long RETRY_MILLIS_SPREAD = 1_000;
 
   private final WatchLoop loop;
   private final long progressMillis;
   private final Coordinator coordinator;
-  private final WatchIndex index = new WatchIndex();
+  private final IdleWatches idle = new IdleWatches();
+  private final EventBlocks blocks = new EventBlocks();
   private final FrameCache frames = new FrameCache();
-  private final Set<Watcher> watchers = new LinkedHashSet<>();
-  private final List<ProgressStream> progressStreams = new ArrayList<>();
+  private final SequencedSet<Watcher> watchers = new LinkedHashSet<>();
+  private final Queue<ProgressStream> progressStreams = new ArrayDeque<>();
 
   /** The streams that still send their initial state, and so keep it in memory. */
-  private final List<WatchStream> sendingState = new ArrayList<>();
+  private final Queue<WatchStream> sendingState = new ArrayDeque<>();
 
-  private final ArrayDeque<Watcher> ready = new ArrayDeque<>();
+  private final SequencedSet<WatchQueue> ready = new LinkedHashSet<>();
+
+  /** The unfinished tasks of {@link #inSlices}. */
+  private final Queue<BooleanSupplier> tasks = new ArrayDeque<>();
+
   private final AtomicInteger count;
   private final AtomicBoolean wakePending = new AtomicBoolean();
   private final Runnable published = this::published;
-  private long position;
+
+  /** The number of streams that the current sweep has not visited. */
+  private int unswept;
+
+  private boolean inTurn;
   private boolean stopping;
   private volatile boolean hasWatchers;
 
@@ -103,7 +117,7 @@ public final class WatchHub {
   public void open(
       Exchange exchange, WatchFormat format, long revision, List<WatchRequest> requests) {
     exchange.access().quota().openWatches(requests.size());
-    WatchGroup group = new WatchGroup(new HttpWatchOutput(exchange), format);
+    WatchGroup group = new WatchGroup(new WatchQueue(this), new HttpWatchOutput(exchange), format);
     List<WatchStream> streams = new ArrayList<>();
     long completeUntil = Long.MAX_VALUE;
     for (WatchRequest request : requests) {
@@ -133,8 +147,9 @@ public final class WatchHub {
   }
 
   /** Opens a watch that passes the changes after revision {@code after} to {@code callback}. */
-  public CallbackWatch watch(Selection selection, long after, WatchCallback callback) {
-    CallbackWatch watch = new CallbackWatch(this, selection, after, callback);
+  public CallbackWatch watch(
+      WatchQueue queue, Selection selection, long after, WatchCallback callback) {
+    CallbackWatch watch = new CallbackWatch(this, queue, cursor(selection, after, false), callback);
     register(watch);
     watch.start();
     return watch;
@@ -156,9 +171,6 @@ public final class WatchHub {
   /** Adds a watcher. Returns the current state. */
   private KvView register(Watcher watcher) {
     KvView view = coordinator.view();
-    if (watchers.isEmpty()) {
-      position = view.revision();
-    }
     watchers.add(watcher);
     count.incrementAndGet();
     hasWatchers = true;
@@ -175,8 +187,12 @@ public final class WatchHub {
   }
 
   /** The revision up to which idle watches have sent all their changes. */
-  long position() {
-    return position;
+  public long position() {
+    return idle.position();
+  }
+
+  WatchCursor cursor(Selection selection, long after, boolean withPrevious) {
+    return new WatchCursor(selection, after, withPrevious, blocks);
   }
 
   /** The state of this node and its age. */
@@ -186,21 +202,37 @@ public final class WatchHub {
 
   /** Queues {@code watcher}, so that one of the next turns calls its {@link Watcher#serve}. */
   void ready(Watcher watcher) {
-    index.remove(watcher);
-    ready.add(watcher);
-    wake();
+    idle.remove(watcher);
+    watcher.queue().add(watcher);
   }
 
-  /** Wakes {@code watcher} at the next change that it selects. */
-  void idle(Watcher watcher) {
-    if (watchers.contains(watcher)) {
-      index.add(watcher);
+  void schedule(WatchQueue queue) {
+    ready.add(queue);
+    if (!inTurn) {
+      wake();
     }
+  }
+
+  /** Wakes {@code watcher} at the first change after {@code revision} that it selects. */
+  void idle(Watcher watcher, long revision) {
+    if (watchers.contains(watcher)) {
+      idle.add(watcher, revision);
+    }
+  }
+
+  /**
+   * Runs {@code step} in later turns until it returns false. One step handles one watch. The steps
+   * continue after the end of the request that the watches belong to.
+   */
+  public void inSlices(BooleanSupplier step) {
+    tasks.add(step);
+    wake();
   }
 
   void remove(Watcher watcher) {
     if (watchers.remove(watcher)) {
-      index.remove(watcher);
+      idle.remove(watcher);
+      watcher.queue().remove(watcher);
       count.decrementAndGet();
       hasWatchers = !watchers.isEmpty();
     }
@@ -212,7 +244,8 @@ public final class WatchHub {
     }
   }
 
-  private void wake() {
+  /** Schedules a turn, which advances the {@link #position}. Callable from any thread. */
+  public void wake() {
     if (!wakePending.get() && wakePending.compareAndSet(false, true)) {
       loop.wake();
     }
@@ -220,24 +253,43 @@ public final class WatchHub {
 
   private void turn() {
     wakePending.set(false);
+    runTasks();
     if (stopping) {
-      // End the watches that were requested before the shutdown began but opened after it.
-      forEachWatcher(watcher -> watcher.stopping(position));
-      return;
+      // Also ends the watches that were requested before the shutdown began but opened after it.
+      endWatchers(watcher -> watcher.stopping(position()));
+    } else if (!coordinator.mayServe()) {
+      endWatchers(Watcher::diverged);
+    } else {
+      sendChanges(coordinator.view());
     }
-    if (!coordinator.mayServe()) {
-      forEachWatcher(Watcher::diverged);
-      return;
+  }
+
+  private void runTasks() {
+    for (int i = 0; i < TURN_WATCHES && !tasks.isEmpty(); i++) {
+      BooleanSupplier task = tasks.remove();
+      try {
+        if (task.getAsBoolean()) {
+          tasks.add(task);
+        }
+      } catch (RuntimeException e) {
+        loop.failed(e);
+      }
     }
-    KvView view = coordinator.view();
-    wakeSelected(view);
-    int budget = TURN_BYTES;
-    // Serve only the watches that are in the queue now. A watch that queues itself again waits for
-    // the next turn.
-    for (int i = ready.size(); i > 0 && budget > 0; i--) {
-      budget -= serve(ready.remove(), view);
+    if (!tasks.isEmpty()) {
+      wake();
     }
-    if (ready.isEmpty()) {
+  }
+
+  private void sendChanges(KvView view) {
+    inTurn = true;
+    boolean dispatched = idle.dispatch(view.events());
+    long budget = TURN_BYTES;
+    for (int i = 0; i < TURN_WATCHES && budget > 0 && !ready.isEmpty(); i++) {
+      Watcher watcher = ready.removeFirst().poll();
+      budget -= watcher == null ? 0 : serve(watcher, view);
+    }
+    inTurn = false;
+    if (dispatched && ready.isEmpty()) {
       frames.clear();
     } else {
       wake();
@@ -254,46 +306,43 @@ public final class WatchHub {
     }
   }
 
-  /** Wakes the watches whose selection matches a change made since the last turn. */
-  private void wakeSelected(KvView view) {
-    long head = view.revision();
-    if (position < view.compactedRevision()) {
-      forEachWatcher(Watcher::recheck);
-      position = head;
-      return;
+  private void sweep(long nowNanos) {
+    if (hasWatchers && !coordinator.mayServe()) {
+      wake();
     }
-    EventLog events = view.events();
-    long before = position;
-    if (before < head) {
-      RevisionCursor revisions = events.from(before + 1);
-      for (Revision next = revisions.next(); next != null; next = revisions.next()) {
-        for (Event event : next.events()) {
-          for (Watcher found = index.take(event); found != null; found = index.take(event)) {
-            found.wake(before);
-          }
-        }
-      }
-      position = head;
+    long compacted = coordinator.view().compactedRevision();
+    blocks.compact(compacted);
+    if (unswept == 0) {
+      long progressNanos =
+          hasWatchers && coordinator.mayServe() && isCurrent()
+              ? TimeUnit.MILLISECONDS.toNanos(progressMillis)
+              : Long.MAX_VALUE;
+      sweep(sendingState, stream -> !stream.releaseStateIfUnneeded(compacted));
+      sweep(progressStreams, stream -> sendProgress(stream, nowNanos, progressNanos));
     }
   }
 
-  private void sweep(long nowNanos) {
-    boolean mayServe = coordinator.mayServe();
-    if (hasWatchers && !mayServe) {
-      wake();
+  /** Visits each stream once, and removes those for which {@code visit} returns false. */
+  private <T> void sweep(Queue<T> streams, Predicate<T> visit) {
+    if (streams.isEmpty()) {
+      return;
     }
-    long progressNanos =
-        hasWatchers && mayServe && isCurrent()
-            ? TimeUnit.MILLISECONDS.toNanos(progressMillis)
-            : Long.MAX_VALUE;
-    long compacted = coordinator.view().compactedRevision();
-    sendingState.removeIf(stream -> stream.releaseStateIfUnneeded(compacted));
-    progressStreams.removeIf(stream -> !sendProgress(stream, nowNanos, progressNanos));
+    unswept += streams.size();
+    int[] remaining = {streams.size()};
+    inSlices(
+        () -> {
+          unswept--;
+          T stream = streams.remove();
+          if (visit.test(stream)) {
+            streams.add(stream);
+          }
+          return --remaining[0] > 0;
+        });
   }
 
   private boolean sendProgress(ProgressStream stream, long nowNanos, long progressNanos) {
     try {
-      return stream.sendProgress(nowNanos, position, progressNanos);
+      return stream.sendProgress(nowNanos, position(), progressNanos);
     } catch (RuntimeException e) {
       loop.failed(e);
       stream.abort();
@@ -313,17 +362,23 @@ public final class WatchHub {
   private void stop() {
     stopping = true;
     coordinator.removePublishListener(published);
-    forEachWatcher(watcher -> watcher.stopping(position));
+    endWatchers(watcher -> watcher.stopping(position()));
   }
 
-  private void forEachWatcher(Consumer<Watcher> action) {
-    for (Watcher watcher : List.copyOf(watchers)) {
+  /** Ends some watchers, and schedules a turn for the others. */
+  private void endWatchers(Consumer<Watcher> ending) {
+    for (int i = 0; i < TURN_WATCHES && !watchers.isEmpty(); i++) {
+      Watcher watcher = watchers.getFirst();
+      remove(watcher);
       try {
-        action.accept(watcher);
+        ending.accept(watcher);
       } catch (RuntimeException e) {
         loop.failed(e);
         watcher.abort();
       }
+    }
+    if (hasWatchers) {
+      wake();
     }
   }
 }

@@ -39,6 +39,17 @@ final class WatchIndex {
     return watcher;
   }
 
+  /** Removes and returns a watch. The index must not be empty. */
+  Watcher takeAny() {
+    Watcher watcher = all.getFirst();
+    remove(watcher);
+    return watcher;
+  }
+
+  boolean isEmpty() {
+    return all.isEmpty();
+  }
+
   private IntervalTree<Watcher> treeOf(Selection selection) {
     Topic topic = selection.topic();
     return topic == null ? keys : topics.computeIfAbsent(topic, _ -> new IntervalTree<>());

@@ -30,8 +30,11 @@ public interface WatchOutput {
   /** Sends a copy of {@code bytes}. */
   void write(byte[] bytes);
 
-  /** Begins a frame that is sent in pieces. No other frame may be written in between. */
-  default void hold() {}
+  /**
+   * Begins a frame that is sent in pieces, and keeps {@code revision} in memory. No other frame may
+   * be written in between.
+   */
+  default void hold(long revision) {}
 
   /** Ends the frame that {@link #hold} began. */
   default void release() {}

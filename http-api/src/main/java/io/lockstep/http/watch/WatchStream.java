@@ -30,6 +30,7 @@ public final class WatchStream implements Watcher, ProgressStream {
   }
 
   private final WatchHub hub;
+  private final WatchQueue queue;
   private final WatchFormat format;
   private final WatchCursor cursor;
   private final WatchOutput out;
@@ -60,11 +61,17 @@ public final class WatchStream implements Watcher, ProgressStream {
       @Nullable WatchGroup group) {
     this.hub = hub;
     this.format = format;
-    this.cursor = new WatchCursor(selection, after, format.previous());
+    this.cursor = hub.cursor(selection, after, format.previous());
+    this.queue = group == null ? new WatchQueue(hub) : group.queue();
     this.out = out;
     this.group = group;
     this.state = state;
     this.phase = state == null ? Phase.READY : Phase.STATE;
+  }
+
+  @Override
+  public WatchQueue queue() {
+    return queue;
   }
 
   @Override
@@ -112,14 +119,6 @@ public final class WatchStream implements Watcher, ProgressStream {
   }
 
   @Override
-  public void recheck() {
-    if (phase == Phase.IDLE) {
-      phase = Phase.READY;
-      hub.ready(this);
-    }
-  }
-
-  @Override
   public int serve(KvView view) {
     WatchInitialState remaining = state;
     if (phase == Phase.STATE && remaining != null) {
@@ -134,8 +133,8 @@ public final class WatchStream implements Watcher, ProgressStream {
     }
     ChunkedFrame frame = openFrame;
     if (frame != null) {
-      out.hold();
-      return servePiece(frame);
+      out.hold(frame.revision());
+      return servePiece(frame, view);
     }
     return switch (cursor.next(view.events(), STEP_BYTES)) {
       case WatchStep.Gap(long oldest) -> {
@@ -151,8 +150,9 @@ public final class WatchStream implements Watcher, ProgressStream {
   private int serveChanges(WatchStep.Changes changes) {
     List<WatchStep.Frame> frames = changes.frames();
     // The cursor stops after the frame that reaches STEP_BYTES, so a long frame is always last.
-    if (!frames.isEmpty() && ChunkedFrame.isLong(frames.getLast(), format)) {
-      openFrame = ChunkedFrame.of(frames.getLast(), format);
+    if (!frames.isEmpty()
+        && (cursor.isInsideRevision() || ChunkedFrame.isLong(frames.getLast(), format))) {
+      openFrame = new ChunkedFrame(frames.getLast(), format, cursor);
       frames = frames.subList(0, frames.size() - 1);
     }
     int sent = hub.frames().write(out, format, selection(), frames);
@@ -160,13 +160,13 @@ public final class WatchStream implements Watcher, ProgressStream {
       hub.ready(this);
     } else {
       phase = Phase.IDLE;
-      hub.idle(this);
+      hub.idle(this, cursor.position());
     }
     return sent;
   }
 
-  private int servePiece(ChunkedFrame remaining) {
-    int size = remaining.sendPiece(out, hub.frames(), selection());
+  private int servePiece(ChunkedFrame remaining, KvView view) {
+    int size = remaining.sendPiece(out, hub.frames(), view.events());
     if (remaining.isComplete()) {
       openFrame = null;
       out.release();

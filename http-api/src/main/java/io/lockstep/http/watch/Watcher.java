@@ -11,18 +11,15 @@ sealed interface Watcher permits WatchStream, LongPoll, CallbackWatch {
   /** The events that this watcher waits for. */
   Selection selection();
 
+  /** The queue of the response that this watcher belongs to. */
+  WatchQueue queue();
+
   /**
-   * Tells the watcher that an event after revision {@code hubPosition} matches its selection. An
+   * Tells the watcher that an event after revision {@code hubPosition} may match its selection. An
    * idle watcher can skip to {@code hubPosition}, because no event up to that revision has matched
    * since it became idle.
    */
   void wake(long hubPosition);
-
-  /**
-   * Tells the watcher to search the history from its own position. The hub calls this if events
-   * were compacted before it could read them.
-   */
-  void recheck();
 
   /**
    * Sends some of the new changes, and returns the number of bytes sent. Afterwards the watcher has

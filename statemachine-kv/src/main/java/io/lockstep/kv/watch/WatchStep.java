@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The result of one {@link WatchCursor#next}. */
 public sealed interface WatchStep {
-  /** All selected events of one revision. */
+  /** The selected events of one revision, or of one part of a large revision. */
   record Frame(long revision, Stamp stamp, List<Event> events) {
     public Frame {
       events = List.copyOf(events);
@@ -13,7 +13,8 @@ public sealed interface WatchStep {
   }
 
   /**
-   * All selected events up to and including revision {@code through}.
+   * The remaining selected events up to and including revision {@code through}, or a part of the
+   * large revision after it.
    *
    * @param frames one frame for each revision with selected events, in ascending order
    * @param more whether the log has revisions after {@code through}

@@ -66,6 +66,11 @@ final class JsonTransport implements Transport {
   }
 
   @Override
+  public boolean prefersWholeMessages() {
+    return true;
+  }
+
+  @Override
   public void pauseRequests() {
     paused = true;
   }
