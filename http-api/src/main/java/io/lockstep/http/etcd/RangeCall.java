@@ -31,6 +31,9 @@ final class RangeCall {
   /** The most keys that a search reads on the event loop. Larger ones use a worker thread. */
   private static final long KEYS_READ_ON_LOOP_MAX = 2_000;
 
+  /** The largest range that is sorted by value on the event loop. */
+  private static final long BYTES_SORTED_ON_LOOP_MAX = 1 << 20;
+
   /** The memory for each key that a sorted or filtered search reads. */
   private static final long LISTED_KEY_BYTES = 16;
 
@@ -74,7 +77,10 @@ final class RangeCall {
   }
 
   private void search(long keysRead, Supplier<Found> search) {
-    if (keysRead <= KEYS_READ_ON_LOOP_MAX) {
+    boolean comparesLargeValues =
+        query.target() == KeyQuery.Target.VALUE
+            && keys.weightBytes(query.range()) > BYTES_SORTED_ON_LOOP_MAX;
+    if (keysRead <= KEYS_READ_ON_LOOP_MAX && !comparesLargeValues) {
       respond(search.get());
     } else {
       call.offLoop(search::get, this::respond);

@@ -12,10 +12,13 @@ import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
+import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.Invariant;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
@@ -39,6 +42,12 @@ public final class RequestAccess {
    * one. A stream may have 100,000 parts, so {@link #checks} would be too slow for them.
    */
   private @Nullable Map<AccessCheck, Integer> parts;
+
+  /**
+   * The readable keys with which all {@link #parts} last passed; null if unknown. While they stay
+   * the same, a change of users, roles or tokens does not repeat the checks of the parts.
+   */
+  private @Nullable List<KeyRange> partsPassedWith;
 
   private @Nullable Caller caller;
   private @Nullable RequestQuota quota;
@@ -178,7 +187,7 @@ public final class RequestAccess {
     control().require(exchange, view, new AccessCheck.ForNeed(need));
   }
 
-  /** See {@link AccessControl#admitsPart}. */
+  /** See {@link AccessControl#admitsPart}. {@code need} must be the permission to read keys. */
   public boolean admitsPart(KvView view, Need need) {
     AccessCheck check = new AccessCheck.ForNeed(need);
     boolean admitted = control().admitsPart(exchange, view, check);
@@ -186,6 +195,7 @@ public final class RequestAccess {
       allowed = true;
       parts = parts == null ? new LinkedHashMap<>() : parts;
       parts.merge(check, 1, Integer::sum);
+      partsPassedWith = view.access() == checkedWith ? partsPassedWith : null;
     } else {
       lacking = need;
       partRefused = true;
@@ -374,13 +384,19 @@ public final class RequestAccess {
       return control().unauthenticated(exchange, view);
     }
     boolean needsLease = false;
-    for (AccessCheck check : checks()) {
+    List<KeyRange> readable =
+        parts != null && view.access().mode() == AuthMode.ENFORCE
+            ? rights(view).allowedRanges(ObjectKind.KEY, Verb.READ)
+            : null;
+    boolean partsPass = readable != null && readable.equals(partsPassedWith);
+    for (AccessCheck check : partsPass ? checks : checks()) {
       Problem refusal = control().refusal(exchange, view, check);
       if (refusal != null) {
         return refusal;
       }
       needsLease |= check instanceof AccessCheck.ForNeed(Need.OnLease _);
     }
+    partsPassedWith = readable;
     // The right to watch a lease also depends on the lease, so the next call must check it again.
     checkedWith = needsLease ? null : view.access();
     return null;

@@ -3,7 +3,10 @@ package io.lockstep.http.service;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LeaseId;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param <W> the type of a wait
  */
 final class GrantWaits<W> {
+  /** The most waits that one task of the service loop checks, or that one sweep acts on. */
+  static final int SLICE_WAITS = 512;
+
   private final CoordinatorParts parts;
   private final int waitsMax;
   private final BiConsumer<W, KvView> check;
@@ -34,6 +40,11 @@ final class GrantWaits<W> {
 
   private final TreeMap<LeaseId, List<W>> waits = new TreeMap<>();
   private final LeaseEvents events = new LeaseEvents();
+
+  /** The waits that the next slices check. */
+  private final SequencedSet<W> unchecked = new LinkedHashSet<>();
+
+  private boolean sliceScheduled;
 
   /** The applied index of the state that was checked last. */
   private long checkedIndex;
@@ -91,26 +102,40 @@ final class GrantWaits<W> {
   private void checkChanged() {
     scheduled.set(false);
     KvView view = parts.views().get();
+    Set<LeaseId> changed = new LinkedHashSet<>();
     if (waits.isEmpty()) {
       events.skipTo(view.revision());
-    } else if (events.forEachLease(view, lease -> checkAll(lease, view))) {
-      view.waiters().unconfirmedSince(checkedIndex, lease -> checkAll(lease, view));
+    } else if (events.forEachLease(view, changed::add)) {
+      view.waiters().unconfirmedSince(checkedIndex, changed::add);
+      changed.forEach(lease -> unchecked.addAll(all(lease)));
+      checkSlice();
     } else {
-      // Some of the new events are compacted, so any wait may be affected.
-      checkAll(view);
+      checkAll();
     }
     checkedIndex = view.appliedIndex();
   }
 
-  private void checkAll(LeaseId lease, KvView view) {
-    List<W> concerned = waits.get(lease);
-    if (concerned != null) {
-      List.copyOf(concerned).forEach(wait -> check.accept(wait, view));
-    }
+  /** Checks all waits: a slice at once, and the others in later tasks. */
+  void checkAll() {
+    waits.values().forEach(unchecked::addAll);
+    checkSlice();
   }
 
-  void checkAll(KvView view) {
-    all().forEach(wait -> check.accept(wait, view));
+  private void checkSlice() {
+    KvView view = parts.views().get();
+    for (int i = 0; i < SLICE_WAITS && !unchecked.isEmpty(); i++) {
+      check.accept(unchecked.removeFirst(), view);
+    }
+    if (!unchecked.isEmpty() && !sliceScheduled) {
+      sliceScheduled = true;
+      parts
+          .service()
+          .execute(
+              () -> {
+                sliceScheduled = false;
+                checkSlice();
+              });
+    }
   }
 
   /** Adds a wait and checks it at once. */
@@ -126,6 +151,7 @@ final class GrantWaits<W> {
 
   /** Removes a wait. Returns false if it was removed before. */
   boolean remove(LeaseId lease, W wait) {
+    unchecked.remove(wait);
     List<W> same = waits.get(lease);
     boolean removed = same != null && same.remove(wait);
     if (same != null && same.isEmpty()) {

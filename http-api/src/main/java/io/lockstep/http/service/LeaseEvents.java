@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the leases that newly published events refer to. Owned by the service loop. */
 final class LeaseEvents {
+  /** The most events that one call reads. One revision can have a million. */
+  static final int EVENTS_MAX = 4_096;
+
   private long seenRevision;
 
   /** Skips the events up to {@code revision}. */
@@ -20,7 +23,7 @@ final class LeaseEvents {
 
   /**
    * Passes the lease of each new event to {@code consumer}. Returns false if some new events are
-   * compacted, so that any lease may have changed.
+   * compacted, or if there are too many to read, so that any lease may have changed.
    */
   boolean forEachLease(KvView view, Consumer<LeaseId> consumer) {
     EventLog log = view.events();
@@ -34,7 +37,12 @@ final class LeaseEvents {
     }
     RevisionCursor revisions = log.from(seenRevision + 1);
     seenRevision = head;
+    long count = 0;
     for (Revision next = revisions.next(); next != null; next = revisions.next()) {
+      count += next.events().size();
+      if (count > EVENTS_MAX) {
+        return false;
+      }
       for (Event event : next.events()) {
         LeaseId lease = leaseOf(event);
         if (lease != null) {

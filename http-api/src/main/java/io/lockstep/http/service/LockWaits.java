@@ -400,13 +400,16 @@ final class LockWaits implements Sweeper.Task {
     if (!waiting.mayServe()) {
       endAll(RequestRefusal.DIVERGED);
     }
+    int timeouts = 0;
     for (LockWait wait : waiting.all()) {
-      if (nowNanos - wait.waitDeadlineNanos >= 0) {
+      if (nowNanos - wait.waitDeadlineNanos >= 0 && timeouts < GrantWaits.SLICE_WAITS) {
+        timeouts++;
         timeOut(wait);
       } else if (wait.takeDueCheck(nowNanos)) {
         check(wait, parts.views().get());
       }
     }
+    int retries = 0;
     for (Map.Entry<LockWait, TicketId> entry : List.copyOf(cancelling.entrySet())) {
       LockWait wait = entry.getKey();
       if (nowNanos - wait.answerDeadlineNanos >= 0) {
@@ -414,7 +417,10 @@ final class LockWaits implements Sweeper.Task {
       }
       if (wait.cancelledIndex > 0) {
         answerCancelled(wait, parts.views().get());
-      } else if (!wait.cancelInFlight && nowNanos - wait.cancelAgainNanos >= 0) {
+      } else if (!wait.cancelInFlight
+          && nowNanos - wait.cancelAgainNanos >= 0
+          && retries < GrantWaits.SLICE_WAITS) {
+        retries++;
         cancel(wait, entry.getValue());
       }
     }
@@ -434,7 +440,7 @@ final class LockWaits implements Sweeper.Task {
     long period = TimeUnit.MILLISECONDS.toNanos(options.aliveMillis());
     if (nowNanos - checkedAllNanos >= period) {
       checkedAllNanos = nowNanos;
-      waiting.checkAll(parts.views().get());
+      waiting.checkAll();
       for (OrphanedAcquires.Found found : orphans.takeFound(nowNanos)) {
         found.lockWait().ticket = found.ticket();
         giveUp(found.lockWait(), found.ticket());

@@ -212,17 +212,20 @@ final class TicketWaits implements Sweeper.Task {
       endAll(RequestRefusal.DIVERGED);
     }
     KvView view = parts.views().get();
-    boolean checkAll = nowNanos - checkedAllNanos >= CHECK_ALL_NANOS;
-    if (checkAll) {
+    if (nowNanos - checkedAllNanos >= CHECK_ALL_NANOS) {
       checkedAllNanos = nowNanos;
+      waiting.checkAll();
     }
+    int timeouts = 0;
     for (TicketWait wait : waiting.all()) {
-      if (nowNanos - wait.waitDeadlineNanos >= 0) {
+      if (nowNanos - wait.waitDeadlineNanos < 0) {
+        // Polls are renewals, so they never wait for a later sweep.
+        if (!wait.pollInFlight && nowNanos - wait.pollAgainNanos >= 0) {
+          pollAgain(wait, nowNanos);
+        }
+      } else if (!wait.confirming && timeouts < GrantWaits.SLICE_WAITS) {
+        timeouts++;
         timeOut(wait, view);
-      } else if (!wait.pollInFlight && nowNanos - wait.pollAgainNanos >= 0) {
-        pollAgain(wait, nowNanos);
-      } else if (checkAll) {
-        check(wait, view);
       }
     }
     swept.set(!waiting.isEmpty());
@@ -232,7 +235,7 @@ final class TicketWaits implements Sweeper.Task {
   /** Begins a linearizable read. The client is answered when the read has confirmed the state. */
   private void timeOut(TicketWait wait, KvView view) {
     check(wait, view);
-    if (!wait.isAnswered() && !wait.confirming) {
+    if (!wait.isAnswered()) {
       wait.confirming = true;
       reads.read(wait.answerDeadlineNanos, new TimeoutRead(wait));
     }

@@ -27,6 +27,7 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.Timing;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,6 +106,50 @@ class LockWaitsTest {
         client.answers().timing(),
         "the timing is that of the acquire, without the wait");
     assertFinished();
+  }
+
+  private List<Client> enqueueMoreThanASlice() {
+    List<Client> clients = new ArrayList<>();
+    for (int i = 0; i < GrantWaits.SLICE_WAITS + 100; i++) {
+      clients.add(submit(node.acquire("l", 200, false), 200, false));
+      node.commit();
+    }
+    return clients;
+  }
+
+  @Test
+  void waitsThatTimeOutTogetherAreCancelledInSlices() {
+    List<Client> clients = enqueueMoreThanASlice();
+    node.time.advance(200);
+    assertEquals(GrantWaits.SLICE_WAITS, node.proposed.size());
+    node.commit();
+    node.time.advance(20);
+    node.commit();
+    clients.forEach(
+        client -> assertInstanceOf(SubmissionResult.WaitTimedOut.class, client.answers().only()));
+    assertFinished();
+  }
+
+  @Test
+  void grantAmongTooManyEventsIsFoundAfterOtherTasksHaveRun() {
+    enqueueMoreThanASlice();
+    Result.LockGranted other =
+        (Result.LockGranted) node.applyElsewhere(node.acquire("m", 0, false)).result();
+    Client last = submit(node.acquire("m", 200, false), 200, false);
+    node.commit();
+    for (int i = 0; i < LeaseEvents.EVENTS_MAX; i++) {
+      node.submit(CoordinatorFixture.put("k"), 1_000);
+      node.commitWithoutPublishing();
+    }
+    node.submit(
+        new Command.LockRelease(Bytes.utf8("m"), new GrantReference.ByToken(other.token())), 1_000);
+    node.commitWithoutPublishing();
+    node.states.publish();
+    List<Integer> answersSeen = new ArrayList<>();
+    node.time.execute(() -> answersSeen.add(last.answers().all.size()));
+    node.time.advance(0);
+    assertEquals(List.of(0), answersSeen);
+    assertInstanceOf(Result.LockGranted.class, last.answers().applied().result());
   }
 
   @Test
