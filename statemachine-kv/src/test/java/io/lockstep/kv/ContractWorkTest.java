@@ -57,7 +57,7 @@ class ContractWorkTest {
 
   private void putSimilarValues(int count) {
     for (int i = 0; i < count; i++) {
-      cluster.apply(Result.KeyPut.class, put("v/" + i, "x".repeat(500_000) + i));
+      cluster.apply(Result.KeyPut.class, put("v/" + i, "x".repeat(1_000_000) + i));
     }
   }
 
@@ -94,8 +94,8 @@ class ContractWorkTest {
   @Test
   void conditionPaysOnlyForTheBytesThatItCompares() {
     putSimilarValues(20);
-    cluster.apply(Result.TxnDone.class, ifValuesDifferFrom("y".repeat(500_000)));
-    cluster.apply(Failure.TooMuchWork.class, ifValuesDifferFrom("x".repeat(500_000)));
+    cluster.apply(Result.TxnDone.class, ifValuesDifferFrom("y".repeat(1_000_000)));
+    cluster.apply(Failure.TooMuchWork.class, ifValuesDifferFrom("x".repeat(1_000_000)));
   }
 
   private static Command ifValuesDifferFrom(String value) {

@@ -14,7 +14,7 @@ public final class WorkMeter {
   private static final long VISIT_UNITS = 50;
   private static final long SEARCH_UNITS = 200;
   private static final long CHANGE_UNITS = 1_000;
-  private static final long BYTES_PER_UNIT = 8;
+  private static final long BYTES_PER_UNIT = 16;
 
   /** The work has exceeded the budget. The caller of {@link #limit} must undo the request. */
   public static final class BudgetExceeded extends RuntimeException {
