@@ -44,6 +44,7 @@ import io.lockstep.kv.command.Result.KeysDeleted;
 import io.lockstep.kv.command.Result.LeaseGranted;
 import io.lockstep.kv.command.Result.LeaseRevoked;
 import io.lockstep.kv.command.Result.LockReleased;
+import io.lockstep.kv.snapshot.Chunks;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -124,6 +125,8 @@ class ContractKeysTest {
     cluster.apply(KeyPut.class, put(longest, "deleted"));
     cluster.apply(KeysDeleted.class, TestMachine.delete(longest));
     cluster.apply(KeyPut.class, put(longest, "kept"));
+    KvStateMachine copy = Chunks.restored(Chunks.of(cluster.machine.snapshot()));
+    assertEquals(cluster.view().stateHash(), copy.view().stateHash());
     assertEquals("kept", cluster.restored(0).value(longest));
   }
 

@@ -11,16 +11,20 @@ import io.lockstep.http.etcd.proto.WatchRequest;
 import io.lockstep.http.etcd.proto.WatchResponse;
 import io.lockstep.http.fixture.GrpcClient;
 import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.RawHttp2Client;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
+import io.lockstep.http.server.HttpOptions;
+import io.lockstep.http.server.HttpOptions.Sizes;
 import io.lockstep.kv.command.Level;
 import io.lockstep.raft.NodeId;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -29,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Keys of up to 8 KiB in both APIs, through a follower. */
 class LongKeysTest {
+  private static final String WATCH = "/etcdserverpb.Watch/Watch";
   private static final String TOO_LARGE = "etcdserver: request is too large: ";
 
   private static Trio trio;
@@ -56,7 +61,7 @@ class LongKeysTest {
             .setRangeEnd(ByteString.copyFromUtf8(key + "\0"));
     WatchResponse empty = WatchResponse.getDefaultInstance();
     try (GrpcClient grpc = new GrpcClient(trio.follower.port())) {
-      GrpcClient.Call watch = grpc.start("/etcdserverpb.Watch/Watch");
+      GrpcClient.Call watch = grpc.start(WATCH);
       watch.send(WatchRequest.newBuilder().setCreateRequest(range).build());
       assertTrue(watch.next(empty).getCreated());
       assertEquals(200, call(http, "kv/put", "{'key':'%s'}", key).status());
@@ -64,6 +69,33 @@ class LongKeysTest {
     }
     JsonNode deleted = call(http, "kv/deleterange", "{'key':'%s','prev_kv':true}", key).json();
     assertEquals(base64(key), deleted.at("/prev_kvs/0/key").asText());
+  }
+
+  @Test
+  void largeIncompleteMessagesCountTowardsTheMemoryOfWatches() throws IOException {
+    Sizes usual = Sizes.DEFAULT;
+    Sizes sizes =
+        new Sizes(
+            usual.headerBytesMax(),
+            usual.targetBytesMax(),
+            usual.bodyBytesMax(),
+            20_000,
+            usual.pageBytesMax(),
+            usual.streamBytesMax(),
+            usual.unsentBytesMax(),
+            usual.connectionsMax(),
+            usual.connectionsPerAddressMax());
+    HttpOptions options =
+        new HttpOptions("127.0.0.1", 0, 1, sizes, HttpOptions.Times.DEFAULT, List.of());
+    byte[] incomplete = Arrays.copyOf(GrpcClient.frame(new byte[16_000]), 15_000);
+    String type = "Content-Type: application/grpc";
+    try (HttpTestNode node = HttpTestNode.lone(options);
+        RawHttp2Client grpc = new RawHttp2Client(node.port())) {
+      grpc.begin("POST", WATCH, type).send(incomplete, false);
+      grpc.ping();
+      Response second = grpc.begin("POST", WATCH, type).send(incomplete, false).response();
+      assertEquals("etcdserver: too many requests", second.header("grpc-message"));
+    }
   }
 
   @Test
