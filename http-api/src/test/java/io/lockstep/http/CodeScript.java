@@ -255,7 +255,7 @@ final class CodeScript {
 
   private void watches() throws IOException {
     expectProblem("name-length", "GET", "/v1/watch/" + TOO_LONG + "?kind=lock", NO_BODY);
-    String base64 = "a2tr".repeat(342);
+    String base64 = "a2tr".repeat(2_731);
     expectProblem("name-length", "GET", "/v1/watch?kind=lock&key_b64=" + base64, NO_BODY);
     String lock = "{\"watches\":[{\"id\":\"a\",\"kind\":\"lock\",\"name\":\"" + TOO_LONG + "\"}]}";
     expectProblem("name-length", "POST", "/v1/watch", lock);

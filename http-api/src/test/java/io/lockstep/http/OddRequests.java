@@ -39,6 +39,7 @@ final class OddRequests {
           "~",
           "x".repeat(1024),
           "x".repeat(1025),
+          "x".repeat(8193),
           "0000000000000001ffff",
           "-1",
           "n1",

@@ -105,7 +105,8 @@ class EtcdWireTest {
     assertEquals(
         "400 {'error':'etcdserver: request is too large',"
             + "'message':'etcdserver: request is too large','code':3}",
-        singleQuoted(post("/v3/kv/put", key("YWFh".repeat(400)))));
+        singleQuoted(
+            post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + "YWFh".repeat(524_289) + "\"}")));
     assertEquals(
         "404 {'error':'Not Found','message':'Not Found','code':5}",
         singleQuoted(post("/v3/nothing", "")));

@@ -78,7 +78,7 @@ class LongKeysTest {
         new Sizes(
             usual.headerBytesMax(),
             usual.targetBytesMax(),
-            usual.bodyBytesMax(),
+            20_000,
             20_000,
             usual.pageBytesMax(),
             usual.streamBytesMax(),
