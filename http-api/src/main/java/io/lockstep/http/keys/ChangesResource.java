@@ -8,7 +8,6 @@ import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.KeyRange;
@@ -48,7 +47,8 @@ public final class ChangesResource implements Resource {
       reads.readOwn(
           exchange,
           consistency,
-          (x, view) -> new ChangePage(x, view, wanted, readable(x, view, name)).search());
+          (x, view) ->
+              new ChangePage(x, view, wanted, readable(x.access().reader(view), name)).search());
     } else {
       KvGet.requireKey(name, "add ?prefix to list the changes of all keys");
       reads.read(
@@ -60,8 +60,7 @@ public final class ChangesResource implements Resource {
   }
 
   /** Selects the keys with {@code prefix} that the client may read; null if it may read none. */
-  private static @Nullable Predicate<Bytes> readable(Exchange exchange, KvView view, Bytes prefix) {
-    Authorization reader = exchange.access().reader(view);
+  static @Nullable Predicate<Bytes> readable(@Nullable Authorization reader, Bytes prefix) {
     if (reader == null) {
       return key -> key.startsWith(prefix);
     }

@@ -5,19 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.http.fixture.BulkWrites;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Connection;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.LeaseBinding;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Renewal;
 import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -216,5 +224,86 @@ class EtcdLocksTest {
         post("election/campaign", "{'name':'#e','lease':10,'value':'#two'}", "e", "two");
     assertEquals(first.at("/leader/rev"), other.at("/leader/rev"));
     assertEquals("two", text(post("election/leader", "{'name':'#e'}", "e").at("/kv/value")));
+  }
+
+  @Test
+  void longQueueIsSearchedInSteps() throws IOException {
+    post("election/campaign", "{'name':'#e','lease':10}", "e");
+    BulkWrites.put(node, "e/", 4 * ContenderKeys.STEP_KEYS);
+    Deque<Runnable> steps = new ArrayDeque<>();
+    List<String> found = new ArrayList<>();
+    ContenderKeys.of(Bytes.utf8("e"))
+        .first(
+            node.coordinator.view().events().keys(),
+            steps::add,
+            first -> found.add(first.orElseThrow().key().utf8()));
+    for (int i = 0; i < 4; i++) {
+      steps.remove().run();
+    }
+    assertEquals(List.of("e/a"), found);
+
+    try (Connection next = send("election/campaign", "{'name':'#e','lease':11}", "e")) {
+      Waiting.until("the candidate waits", () -> node.http.stats().watches() == 2);
+      assertEquals("e/a", text(post("election/leader", "{'name':'#e'}", "e").at("/kv/key")));
+      BulkWrites.delete(node, "e/1");
+      BulkWrites.delete(node, "e/a");
+      assertEquals(200, next.answer(false).status());
+    }
+  }
+
+  /** Both leases have one deadline, and the keys of the first fill a step of the expiry. */
+  @Test
+  void contenderWithAnOverdueLeaseDoesNotWin() throws IOException {
+    LeaseId holder = new LeaseId(0, 1);
+    Command renew =
+        new Command.Renew(
+            List.of(new Renewal.OfLease(holder), new Renewal.OfLease(new LeaseId(0, 2))));
+    CompletableFuture<Boolean> checked = new CompletableFuture<>();
+    post("lease/grant", "{'TTL':4,'ID':1}");
+    post("lease/grant", "{'TTL':4,'ID':2}");
+    BulkWrites.put(node, "backlog/", 1_000, new LeaseBinding.Attach(holder));
+    BulkWrites.apply(node, renew);
+    post("lock/lock", "{'name':'#l','lease':1}", "l");
+    post("election/campaign", "{'name':'#e','lease':1}", "e");
+    try (Connection lock = send("lock/lock", "{'name':'#l','lease':2}", "l");
+        Connection campaign = send("election/campaign", "{'name':'#e','lease':2}", "e");
+        Connection observer = send("election/observe", "{'name':'#e'}", "e")) {
+      observer.head();
+      assertEquals("e/1", text(nextLeader(observer).get("key")));
+      Waiting.until("all wait", () -> node.http.stats().watches() == 5);
+      node.onPublish(
+          publish -> {
+            publish.run();
+            if (!exists("l/1")) {
+              checked.join();
+            }
+          });
+      BulkWrites.apply(node, renew);
+      Waiting.until("the first lease has ended", () -> !exists("l/1"));
+      Waiting.until(
+          "all check the lease", () -> node.coordinator.openRequests().outstanding() >= 3);
+      checked.complete(true);
+
+      assertEquals(404, lock.answer(false).status());
+      assertEquals(404, campaign.answer(false).status());
+      post("election/campaign", "{'name':'#e','lease':10}", "e");
+      assertEquals("e/a", text(nextLeader(observer).get("key")));
+    } finally {
+      checked.complete(true);
+    }
+  }
+
+  @Test
+  void leaseThatOnlySeemsExpiredIsConfirmedThroughTheLog() throws IOException {
+    post("election/campaign", "{'name':'#e','lease':10}", "e");
+    node.clock.advance(700_000);
+    long index = node.coordinator.view().appliedIndex();
+    assertEquals("e/a", text(post("election/leader", "{'name':'#e'}", "e").at("/kv/key")));
+    assertTrue(node.coordinator.view().appliedIndex() > index);
+    try (Connection next = send("election/campaign", "{'name':'#e','lease':11}", "e")) {
+      Waiting.until("the candidate waits", () -> exists("e/b"));
+      BulkWrites.delete(node, "e/a");
+      assertEquals(200, next.answer(false).status());
+    }
   }
 }

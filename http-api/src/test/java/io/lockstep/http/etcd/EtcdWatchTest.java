@@ -220,4 +220,18 @@ class EtcdWatchTest {
   void invalidRequestIsRefusedBeforeTheStreamBegins() throws IOException {
     assertEquals(400, http.post("/v3/watch", "{\"create_request\":{\"key\":5}}").status());
   }
+
+  @Test
+  void negativeStartRevisionCancelsOnlyItsWatch() throws IOException {
+    try (Connection watch =
+        watch(
+            "{'create_request':{'key':'YQ==','start_revision':-1}}"
+                + "{'create_request':{'key':'YQ=='}}")) {
+      assertEquals(
+          "{'result':{'header':{'revision':'1'},'watch_id':'-1','created':true,'canceled':true,"
+              + "'cancel_reason':'etcdserver: mvcc: required revision has been compacted'}}",
+          next(watch));
+      assertEquals("{'result':{'header':{'revision':'1'},'created':true}}", next(watch));
+    }
+  }
 }
