@@ -61,7 +61,8 @@ final class Contender {
 
   /** The condition that the key has this create revision; 0 means that the key does not exist. */
   static Compare createdAt(Bytes key, long revision) {
-    return new Compare.Keys(KeyRange.of(key), new Operand.CreateRevision(revision), Operator.EQUAL);
+    return OpReader.compareNumber(
+        KeyRange.of(key), Operator.EQUAL, revision, Operand.CreateRevision::new);
   }
 
   EtcdCall call() {

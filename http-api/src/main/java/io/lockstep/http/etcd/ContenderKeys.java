@@ -2,7 +2,6 @@ package io.lockstep.http.etcd;
 
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
-import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
@@ -36,9 +35,7 @@ record ContenderKeys(Bytes prefix) {
           .thenComparing(KeyRecord::key);
 
   static ContenderKeys of(Bytes name) {
-    if (name.length() > Limits.KEY_BYTES_MAX) {
-      throw new EtcdException(EtcdError.TOO_LARGE);
-    }
+    EtcdKeys.requireLength(name);
     return new ContenderKeys(join(name, "/"));
   }
 

@@ -16,7 +16,6 @@ import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
-import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.bytes.Bytes;
@@ -69,9 +68,7 @@ final class ElectionCalls {
       if (key.isEmpty()) {
         throw new EtcdException(EtcdError.KEY_NOT_PROVIDED);
       }
-      if (key.length() > Limits.KEY_BYTES_MAX) {
-        throw new EtcdException(EtcdError.TOO_LARGE);
-      }
+      EtcdKeys.requireLength(key);
       return new Leader(key, leader.getRev(), leader.getLease());
     }
 
@@ -81,7 +78,7 @@ final class ElectionCalls {
      */
     Transaction ifLeading(Operation operation) {
       return new Transaction(
-          List.of(Contender.createdAt(key, Math.max(0, revision))), List.of(operation), List.of());
+          List.of(Contender.createdAt(key, revision)), List.of(operation), List.of());
     }
   }
 

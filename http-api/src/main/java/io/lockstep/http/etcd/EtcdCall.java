@@ -83,6 +83,11 @@ public final class EtcdCall {
     return service.hub();
   }
 
+  /** The interval between the progress notifications of a watch. */
+  long progressMillis() {
+    return exchange.loop().options().times().etcdProgressMillis();
+  }
+
   Transport transport() {
     return transport;
   }

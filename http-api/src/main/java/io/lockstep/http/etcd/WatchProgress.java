@@ -20,6 +20,7 @@ final class WatchProgress {
   private static final long BEHIND_MILLIS = 5;
 
   private static final long FUTURE_MILLIS = 100;
+  private static final long TIMER_MILLIS_MAX = 5_000;
 
   private final EtcdCall call;
   private final EtcdStream out;
@@ -50,7 +51,7 @@ final class WatchProgress {
     byStart.add(watch);
     if (watch.spec().notifiesProgress() && !notifying) {
       notifying = true;
-      notifyAfter(call.hub().progressMillis());
+      notifyAfter(call.progressMillis());
     }
   }
 
@@ -96,9 +97,8 @@ final class WatchProgress {
 
   /** Waits in short intervals, because a timer keeps an ended call in memory. */
   private void notifyAfter(long millis) {
-    long interval = call.hub().progressMillis();
-    if (millis > interval) {
-      call.after(interval, () -> notifyAfter(millis - interval));
+    if (millis > TIMER_MILLIS_MAX) {
+      call.after(TIMER_MILLIS_MAX, () -> notifyAfter(millis - TIMER_MILLIS_MAX));
     } else {
       call.after(millis, () -> notifyIdleWatches(Long.MIN_VALUE));
     }
@@ -121,7 +121,7 @@ final class WatchProgress {
       next = watches.higherEntry(watch.id());
     }
     if (next == null) {
-      notifyAfter(call.hub().progressMillis());
+      notifyAfter(call.progressMillis());
     } else {
       long nextId = next.getKey();
       call.later(() -> notifyIdleWatches(nextId));

@@ -28,6 +28,7 @@ final class LeasePages {
   private static final int LIMIT_DEFAULT = 1_000;
   private static final int LIMIT_MAX = 10_000;
   private static final int EXAMINED_MAX = 10_000;
+  private static final int SEARCHES_MAX = 100_000;
 
   private final Reads reads;
 
@@ -54,13 +55,24 @@ final class LeasePages {
               view,
               mine
                   ? view.listings().leasesOf(user, after, labels, limit, EXAMINED_MAX, reader)
-                  : view.leases(after, labels, limit, EXAMINED_MAX, reader));
+                  : view.leases(
+                      after, labels, Math.min(limit, countedMax(reader)), EXAMINED_MAX, reader));
         };
     if (mine) {
       reads.readOwn(exchange, consistency, reading);
     } else {
       reads.read(exchange, consistency, Need.on(ObjectKind.LEASE, Verb.READ), reading);
     }
+  }
+
+  /**
+   * The most leases of a page. Counting the readable keys of another user's lease takes up to one
+   * search for each readable range.
+   */
+  private static int countedMax(@Nullable Authorization reader) {
+    int ranges =
+        reader == null ? 0 : reader.rights().allowedRanges(ObjectKind.KEY, Verb.READ).size();
+    return Math.ceilDiv(SEARCHES_MAX, Math.max(1, ranges));
   }
 
   private static @Nullable LeaseId after(@Nullable String text) {

@@ -88,6 +88,7 @@ public record HttpOptions(
    *     quarter of a second
    * @param slowWriteMillis a write that takes longer is logged as slow. The time until its body has
    *     arrived does not count, nor does a wait that the client requested
+   * @param etcdProgressMillis the time between the progress notifications of etcd's watches
    */
   public record Times(
       long bodyMillisMax,
@@ -95,7 +96,8 @@ public record HttpOptions(
       long idleMillisMax,
       long streamStalledMillisMax,
       long progressMillis,
-      long slowWriteMillis) {
+      long slowWriteMillis,
+      long etcdProgressMillis) {
 
     /** The documented defaults. */
     public static final Times DEFAULT = new Times(10_000, 10_000, 75_000, 60_000, 4_000, 1_000);
@@ -104,6 +106,25 @@ public record HttpOptions(
       Invariant.check(bodyMillisMax > 0 && firstRequestMillisMax > 0, "limits are positive");
       Invariant.check(idleMillisMax > 0 && progressMillis > 0, "limits are positive");
       Invariant.check(streamStalledMillisMax > 0 && slowWriteMillis > 0, "limits are positive");
+      Invariant.check(etcdProgressMillis > 0, "limits are positive");
+    }
+
+    /** Times with one interval of progress messages for both APIs. */
+    public Times(
+        long bodyMillisMax,
+        long firstRequestMillisMax,
+        long idleMillisMax,
+        long streamStalledMillisMax,
+        long progressMillis,
+        long slowWriteMillis) {
+      this(
+          bodyMillisMax,
+          firstRequestMillisMax,
+          idleMillisMax,
+          streamStalledMillisMax,
+          progressMillis,
+          slowWriteMillis,
+          progressMillis);
     }
   }
 
@@ -226,5 +247,19 @@ public record HttpOptions(
             max,
             perAddressMax);
     return new HttpOptions(host, port, loops, changed, times, originsAllowed, tls);
+  }
+
+  /** The same options with another interval of progress notifications for etcd's watches. */
+  public HttpOptions withEtcdProgress(long millis) {
+    Times changed =
+        new Times(
+            times.bodyMillisMax(),
+            times.firstRequestMillisMax(),
+            times.idleMillisMax(),
+            times.streamStalledMillisMax(),
+            times.progressMillis(),
+            times.slowWriteMillis(),
+            millis);
+    return new HttpOptions(host, port, loops, sizes, changed, originsAllowed, tls);
   }
 }

@@ -177,11 +177,6 @@ public final class WatchHub {
     return view;
   }
 
-  /** The interval between progress messages. */
-  public long progressMillis() {
-    return progressMillis;
-  }
-
   FrameCache frames() {
     return frames;
   }

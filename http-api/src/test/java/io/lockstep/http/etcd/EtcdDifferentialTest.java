@@ -48,6 +48,9 @@ class EtcdDifferentialTest {
   private final List<EtcdRequest> script = EtcdScript.requests();
   private int endedByDeviation;
 
+  /** etcd 3.4 loses the deletions of exactly the revision that it compacts. */
+  private boolean keepsCompactedDeletions;
+
   @Test
   void bothServersReturnTheSameResponses() throws Exception {
     Assumptions.assumeTrue(
@@ -70,6 +73,7 @@ class EtcdDifferentialTest {
         HttpTestNode node = node();
         GrpcProxy toEtcd = new GrpcProxy(etcd.port());
         GrpcProxy toNode = new GrpcProxy(node.port())) {
+      keepsCompactedDeletions = true;
       // This request has two faults, and etcd 3.5 and 3.4 report different ones.
       script.remove(new EtcdRequest("/v3/auth/role/grant", "{}"));
       compareAll(new EtcdSide(toEtcd.client()), new EtcdSide(toNode.client()), SEQUENCES / 2);
@@ -135,7 +139,9 @@ class EtcdDifferentialTest {
       compacted = Math.max(compacted, compactedBy(request, expectedResponse));
     }
     long from = Math.max(1, requests.revision() - seed % 20);
-    // etcd loses the deletions of exactly the revision that it compacts: see the same document.
+    if (keepsCompactedDeletions && compacted > 0) {
+      compareWatches(seed, compacted, expected, actual, history);
+    }
     from += from == compacted ? 1 : 0;
     compareWatches(seed, from, expected, actual, history);
     return finish(seed, expected, actual, history);

@@ -1,6 +1,7 @@
 package io.lockstep.http.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -251,22 +252,30 @@ class EtcdLocksTest {
     }
   }
 
-  /** Both leases have one deadline, and the keys of the first fill a step of the expiry. */
+  /**
+   * Grants the leases 1 to 5, each of which fills a step of the expiry. Returns the renewal that
+   * gives them one deadline.
+   */
+  private Command grantLargeLeases() throws IOException {
+    List<Renewal> renewals = new ArrayList<>();
+    for (int id = 1; id <= 5; id++) {
+      post("lease/grant", "{'TTL':4,'ID':" + id + "}");
+      post("lock/lock", "{'name':'" + base64("own" + id) + "','lease':" + id + "}");
+      BulkWrites.put(node, id + "/", 1_000, new LeaseBinding.Attach(new LeaseId(0, id)));
+      renewals.add(new Renewal.OfLease(new LeaseId(0, id)));
+      BulkWrites.apply(node, new Command.Renew(renewals));
+    }
+    return new Command.Renew(renewals);
+  }
+
   @Test
   void contenderWithAnOverdueLeaseDoesNotWin() throws IOException {
-    LeaseId holder = new LeaseId(0, 1);
-    Command renew =
-        new Command.Renew(
-            List.of(new Renewal.OfLease(holder), new Renewal.OfLease(new LeaseId(0, 2))));
+    Command renew = grantLargeLeases();
     CompletableFuture<Boolean> checked = new CompletableFuture<>();
-    post("lease/grant", "{'TTL':4,'ID':1}");
-    post("lease/grant", "{'TTL':4,'ID':2}");
-    BulkWrites.put(node, "backlog/", 1_000, new LeaseBinding.Attach(holder));
-    BulkWrites.apply(node, renew);
     post("lock/lock", "{'name':'#l','lease':1}", "l");
     post("election/campaign", "{'name':'#e','lease':1}", "e");
-    try (Connection lock = send("lock/lock", "{'name':'#l','lease':2}", "l");
-        Connection campaign = send("election/campaign", "{'name':'#e','lease':2}", "e");
+    try (Connection lock = send("lock/lock", "{'name':'#l','lease':5}", "l");
+        Connection campaign = send("election/campaign", "{'name':'#e','lease':5}", "e");
         Connection observer = send("election/observe", "{'name':'#e'}", "e")) {
       observer.head();
       assertEquals("e/1", text(nextLeader(observer).get("key")));
@@ -305,5 +314,16 @@ class EtcdLocksTest {
       BulkWrites.delete(node, "e/a");
       assertEquals(200, next.answer(false).status());
     }
+  }
+
+  @Test
+  void leaderWithANegativeRevisionCannotProclaim() throws IOException {
+    Response refused =
+        http.call(
+            "POST",
+            "/v3/election/proclaim",
+            body("{'leader':{'key':'#e/a','rev':-1,'lease':10}}", "e/a"));
+    assertEquals("election: not leader", refused.json().path("message").asText());
+    assertFalse(exists("e/a"));
   }
 }

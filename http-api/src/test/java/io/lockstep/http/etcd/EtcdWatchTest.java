@@ -11,6 +11,7 @@ import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -232,6 +233,23 @@ class EtcdWatchTest {
               + "'cancel_reason':'etcdserver: mvcc: required revision has been compacted'}}",
           next(watch));
       assertEquals("{'result':{'header':{'revision':'1'},'created':true}}", next(watch));
+    }
+  }
+
+  @Test
+  void progressNotificationsHaveTheirOwnInterval() throws IOException {
+    node.close();
+    HttpOptions.Times hourly =
+        new HttpOptions.Times(10_000, 10_000, 75_000, 60_000, 3_600_000, 1_000);
+    node =
+        HttpTestNode.lone(
+            new HttpOptions("127.0.0.1", 0, 1, HttpOptions.Sizes.DEFAULT, hourly, List.of())
+                .withEtcdProgress(100));
+    http = node.client();
+    try (Connection watch = watch("{'create_request':{'key':'YQ==','progress_notify':true}}")) {
+      next(watch);
+      assertEquals("{'result':{'header':{'revision':'1'}}}", next(watch));
+      assertEquals("{'result':{'header':{'revision':'1'}}}", next(watch));
     }
   }
 }

@@ -179,11 +179,12 @@ public final class KeySpace {
     List<Bytes> prefixes = new ArrayList<>();
     Bytes last = null;
     long bytes = 0;
-    Bytes from = startOfListing(prefix, delimiter, after);
+    Delimiter search = new Delimiter(delimiter);
+    Bytes from = startOfListing(prefix, search, after);
     MapCursor<Bytes, KeyRecord> cursor = from == null ? null : records.cursor(from);
     Bytes key = cursor == null ? null : cursor.nextKey();
     while (cursor != null && key != null && key.startsWith(prefix)) {
-      Bytes common = commonPrefix(key, prefix, delimiter);
+      Bytes common = search.commonPrefix(key, prefix);
       bytes += common == null ? key.length() : common.length();
       if (keys.size() + prefixes.size() >= limit || bytes > bytesMax && last != null) {
         return new KeyListing(keys, prefixes, last);
@@ -220,39 +221,13 @@ public final class KeySpace {
    * follow.
    */
   private static @Nullable Bytes startOfListing(
-      Bytes prefix, Bytes delimiter, @Nullable Bytes after) {
+      Bytes prefix, Delimiter delimiter, @Nullable Bytes after) {
     if (after != null && after.compareTo(prefix) > 0) {
-      Bytes common = commonPrefix(after, prefix, delimiter);
+      Bytes common = delimiter.commonPrefix(after, prefix);
       if (common != null) {
         return KeyRange.prefix(common).end();
       }
     }
     return start(prefix, after);
-  }
-
-  /**
-   * The part of {@code key} up to and including the first delimiter after {@code prefix}; null if
-   * there is no such delimiter.
-   */
-  private static @Nullable Bytes commonPrefix(Bytes key, Bytes prefix, Bytes delimiter) {
-    if (delimiter.isEmpty() || !key.startsWith(prefix)) {
-      return null;
-    }
-    int last = key.length() - delimiter.length();
-    for (int i = prefix.length(); i <= last; i++) {
-      if (matches(key, i, delimiter)) {
-        return key.slice(0, i + delimiter.length());
-      }
-    }
-    return null;
-  }
-
-  private static boolean matches(Bytes key, int position, Bytes delimiter) {
-    for (int i = 0; i < delimiter.length(); i++) {
-      if (key.at(position + i) != delimiter.at(i)) {
-        return false;
-      }
-    }
-    return true;
   }
 }
