@@ -5,9 +5,11 @@ import io.lockstep.http.cluster.MetricsResource;
 import io.lockstep.http.connection.ClientLimits;
 import io.lockstep.http.dispatch.CertificateCheck;
 import io.lockstep.http.dispatch.OriginCheck;
+import io.lockstep.http.dispatch.RecoveryGate;
 import io.lockstep.http.dispatch.RequestDispatcher;
 import io.lockstep.http.etcd.gateway.EtcdResource;
 import io.lockstep.http.etcd.grpc.GrpcResource;
+import io.lockstep.http.resource.ProblemsResource;
 import io.lockstep.http.resource.Router;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.HttpOptions;
@@ -22,6 +24,7 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.VertxConnection;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -99,6 +102,8 @@ final class HttpServerVerticle implements Deployable {
             limits,
             MONITORING,
             new CertificateCheck(WITHOUT_CERTIFICATE, EtcdResource::errorsAt),
+            new RecoveryGate(
+                httpLoop, parts, HttpServerVerticle::showsNoData, EtcdResource::errorsAt),
             GrpcResource::prepare);
     HttpServer httpServer =
         vertx
@@ -185,6 +190,16 @@ final class HttpServerVerticle implements Deployable {
     } else {
       httpLoop.context().owner().setTimer(DRAIN_POLL_MILLIS, timer -> awaitIdle(httpLoop, drained));
     }
+  }
+
+  /** Whether a node may serve this path before it has recovered its users and permissions. */
+  private static boolean showsNoData(String path) {
+    return MONITORING.contains(path)
+        || GrpcResource.isHealthCheck(path)
+        || path.startsWith(DocsResource.PREFIX)
+        || path.startsWith(ProblemsResource.PATH)
+        || List.of(RootResource.PATH, DocsResource.PATH, OpenApiResource.PATH, EtcdResource.VERSION)
+            .contains(path);
   }
 
   private HttpServerOptions serverOptions() {

@@ -99,6 +99,11 @@ final class SystemService implements SimService<AppliedResult> {
       }
 
       @Override
+      public long accessIndex() {
+        return machine.accessIndex();
+      }
+
+      @Override
       public void publish() {
         machine.publish();
       }

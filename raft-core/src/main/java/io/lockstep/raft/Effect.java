@@ -76,6 +76,13 @@ public sealed interface Effect {
    */
   record StateDiverged(StateDigest own, StateDigest majority) implements Effect {}
 
+  /**
+   * This node is no longer the leader of {@code term}.
+   *
+   * @param reason a clause for the operator's log
+   */
+  record SteppedDown(long term, String reason) implements Effect {}
+
   /** Report the outcome of a membership change. */
   record ChangeAnswered(long ticket, ChangeOutcome outcome) implements Effect {}
 

@@ -32,7 +32,7 @@ public sealed interface Input {
    * Transfer the leadership to {@code to}, or to the most up-to-date voter if null. Ignored unless
    * this node is the leader.
    */
-  record TransferLeadership(@Nullable NodeId to) implements Input {}
+  record TransferLeadership(@Nullable NodeId to, TransferCause cause) implements Input {}
 
   /**
    * Change the membership. Answered with one {@link Effect.ChangeAnswered}.

@@ -55,6 +55,31 @@ public record RaftStatus(
     LEADER
   }
 
+  /** The status of a node that has not read its disk yet. */
+  public static RaftStatus beforeStart(NodeId self, Membership membership) {
+    return new RaftStatus(
+        self,
+        RoleName.FOLLOWER,
+        0,
+        null,
+        1,
+        EntryId.NONE,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        NEVER,
+        0,
+        membership,
+        false,
+        StateAgreement.UNCOMPARED);
+  }
+
   public boolean isLeader() {
     return role == RoleName.LEADER;
   }

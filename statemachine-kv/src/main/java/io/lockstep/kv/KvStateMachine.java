@@ -25,6 +25,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
   private final EntryApplier applier;
   private final Runnable onPublish;
   private State state = State.EMPTY;
+  private long accessIndex;
   private volatile KvView view = new KvView(state);
 
   /**
@@ -46,6 +47,9 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
   @Override
   public AppliedResult apply(Entry entry) {
     Step step = applier.apply(state, entry);
+    if (step.state().access().table() != state.access().table()) {
+      accessIndex = entry.index();
+    }
     state = step.state();
     return step.applied();
   }
@@ -53,6 +57,11 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
   @Override
   public long nextDueMillis() {
     return state.overdueMillis() > 0 ? Input.Applied.OVERDUE : state.nextDueMillis();
+  }
+
+  @Override
+  public long accessIndex() {
+    return accessIndex;
   }
 
   @Override

@@ -43,6 +43,7 @@ import io.lockstep.kv.primitive.StoredAnswer;
 import io.lockstep.kv.snapshot.EpochOffset;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.InitialStateCursor;
+import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.kv.watch.Topic;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
@@ -521,5 +522,15 @@ public final class KvView {
       name = cursor.nextKey();
     }
     return names;
+  }
+
+  /**
+   * Estimates the cluster time at a reading of the wall clock, as if the cluster had had a leader
+   * since this state. Returns the time of this state below level 3, which records no wall clock.
+   */
+  public long clusterTimeAt(long wallMillis) {
+    RevisionClock clock = state.log().clock();
+    long now = state.clusterTimeMillis();
+    return clock.isSet() ? now + Math.max(0, wallMillis - clock.wallMillisAt(now)) : now;
   }
 }

@@ -10,6 +10,7 @@ import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.service.LocalState;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.StateAgreement;
 import io.lockstep.raft.StateDigest;
 import io.lockstep.raft.spi.LogStore.Room;
@@ -89,6 +90,7 @@ public final class HealthResource implements Resource {
   private List<Check> checks(Exchange exchange) {
     RaftStatus status = coordinator.status();
     long lag = status.commitIndex() - coordinator.view().appliedIndex();
+    RecoveryStatus recovery = coordinator.recovery();
     return List.of(
         new Check("leader", status.leader() != null, leaderDetail(status)),
         confirmed(status, coordinator.local()),
@@ -105,7 +107,8 @@ public final class HealthResource implements Resource {
             "serving",
             !exchange.loop().closing(),
             "this node accepts requests",
-            "this node is stopping: use another one"));
+            "this node is stopping: use another one"),
+        new Check("recovered", recovery.isDone(), recovery.reason()));
   }
 
   private static Check confirmed(RaftStatus status, LocalState state) {

@@ -43,6 +43,7 @@ public final class RequestDispatcher {
   private final ClientLimits limits;
   private final Set<String> monitoringPaths;
   private final CertificateCheck certificates;
+  private final RecoveryGate recovery;
   private final Consumer<Exchange> preparation;
   private final Handshakes handshakes;
   private final ExtraConnections extraConnections = new ExtraConnections();
@@ -64,6 +65,7 @@ public final class RequestDispatcher {
       ClientLimits limits,
       Set<String> monitoringPaths,
       CertificateCheck certificates,
+      RecoveryGate recovery,
       Consumer<Exchange> preparation) {
     this.loop = loop;
     this.parts = parts;
@@ -73,6 +75,7 @@ public final class RequestDispatcher {
     this.limits = limits;
     this.monitoringPaths = monitoringPaths;
     this.certificates = certificates;
+    this.recovery = recovery;
     this.preparation = preparation;
     this.handshakes = new Handshakes(loop, parts.tls());
     AccessControl access = parts.access();
@@ -240,6 +243,8 @@ public final class RequestDispatcher {
     AccessControl access = parts.access();
     if (access == null) {
       route(exchange);
+    } else if (recovery.blocks(exchange)) {
+      recovery.delay(exchange, () -> access.whenIssuerKeyIsRead(exchange, () -> route(exchange)));
     } else {
       access.whenIssuerKeyIsRead(exchange, () -> route(exchange));
     }

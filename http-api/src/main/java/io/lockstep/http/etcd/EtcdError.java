@@ -3,6 +3,7 @@ package io.lockstep.http.etcd;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.QuotaProblems;
+import io.lockstep.http.request.RecoveryProblem;
 import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.command.Failure;
 
@@ -140,7 +141,10 @@ public record EtcdError(int code, String message, int status) {
   /** The error for a problem that the HTTP server found. */
   public static EtcdError of(Problem problem) {
     return switch (problem.code()) {
-      case NO_LEADER -> of(RequestRefusal.NO_LEADER);
+      case NO_LEADER ->
+          RecoveryProblem.matches(problem)
+              ? new EtcdError(UNAVAILABLE, "etcdserver: " + problem.detail())
+              : of(RequestRefusal.NO_LEADER);
       case OVERLOADED -> of(RequestRefusal.OVERLOADED);
       case SHUTTING_DOWN -> of(RequestRefusal.SHUTTING_DOWN);
       case DIVERGED -> of(RequestRefusal.DIVERGED);

@@ -34,6 +34,7 @@ import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.User;
 import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -127,9 +128,12 @@ public final class AccessControl {
     }
   }
 
-  /** Runs {@code then} when this node has the key to verify the client's token, or gives up. */
-  public void whenIssuerKeyIsRead(Exchange exchange, Runnable then) {
-    IssuerKeyWait.run(exchange, otherTokens, then);
+  /**
+   * Runs {@code then} when this node has the key to verify the client's token, or gives up. Returns
+   * whether the request waits.
+   */
+  public boolean whenIssuerKeyIsRead(Exchange exchange, Runnable then) {
+    return IssuerKeyWait.run(exchange, otherTokens, then);
   }
 
   /**
@@ -309,6 +313,10 @@ public final class AccessControl {
             exchange.access().user(), exchange.address(), exchange.record().operation(), missing));
   }
 
+  RecoveryStatus recovery() {
+    return coordinator.recovery();
+  }
+
   /** The current state of this node. */
   KvView view() {
     return coordinator.view();
@@ -349,6 +357,9 @@ public final class AccessControl {
       now =
           Math.max(
               now, status.confirmedClusterTimeMillis() + TimeUnit.NANOSECONDS.toMillis(ageNanos));
+    } else {
+      // The token may have expired after the last entry and before this start.
+      now = view.clusterTimeAt(coordinator.wallMillis());
     }
     return view.access().rights(principal, now).isKnown();
   }

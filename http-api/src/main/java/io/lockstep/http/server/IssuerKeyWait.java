@@ -19,15 +19,16 @@ final class IssuerKeyWait {
    * Call this before the body is read.
    *
    * @param tokens null if there is no external issuer
+   * @return whether the request waits
    */
-  static void run(Exchange exchange, @Nullable TokenVerifier tokens, Runnable then) {
+  static boolean run(Exchange exchange, @Nullable TokenVerifier tokens, Runnable then) {
     String header = tokens == null ? null : exchange.access().authorization();
     String token = header == null ? null : BearerToken.textOf(header);
     CompletionStage<?> fetch =
         tokens == null || token == null ? null : tokens.fetchMissingKey(token);
     if (fetch == null) {
       then.run();
-      return;
+      return false;
     }
     long leftNanos = exchange.deadlineNanos(0) - exchange.serverContext().nodeInfo().nanoTime();
     exchange.channel().pause();
@@ -40,5 +41,6 @@ final class IssuerKeyWait {
               }
               exchange.channel().resume();
             });
+    return true;
   }
 }

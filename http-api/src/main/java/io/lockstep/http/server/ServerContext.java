@@ -3,6 +3,7 @@ package io.lockstep.http.server;
 import io.lockstep.http.audit.AuditLog;
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.tls.ClientPortTls;
+import io.lockstep.raft.RecoveryStatus;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -48,5 +49,13 @@ public record ServerContext(
         access,
         audit,
         true);
+  }
+
+  /**
+   * The recovery that the clients of this port must wait for. Administrators wait for none, and
+   * neither do the clients of a server without data.
+   */
+  public RecoveryStatus recovery() {
+    return access == null || forAdministrator ? RecoveryStatus.DONE : access.recovery();
   }
 }

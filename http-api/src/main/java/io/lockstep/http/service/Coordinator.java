@@ -17,6 +17,7 @@ import io.lockstep.kv.lock.Waiter;
 import io.lockstep.raft.MembershipChange;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.StateAgreement;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.Bytes;
@@ -250,6 +251,11 @@ public final class Coordinator {
   /** Whether this node may answer requests from its state: see {@link StateAgreement}. */
   public boolean mayServe() {
     return status().state().mayServe();
+  }
+
+  /** Whether this node may serve data after its start. */
+  public RecoveryStatus recovery() {
+    return parts.raft().recovery();
   }
 
   /** Whether this node is the leader but cannot commit its pending entries. */

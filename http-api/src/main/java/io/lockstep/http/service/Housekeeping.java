@@ -7,6 +7,7 @@ import io.lockstep.kv.command.Request;
 import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.TransferCause;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +115,7 @@ final class Housekeeping {
         placement.due(
             view.members().leaderZone(), status.leader(), status.membership().voters(), now);
     if (target != null) {
-      parts.raft().transferLeadership(target);
+      parts.raft().transferLeadership(target, TransferCause.ZONE);
     }
   }
 

@@ -24,7 +24,9 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.RaftStatus.RoleName;
+import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.StateAgreement;
+import io.lockstep.raft.TransferCause;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.AppliedSnapshot;
 import io.lockstep.raft.node.ChangeCompletion;
@@ -354,7 +356,12 @@ final class CoordinatorFixture {
     }
 
     @Override
-    public void transferLeadership(@Nullable NodeId to) {
+    public RecoveryStatus recovery() {
+      return RecoveryStatus.DONE;
+    }
+
+    @Override
+    public void transferLeadership(@Nullable NodeId to, TransferCause cause) {
       throw new AssertionError("no test uses this method");
     }
   }

@@ -7,6 +7,7 @@ import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Learner;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.StateDigest;
 import io.lockstep.raft.node.NodeListener;
@@ -41,6 +42,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Collects the metrics of a node for Prometheus, and logs its important events. Thread-safe. The
@@ -152,11 +154,24 @@ public final class NodeMetrics implements NodeListener, RequestListener, Metrics
     boolean sameLeader = Objects.equals(before.leader(), now.leader());
     if (now.isLeader() && !before.isLeader()) {
       LOG.info("became leader in term {}, after log index {}", now.term(), now.lastLog().index());
-    } else if (before.isLeader() && !now.isLeader()) {
-      LOG.info("stepped down as leader; term {}, new leader {}", now.term(), now.leader());
+
     } else if (!sameLeader && now.leader() != null && !now.isLeader()) {
       LOG.info("follows leader {} in term {}", now.leader(), now.term());
     }
+  }
+
+  @Override
+  public void steppedDown(long term, String reason) {
+    LOG.info("stepped down as leader of term {}: {}", term, reason);
+  }
+
+  @Override
+  public void recoveryChanged(RecoveryStatus status) {
+    LOG.atLevel(status == RecoveryStatus.ENTRIES_MISSING ? Level.WARN : Level.INFO)
+        .log(
+            "serves data {}: {}",
+            status.isDone() ? "to clients" : "only at admin.sock",
+            status.reason());
   }
 
   @Override

@@ -375,6 +375,7 @@ final class NodeAssembly {
             directory.hardState(),
             snapshots,
             directory.repair(),
+            directory.commit(),
             transport,
             threads.countEntries(machine),
             new NodeParts.Loops(

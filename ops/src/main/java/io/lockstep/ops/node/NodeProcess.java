@@ -6,6 +6,7 @@ import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.TransferCause;
 import io.lockstep.raft.peer.RejectionReason;
 import java.time.Duration;
 import java.util.SortedMap;
@@ -190,7 +191,7 @@ public final class NodeProcess {
       return;
     }
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRANSFER_MILLIS_MAX);
-    parts.raft().transferLeadership(null);
+    parts.raft().transferLeadership(null, TransferCause.STOPPING);
     while (parts.raft().status().isLeader() && System.nanoTime() - deadline < 0) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }

@@ -15,6 +15,7 @@ import io.lockstep.raft.journal.JournalOptions;
 import io.lockstep.raft.journal.SegmentStore;
 import io.lockstep.raft.journal.SegmentedJournal;
 import io.lockstep.raft.spi.SnapshotSource;
+import io.lockstep.raft.storage.CommitFile;
 import io.lockstep.raft.storage.DataDirectory;
 import io.lockstep.raft.storage.Disk;
 import io.lockstep.raft.storage.LocalSnapshotDirectory;
@@ -87,8 +88,24 @@ public record Survivor(RecoveredState origin, EntryId snapshot, EntryId last) {
       EntryId snapshot = restore(machine, snapshots);
       long committed = state(machine).revision();
       EntryId last = replay(machine, log, snapshot);
+      requireAccessRules(directory, last);
       long term = Math.max(directory.hardState().load().term(), last.term());
       return new Survivor(new RecoveredState(state(machine), term, committed), snapshot, last);
+    }
+  }
+
+  /** A node can apply entries that never reach its own log, for example while its disk is full. */
+  private static void requireAccessRules(DataDirectory directory, EntryId last) throws IOException {
+    long enforced = directory.commit().load().accessIndex();
+    if (last.index() < enforced) {
+      throw new IOException(
+          "the log ends at entry "
+              + last.index()
+              + ", but this member has enforced the users and permissions of entry "
+              + enforced
+              + ": use the directory of another member, or delete the file '"
+              + CommitFile.NAME
+              + "' to accept the older ones");
     }
   }
 

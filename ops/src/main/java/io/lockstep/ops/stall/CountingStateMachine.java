@@ -41,6 +41,11 @@ public final class CountingStateMachine<R> implements StateMachine<R> {
   }
 
   @Override
+  public long accessIndex() {
+    return machine.accessIndex();
+  }
+
+  @Override
   public void publish() {
     machine.publish();
   }

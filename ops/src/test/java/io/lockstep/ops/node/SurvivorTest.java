@@ -29,12 +29,14 @@ import io.lockstep.raft.identity.StorageId;
 import io.lockstep.raft.journal.FileSegmentStore;
 import io.lockstep.raft.journal.JournalOptions;
 import io.lockstep.raft.journal.SegmentedJournal;
+import io.lockstep.raft.spi.CommitMark;
 import io.lockstep.raft.spi.PendingRepair;
 import io.lockstep.raft.storage.DataDirectory;
 import io.lockstep.raft.storage.Disk;
 import io.lockstep.raft.storage.DivergenceFile.Found;
 import io.lockstep.raft.storage.LocalSnapshotDirectory;
 import io.lockstep.raft.storage.SnapshotFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -211,6 +213,18 @@ class SurvivorTest {
     member((directory, log, snapshots) -> log.resetTo(new EntryId(1, 3)));
     member2();
     refused("but the snapshot ends at entry");
+  }
+
+  @Test
+  void logWithoutTheEnforcedPermissionsIsRefusedUntilTheMarkIsDeleted() throws Exception {
+    member(
+        (directory, log, snapshots) -> {
+          log.append(entries);
+          directory.commit().saveForced(CommitMark.UNKNOWN.withAccessAtLeast(7));
+        });
+    refused("has enforced the users and permissions of entry 7");
+    Files.delete(data.resolve("commit"));
+    assertEquals(6, read().last().index());
   }
 
   private void member2() throws Exception {

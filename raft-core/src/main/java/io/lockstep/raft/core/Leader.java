@@ -1,6 +1,7 @@
 package io.lockstep.raft.core;
 
 import io.lockstep.raft.ChangeOutcome;
+import io.lockstep.raft.Effect;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.Invariant;
@@ -9,6 +10,7 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.RaftStatus.RoleName;
 import io.lockstep.raft.StateDigest;
+import io.lockstep.raft.TransferCause;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -118,8 +120,8 @@ final class Leader extends Role {
   }
 
   @Override
-  void transfer(@Nullable NodeId to) {
-    transfer.begin(to);
+  void transfer(@Nullable NodeId to, TransferCause cause) {
+    transfer.begin(to, cause);
   }
 
   @Override
@@ -213,16 +215,19 @@ final class Leader extends Role {
     reads.requested(peer(from), message);
   }
 
+  /** Reports that this leader is about to step down; see {@link StepDownPolicy#laterTerm}. */
+  void sawLaterTerm(NodeId from, long later, boolean transferred) {
+    member.outbox.add(
+        new Effect.SteppedDown(member.term(), stepDown.laterTerm(from, later, transferred)));
+  }
+
   /** Returns false if this leader must step down. */
   boolean tick() {
     transfer.tick();
-    switch (stepDown.next()) {
-      case STEP_DOWN -> {
-        return false;
-      }
-      case TRANSFER -> transfer.begin(null);
-      case TRANSFER_IF_COMPLETE -> transfer.beginIfCaughtUp();
-      case LEAD -> {}
+    String reason = stepDown.tick();
+    if (reason != null) {
+      member.outbox.add(new Effect.SteppedDown(member.term(), reason));
+      return false;
     }
     comparison.tick();
     updateMembers();

@@ -2,6 +2,7 @@ package io.lockstep.raft.core;
 
 import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.TransferCause;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +16,17 @@ final class LeadershipTransfer {
   private @Nullable Peer target;
   private long startNanos;
 
+  /** Why the latest transfer began. Its target may campaign after the leader has given up. */
+  private TransferCause cause = TransferCause.REQUESTED;
+
   LeadershipTransfer(RaftContext member, Replication replication, LeaderLease lease) {
     this.member = member;
     this.replication = replication;
     this.lease = lease;
+  }
+
+  TransferCause cause() {
+    return cause;
   }
 
   boolean pending() {
@@ -30,21 +38,22 @@ final class LeadershipTransfer {
    *
    * @param to null for the most up-to-date voter
    */
-  void begin(@Nullable NodeId to) {
+  void begin(@Nullable NodeId to, TransferCause why) {
     Peer peer = to == null ? mostUpToDate() : replication.peer(to);
     if (peer == null || peer == target || !canLead(peer)) {
       return;
     }
     target = peer;
+    cause = why;
     startNanos = member.nowNanos;
     sendTimeoutNow();
   }
 
   /** Starts a transfer to a voter that has the whole log; does nothing if there is none. */
-  void beginIfCaughtUp() {
+  void beginIfCaughtUp(TransferCause why) {
     Peer best = mostUpToDate();
     if (!pending() && best != null && best.progress.match() == member.log.lastIndex()) {
-      begin(best.id);
+      begin(best.id, why);
     }
   }
 

@@ -94,7 +94,7 @@ final class RaftContext {
     this.heartbeatNanos = options.heartbeatMillis() * NANOS_PER_MILLI;
     this.electionNanosMin = options.electionTimeoutMillisMin() * NANOS_PER_MILLI;
     this.electionNanosMax = options.electionTimeoutMillisMax() * NANOS_PER_MILLI;
-    updateView();
+    commitTo(recovered.committed());
   }
 
   long term() {

@@ -58,7 +58,7 @@ public class RaftCore {
       case Input.PeerGone gone -> peerGone(gone.peer());
       case Input.Propose propose -> propose(propose.proposals());
       case Input.Read read -> read(read.ticket());
-      case Input.TransferLeadership transfer -> role().transfer(transfer.to());
+      case Input.TransferLeadership transfer -> role().transfer(transfer.to(), transfer.cause());
       case Input.ChangeMembership change -> role().change(change);
       case Input.LogFlushed flushed -> {
         member.log.flushed(flushed.leaderTerm(), flushed.upTo());
@@ -189,7 +189,7 @@ public class RaftCore {
       return;
     }
     if (received.term() > member.term()) {
-      roles.becomeFollower(received.term());
+      roles.adoptTerm(received.from(), received.term(), false);
     }
     roles.leaderContacted(received.from());
     member.snapshots.received(received.meta());
@@ -216,7 +216,8 @@ public class RaftCore {
       return;
     }
     if (message.term() > member.term() && raisesTerm(message)) {
-      roles.becomeFollower(message.term());
+      roles.adoptTerm(
+          from, message.term(), message instanceof Message.Vote vote && vote.transfer());
     }
     switch (message) {
       case Message.PreVote request -> elections.preVoteRequested(role(), from, request);

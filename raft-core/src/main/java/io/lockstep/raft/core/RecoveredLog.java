@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     LogRepair}
  * @param joinedAs the storage id of a data directory that joined a running cluster; null for a
  *     founder. See {@link RaftContext#admitted}
+ * @param committed the highest index that is known to be committed; at least that of the snapshot
  */
 public record RecoveredLog(
     EntryId start,
@@ -33,10 +34,11 @@ public record RecoveredLog(
     List<Entry> memberships,
     @Nullable SnapshotMeta snapshot,
     boolean damaged,
-    @Nullable String joinedAs) {
+    @Nullable String joinedAs,
+    long committed) {
   public static final RecoveredLog EMPTY =
       new RecoveredLog(
-          EntryId.NONE, EntryId.NONE, List.of(), List.of(), List.of(), null, false, null);
+          EntryId.NONE, EntryId.NONE, List.of(), List.of(), List.of(), null, false, null, 0);
 
   public RecoveredLog {
     tail = List.copyOf(tail);
@@ -75,17 +77,27 @@ public record RecoveredLog(
       starts.add(new EntryId(term, from));
       from = endOfTerm(from, term, last, termAt) + 1;
     }
-    return new RecoveredLog(start, last, tail, starts, memberships, snapshot, false, null);
+    long committed = snapshot == null ? 0 : snapshot.last().index();
+    return new RecoveredLog(
+        start, last, tail, starts, memberships, snapshot, false, null, committed);
   }
 
   /** Returns a copy that is marked as damaged. */
   public RecoveredLog underRepair() {
-    return new RecoveredLog(start, last, tail, termStarts, memberships, snapshot, true, joinedAs);
+    return new RecoveredLog(
+        start, last, tail, termStarts, memberships, snapshot, true, joinedAs, committed);
   }
 
   /** Returns a copy with {@code joinedAs} set to {@code storage}, which is null for a founder. */
   public RecoveredLog joinedAs(@Nullable String storage) {
-    return new RecoveredLog(start, last, tail, termStarts, memberships, snapshot, damaged, storage);
+    return new RecoveredLog(
+        start, last, tail, termStarts, memberships, snapshot, damaged, storage, committed);
+  }
+
+  /** Returns a copy whose entries up to {@code index} are known to be committed. */
+  public RecoveredLog committedTo(long index) {
+    return new RecoveredLog(
+        start, last, tail, termStarts, memberships, snapshot, damaged, joinedAs, index);
   }
 
   /** The membership entries among {@code entries}. */

@@ -7,6 +7,7 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.RaftStatus.RoleName;
 import io.lockstep.raft.StateDigest;
+import io.lockstep.raft.TransferCause;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +90,7 @@ abstract sealed class Role
     member.answer(wanted.ticket(), new ChangeOutcome.NotLeader(knownLeader()));
   }
 
-  void transfer(@Nullable NodeId to) {}
+  void transfer(@Nullable NodeId to, TransferCause cause) {}
 
   void logFlushed() {}
 

@@ -50,6 +50,18 @@ final class RoleTransitions {
     return follower;
   }
 
+  /**
+   * Becomes a follower in the later term of {@code from}.
+   *
+   * @param transferred whether {@code from} campaigns because a leader has told it to
+   */
+  void adoptTerm(NodeId from, long term, boolean transferred) {
+    if (role instanceof Leader leader) {
+      leader.sawLaterTerm(from, term, transferred);
+    }
+    becomeFollower(term);
+  }
+
   /** Becomes a follower in {@code term}, whose leader is not known yet. */
   void becomeFollower(long term) {
     if (term > member.term()) {

@@ -1,18 +1,14 @@
 package io.lockstep.raft.core;
 
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.TransferCause;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Decides when a leader steps down (thesis 4.2.2, 6.2), and when it transfers its leadership
  * because another member would be a better leader.
  */
 final class StepDownPolicy {
-  enum Action {
-    LEAD,
-    STEP_DOWN,
-    TRANSFER,
-
-    /** Transfer only to a voter that holds the whole log. */
-    TRANSFER_IF_COMPLETE
-  }
 
   private final RaftContext member;
   private final Replication replication;
@@ -60,22 +56,66 @@ final class StepDownPolicy {
   void removed() {
     if (!removed) {
       removed = true;
-      transfer.begin(null);
+      transfer.begin(null, TransferCause.REMOVED);
     }
   }
 
-  /** Called on each tick, after {@link LeadershipTransfer#tick}. */
-  Action next() {
+  /**
+   * Begins a transfer if one is due. Called on each tick, after {@link LeadershipTransfer#tick}.
+   *
+   * @return why the leader must step down now; null if it continues
+   */
+  @Nullable String tick() {
     long silence = replication.quorumSilenceNanos();
     boolean answered = resumed && silence <= member.since(resumedNanos);
     resumed &= !answered;
-    if (removed && !transfer.pending() || diskStalled() || quorumLost(silence)) {
-      return Action.STEP_DOWN;
+    String reason = reasonToStepDown(silence);
+    if (reason != null) {
+      return reason;
     }
-    if (answered || member.stateCheck.diverged() && !transfer.pending()) {
-      return Action.TRANSFER;
+    if (answered) {
+      transfer.begin(null, TransferCause.PAUSED);
+    } else if (member.stateCheck.diverged() && !transfer.pending()) {
+      transfer.begin(null, TransferCause.DIVERGED);
+    } else if (diskStalled(member.electionNanosMin / 2)) {
+      transfer.beginIfCaughtUp(TransferCause.DISK_SLOW);
     }
-    return diskStalled(member.electionNanosMin / 2) ? Action.TRANSFER_IF_COMPLETE : Action.LEAD;
+    return null;
+  }
+
+  private @Nullable String reasonToStepDown(long silence) {
+    if (removed && !transfer.pending()) {
+      return TransferCause.REMOVED.text();
+    }
+    if (diskStalled()) {
+      return "this node's disk has completed no write " + forTimeout();
+    }
+    return quorumLost(silence)
+        ? "no majority of the voters has answered " + forTimeout() + afterPause()
+        : null;
+  }
+
+  /**
+   * Explains why the leader steps down for a later term.
+   *
+   * @param transferred whether {@code from} campaigns because a leader has told it to
+   */
+  String laterTerm(NodeId from, long term, boolean transferred) {
+    String because = " because " + transfer.cause().text();
+    if (transferred && term == member.term() + 1) {
+      return "transferred leadership to " + from + because;
+    }
+    String seen = from + " is in the later term " + term;
+    return seen
+        + (transfer.pending() ? ", during a transfer of leadership" + because : afterPause());
+  }
+
+  private String forTimeout() {
+    return "for more than " + member.options.electionTimeoutMillisMax() + " ms";
+  }
+
+  private String afterPause() {
+    return resumed ? ", after " + TransferCause.PAUSED.text() : "";
   }
 
   /**

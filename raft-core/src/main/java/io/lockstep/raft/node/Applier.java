@@ -21,12 +21,16 @@ import org.jspecify.annotations.Nullable;
  * Applies committed entries to the state machine in batches, publishes the state after each batch,
  * and then reports the results to the proposers. The raft loop adds entries; the apply loop does
  * the rest. The core bounds the number of entries added and not yet applied.
+ *
+ * <p>A batch that changes the access rules is published only after the log loop has recorded that
+ * durably. Later batches wait for it.
  */
 final class Applier<R> {
   private final StateMachine<R> stateMachine;
   private final SnapshotStore snapshots;
   private final SnapshotTaker taker;
   private final StateHasher hasher;
+  private final LogWriter log;
   private final SnapshotCounters counters;
   private final NodeClock clock;
   private final NodeListener listener;
@@ -54,6 +58,16 @@ final class Applier<R> {
   private int position;
   private long applied;
 
+  /** The number of entries that are applied and not published yet, and the time that they took. */
+  private int unpublished;
+
+  private long unpublishedNanos;
+
+  /** The highest access index that is known to be durable. Written by the log loop. */
+  private volatile long accessRecorded;
+
+  private volatile boolean logStopped;
+
   private sealed interface Work<R> {}
 
   /**
@@ -68,11 +82,12 @@ final class Applier<R> {
 
   private record Result<R>(OpenProposal<R> proposal, long index, R value) {}
 
-  Applier(NodeContext<R> node, SnapshotTaker taker) {
+  Applier(NodeContext<R> node, SnapshotTaker taker, LogWriter log) {
     NodeParts<R> parts = node.parts();
     this.stateMachine = parts.stateMachine();
     this.snapshots = parts.snapshots();
     this.taker = taker;
+    this.log = log;
     this.hasher = new StateHasher(node);
     this.counters = node.snapshotCounters();
     this.clock = parts.clock();
@@ -124,6 +139,12 @@ final class Applier<R> {
     }
   }
 
+  /** Reports that the log loop records nothing more, so that no proposal waits for it. */
+  void logStopped() {
+    logStopped = true;
+    nextTurn.schedule();
+  }
+
   int queued() {
     return queued.get();
   }
@@ -147,8 +168,17 @@ final class Applier<R> {
       return;
     }
     try {
-      applyWaiting();
-      capture();
+      if (unpublished == 0) {
+        applyWaiting();
+      }
+      if (stateMachine.accessIndex() <= accessRecorded) {
+        if (unpublished > 0) {
+          publish();
+        }
+        capture();
+      } else if (logStopped) {
+        failAll();
+      }
     } catch (Throwable cause) {
       failure.fail("applier", cause);
       failAll();
@@ -166,11 +196,27 @@ final class Applier<R> {
     }
     // The else branch must check the type: a batch may have arrived since the loop ended.
     if (entries > 0) {
-      publish(begin, entries);
+      unpublished = entries;
+      unpublishedNanos = clock.nanoTime() - begin;
+      recordAccess();
     } else if (arrivals.peek() instanceof Restore<R>(SnapshotMeta meta)) {
       arrivals.remove();
       queued.decrementAndGet();
       install(meta);
+    }
+  }
+
+  private void recordAccess() {
+    long index = stateMachine.accessIndex();
+    if (index > accessRecorded) {
+      log.add(
+          new LogOperation.RecordAccess(
+              index,
+              () -> {
+                accessRecorded = index;
+                nextTurn.schedule();
+              }));
+      log.wakeUp();
     }
   }
 
@@ -181,7 +227,10 @@ final class Applier<R> {
     }
   }
 
-  private void publish(long begin, int entries) {
+  private void publish() {
+    long begin = clock.nanoTime() - unpublishedNanos;
+    int entries = unpublished;
+    unpublished = 0;
     stateMachine.publish();
     appliedEntries.addAndGet(entries);
     publishes.incrementAndGet();
@@ -193,7 +242,7 @@ final class Applier<R> {
       return;
     }
     report.accept(new Input.Applied(applied, stateMachine.nextDueMillis()));
-    taker.takeIfDue();
+    taker.published();
     wakeUp();
   }
 

@@ -1,6 +1,7 @@
 package io.lockstep.raft.node;
 
 import io.lockstep.raft.Effect;
+import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.Membership;
@@ -70,23 +71,26 @@ final class EffectPerformer<R> {
       case Effect.SendSnapshot send ->
           parts.loops().snapshots().execute(() -> transfers.send(send.to(), send.term()));
       case Effect.Send send -> parts.transport().send(send.to(), send.message());
-      case Effect.Apply apply ->
-          applier.add(
-              apply.entries(),
-              completions.takeCommitted(
-                  apply.entries().getFirst().index(), apply.entries().size()));
+      case Effect.Apply apply -> apply(apply.entries());
       case Effect.MembershipChanged(EntryId since, Membership membership, List<NodeId> others) -> {
         parts.transport().members(since, membership, others);
         parts.listener().membershipChanged(membership);
       }
       case Effect.StateDiverged diverged ->
           parts.listener().stateDiverged(diverged.own(), diverged.majority());
+      case Effect.SteppedDown(long term, String reason) ->
+          parts.listener().steppedDown(term, reason);
       case Effect.ChangeAnswered answered ->
           changes.answered(answered.ticket(), answered.outcome());
       case Effect.Complete complete when complete.outcome() instanceof Outcome.ReadAt ->
           confirmedReads.add(complete);
       case Effect.Complete complete -> complete(complete, nowNanos);
     }
+  }
+
+  private void apply(List<Entry> entries) {
+    log.add(new LogOperation.Commit(entries.getLast().id()));
+    applier.add(entries, completions.takeCommitted(entries.getFirst().index(), entries.size()));
   }
 
   private void complete(Effect.Complete complete, long nowNanos) {

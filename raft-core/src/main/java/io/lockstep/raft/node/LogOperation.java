@@ -1,6 +1,7 @@
 package io.lockstep.raft.node;
 
 import io.lockstep.raft.Entry;
+import io.lockstep.raft.EntryId;
 import io.lockstep.raft.HardState;
 import io.lockstep.raft.SnapshotMeta;
 import java.util.List;
@@ -47,4 +48,20 @@ sealed interface LogOperation {
   record Read(long from, long toExclusive, int bytesMax) implements OnEntries {}
 
   record Compact(long firstKept) implements OnEntries {}
+
+  /**
+   * Record that {@code entry} is committed. This waits behind the entry and the term in which it
+   * was committed, so that no leader of an earlier term can ask a restarted node to replace the
+   * entry.
+   */
+  record Commit(EntryId entry) implements OnEntries {}
+
+  /**
+   * Record durably that the access rules have changed at {@code index}, then run {@code
+   * whenDurable}, which must not block. A full disk does not delay this.
+   */
+  record RecordAccess(long index, Runnable whenDurable) implements LogOperation {}
+
+  /** Record durably that the commit mark covers all earlier runs. */
+  record CompleteMark() implements OnHardState {}
 }

@@ -6,6 +6,7 @@ import io.lockstep.raft.HardState;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.SnapshotMeta;
+import io.lockstep.raft.spi.CommitMark;
 import io.lockstep.raft.spi.HardStateStore;
 import io.lockstep.raft.spi.LogStore;
 import io.lockstep.raft.spi.LogStore.Room;
@@ -47,6 +48,7 @@ final class LogWriter {
   private final HardStateStore hardStateStore;
   private final SnapshotStore snapshots;
   private final RepairStore repairs;
+  private final CommitRecorder commits;
   private final Loop loop;
   private final NodeClock clock;
   private final NodeListener listener;
@@ -93,6 +95,7 @@ final class LogWriter {
     this.hardStateStore = parts.hardState();
     this.snapshots = parts.snapshots();
     this.repairs = parts.repairs();
+    this.commits = new CommitRecorder(parts.commits());
     this.segmentsMax = parts.raftOptions().snapshots().segmentsMax();
     this.loop = parts.loops().log();
     this.clock = parts.clock();
@@ -107,7 +110,8 @@ final class LogWriter {
   }
 
   /** Takes over the recovered log. Runs on the log loop, before the first operation. */
-  void begin() throws IOException {
+  void begin(CommitMark mark) throws IOException {
+    commits.begin(mark);
     segments = log.segments();
     updateRoom();
   }
@@ -197,6 +201,7 @@ final class LogWriter {
     takeArrivals();
     writeHardStates();
     writeEntries();
+    commits.save();
     if (isBlocked()) {
       updateRoom();
       readAndCompact();
@@ -217,6 +222,10 @@ final class LogWriter {
       switch (operation) {
         case LogOperation.OnHardState next -> hardStates.add(next);
         case LogOperation.OnEntries next -> entries.add(next);
+        case LogOperation.RecordAccess(long index, Runnable whenDurable) -> {
+          queued.decrementAndGet();
+          commits.accessChanged(index, whenDurable);
+        }
       }
     }
   }
@@ -238,6 +247,7 @@ final class LogWriter {
           listener.repaired(log.last());
         }
         case LogOperation.AfterHardStates(Runnable then) -> then.run();
+        case LogOperation.CompleteMark _ -> commits.complete();
       }
       hardStates.removeFirst();
       queued.decrementAndGet();
@@ -255,6 +265,7 @@ final class LogWriter {
         case LogOperation.Restore restore -> restore(restore);
         case LogOperation.Read read -> read(read, read.toExclusive());
         case LogOperation.Compact(long firstKept) -> compact(firstKept);
+        case LogOperation.Commit(EntryId entry) -> commits.committed(entry);
       }
     }
     if (!unforced.isEmpty()) {
@@ -332,7 +343,7 @@ final class LogWriter {
       return;
     }
     noteSegmentsKept();
-    restore.whenDone().run();
+    commits.accessChanged(meta.last().index(), restore.whenDone());
   }
 
   private void compact(long firstKept) throws IOException {
@@ -355,6 +366,7 @@ final class LogWriter {
         case LogOperation.Truncate(long fromIndex) ->
             firstChanged = Math.min(firstChanged, fromIndex);
         case LogOperation.Restore _ -> firstChanged = 0;
+        case LogOperation.Commit _ -> {}
         case LogOperation.Compact(long firstKept) -> {
           waiting.remove();
           queued.decrementAndGet();

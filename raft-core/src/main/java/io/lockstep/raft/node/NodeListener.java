@@ -3,6 +3,7 @@ package io.lockstep.raft.node;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.StateDigest;
 import io.lockstep.raft.spi.LogStore.Room;
@@ -22,6 +23,14 @@ public interface NodeListener {
 
   /** The role, the term or the known leader changed. On the raft loop. */
   default void roleChanged(RaftStatus before, RaftStatus now) {}
+
+  /** This node is no longer the leader of {@code term}. On the raft loop. */
+  default void steppedDown(long term, String reason) {}
+
+  /**
+   * The node needs a leader before it may serve data, or it may serve data now. On the raft loop.
+   */
+  default void recoveryChanged(RecoveryStatus status) {}
 
   /** The membership changed; the change may not be committed yet. On the raft loop. */
   default void membershipChanged(Membership membership) {}

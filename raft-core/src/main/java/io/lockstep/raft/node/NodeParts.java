@@ -3,6 +3,7 @@ package io.lockstep.raft.node;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftOptions;
+import io.lockstep.raft.spi.CommitStore;
 import io.lockstep.raft.spi.HardStateStore;
 import io.lockstep.raft.spi.LogStore;
 import io.lockstep.raft.spi.RepairStore;
@@ -34,6 +35,7 @@ public record NodeParts<R>(
     HardStateStore hardState,
     SnapshotStore snapshots,
     RepairStore repairs,
+    CommitStore commits,
     Transport transport,
     StateMachine<R> stateMachine,
     Loops loops,

@@ -4,6 +4,8 @@ import io.lockstep.raft.MemberInfo;
 import io.lockstep.raft.MembershipChange;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.RecoveryStatus;
+import io.lockstep.raft.TransferCause;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.LogStore.Room;
 import java.util.List;
@@ -40,9 +42,17 @@ public interface RaftHandle<R> {
 
   RaftStatus status();
 
+  /** Whether the published state is new enough to be served after the start. */
+  RecoveryStatus recovery();
+
   /** The level of free space on the log's disk. */
   Room room();
 
   /** Transfers leadership to {@code to}, or to the most up-to-date member if null. */
-  void transferLeadership(@Nullable NodeId to);
+  void transferLeadership(@Nullable NodeId to, TransferCause cause);
+
+  /** Transfers leadership at the request of a client. */
+  default void transferLeadership(@Nullable NodeId to) {
+    transferLeadership(to, TransferCause.REQUESTED);
+  }
 }

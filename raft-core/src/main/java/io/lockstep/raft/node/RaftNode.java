@@ -5,14 +5,14 @@ import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Input;
 import io.lockstep.raft.MemberInfo;
-import io.lockstep.raft.Membership;
 import io.lockstep.raft.MembershipChange;
 import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.SnapshotMeta;
-import io.lockstep.raft.StateAgreement;
+import io.lockstep.raft.TransferCause;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.core.CoreStart;
 import io.lockstep.raft.core.RaftCore;
@@ -53,6 +53,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
   private final NodeFailure failure;
   private final LogWriter log;
   private final Applier<R> applier;
+  private final RecoveryTracker recoveryTracker;
   private final SnapshotTransfers transfers;
   private final SnapshotCounters snapshotCounters = new SnapshotCounters();
   private final CoalescedTask nextTurn;
@@ -85,7 +86,8 @@ public final class RaftNode<R> implements RaftHandle<R> {
     NodeContext<R> context = new NodeContext<>(parts, failure, snapshotCounters, this::report);
     this.log = new LogWriter(context, nextTurn::schedule);
     SnapshotTaker taker = new SnapshotTaker(context, log);
-    this.applier = new Applier<>(context, taker);
+    this.applier = new Applier<>(context, taker, log);
+    this.recoveryTracker = new RecoveryTracker(log, parts.listener());
     this.transfers = new SnapshotTransfers(context, this::status, taker::request);
     this.tickNanos = TimeUnit.MILLISECONDS.toNanos(parts.nodeOptions().tickMillis());
     this.proposals = new ProposalQueue<>(parts.nodeOptions(), clock, nextTurn::scheduleAfter);
@@ -93,31 +95,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
     this.messages = new MessageQueue(parts.nodeOptions());
     this.effects =
         new EffectPerformer<>(parts, log, applier, transfers, completions, reads, changes);
-    this.status = statusBeforeStart(parts.self(), parts.founders());
-  }
-
-  private static RaftStatus statusBeforeStart(NodeId self, Membership membership) {
-    return new RaftStatus(
-        self,
-        RaftStatus.RoleName.FOLLOWER,
-        0,
-        null,
-        1,
-        EntryId.NONE,
-        0,
-        0,
-        0,
-        0,
-        0,
-        0,
-        0,
-        0,
-        0,
-        RaftStatus.NEVER,
-        0,
-        membership,
-        false,
-        StateAgreement.UNCOMPARED);
+    this.status = RaftStatus.beforeStart(parts.self(), parts.founders());
   }
 
   /**
@@ -133,7 +111,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
   /** Runs on the log loop. */
   private void recover(Runnable whenStarted) throws IOException {
     Recovery recovery = Recovery.load(parts);
-    log.begin();
+    log.begin(recovery.mark());
     SnapshotMeta snapshot = recovery.log().snapshot();
     if (snapshot == null) {
       begin(recovery, whenStarted);
@@ -175,6 +153,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
             parts.seed(),
             clock.nanoTime());
     core = parts.core().create(start);
+    recoveryTracker.begin(recovery);
     tick();
     if (!failure.hasFailed()) {
       whenStarted.run();
@@ -196,6 +175,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
             () -> {
               closed = true;
               turn();
+              applier.logStopped();
               log.close(whenStopped);
             });
   }
@@ -267,14 +247,19 @@ public final class RaftNode<R> implements RaftHandle<R> {
 
   /** If called several times before the next turn, only the last call takes effect. */
   @Override
-  public void transferLeadership(@Nullable NodeId to) {
-    transfer.set(new Input.TransferLeadership(to));
+  public void transferLeadership(@Nullable NodeId to, TransferCause cause) {
+    transfer.set(new Input.TransferLeadership(to, cause));
     nextTurn.schedule();
   }
 
   @Override
   public RaftStatus status() {
     return status;
+  }
+
+  @Override
+  public RecoveryStatus recovery() {
+    return recoveryTracker.status();
   }
 
   @Override
@@ -321,7 +306,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
    */
   private void wakeAfterFailure() {
     nextTurn.schedule();
-    applier.wakeUp();
+    applier.logStopped();
   }
 
   private void tick() {
@@ -411,7 +396,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
     }
     if (transferDue && status.isLeader()) {
       transferDue = false;
-      step(started, new Input.TransferLeadership(null));
+      step(started, new Input.TransferLeadership(null, TransferCause.DISK_FULL));
     }
   }
 
@@ -464,6 +449,7 @@ public final class RaftNode<R> implements RaftHandle<R> {
   }
 
   private void publish(RaftStatus now) {
+    recoveryTracker.update(now);
     RaftStatus before = status;
     status = now;
     if (now.term() != before.term()) {

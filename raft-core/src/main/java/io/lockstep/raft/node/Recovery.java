@@ -5,6 +5,7 @@ import io.lockstep.raft.EntryId;
 import io.lockstep.raft.HardState;
 import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.core.RecoveredLog;
+import io.lockstep.raft.spi.CommitMark;
 import io.lockstep.raft.spi.LogStore;
 import io.lockstep.raft.spi.PendingRepair;
 import java.io.IOException;
@@ -12,8 +13,8 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The hard state and the log that a node finds on its disk when it starts. */
-record Recovery(HardState hardState, RecoveredLog log) {
+/** The hard state, the log and the commit mark that a node finds on its disk when it starts. */
+record Recovery(HardState hardState, RecoveredLog log, CommitMark mark) {
   /**
    * Reads the disk and repairs the log where it does not match the newest snapshot. Runs on the log
    * loop, before any other operation.
@@ -39,7 +40,17 @@ record Recovery(HardState hardState, RecoveredLog log) {
     }
     RecoveredLog recovered =
         read(log, snapshot, parts.raftOptions().tailBytesMax()).joinedAs(parts.joinedAs());
-    return new Recovery(hardState, underRepair ? recovered.underRepair() : recovered);
+    // The node is about to publish the snapshot, and the previous run may not have forced its mark.
+    CommitMark mark = parts.commits().load().withAccessAtLeast(recovered.committed());
+    parts.commits().saveForced(mark);
+    if (underRepair) {
+      // The repair commits only entries that it has compared with the leader's log.
+      return new Recovery(hardState, recovered.underRepair(), mark);
+    }
+    EntryId committed = mark.committed();
+    boolean replays = committed.index() > recovered.committed() && reaches(log, committed);
+    return new Recovery(
+        hardState, replays ? recovered.committedTo(committed.index()) : recovered, mark);
   }
 
   private static RecoveredLog read(LogStore log, @Nullable SnapshotMeta snapshot, int tailBytesMax)
@@ -108,7 +119,7 @@ record Recovery(HardState hardState, RecoveredLog log) {
     }
   }
 
-  /** Whether the log has the snapshot's last entry, or begins right after it. */
+  /** Whether the log has the entry {@code last}, or begins right after it. */
   private static boolean reaches(LogStore log, EntryId last) throws IOException {
     if (log.last().index() <= last.index()) {
       return log.last().equals(last);

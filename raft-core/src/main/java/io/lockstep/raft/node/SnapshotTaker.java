@@ -66,6 +66,7 @@ final class SnapshotTaker {
   private Membership membership;
   private long entries;
   private long entryBytes;
+  private boolean unpublished;
 
   /** The size of the last snapshot. */
   private volatile long stateBytes;
@@ -94,6 +95,7 @@ final class SnapshotTaker {
 
   /** Called on the apply loop after each entry. */
   void applied(Entry entry) {
+    unpublished = true;
     last = entry.id();
     clusterTimeMillis = entry.clusterTimeMillis();
     entries++;
@@ -130,11 +132,16 @@ final class SnapshotTaker {
     apply.execute(this::takeNext);
   }
 
-  /** Called on the apply loop between entries. */
-  void takeIfDue() {
+  /** Called on the apply loop when the applied entries are published and reported to the core. */
+  void published() {
+    unpublished = false;
+    takeIfDue();
+  }
+
+  private void takeIfDue() {
     boolean tooManySegments = entries > 0 && log.hasTooManySegments();
     boolean due = tooManySegments || requested || entriesOutweighState();
-    AppliedSnapshot snapshot = due && !saving ? capture() : null;
+    AppliedSnapshot snapshot = due && !saving && !unpublished ? capture() : null;
     if (snapshot == null) {
       return;
     }

@@ -24,6 +24,13 @@ public interface StateMachine<R> {
   long nextDueMillis();
 
   /**
+   * The index of the last entry that {@link #apply} has received and that changed the access rules,
+   * such as users and their tokens; 0 for none. The node makes this index durable before it calls
+   * {@link #publish}, which costs an fsync.
+   */
+  long accessIndex();
+
+  /**
    * Makes all applied entries visible to readers at once. Called after each batch, before its
    * results are reported.
    */

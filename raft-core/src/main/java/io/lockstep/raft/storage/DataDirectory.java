@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * identity    the node, its storage id and its cluster; replaced at each start
  * joined      the members when this node joined its cluster; a founder has no such file
  * hard-state  term and vote
+ * commit      the commit index, and the index of the last change of the access rules
  * repair      exists until the leader has sent lost log entries again
  * diverged    exists if this node's state has diverged from the majority's
  * secret      the private keys of this node; readable only by the file's owner
@@ -41,6 +42,7 @@ public final class DataDirectory implements AutoCloseable {
           "identity",
           "joined",
           "hard-state",
+          CommitFile.NAME,
           "reserve",
           "log",
           "snapshots",
@@ -60,6 +62,7 @@ public final class DataDirectory implements AutoCloseable {
   private final RepairFile repair;
   private final DivergenceFile divergence;
   private final SecretFile secret;
+  private final CommitFile commit;
   private Identity identity;
 
   private DataDirectory(
@@ -83,6 +86,7 @@ public final class DataDirectory implements AutoCloseable {
       initialize(Identity.empty(node, newStorage.get()));
     }
     this.identity = start(node);
+    this.commit = new CommitFile(root, disk, identity);
   }
 
   /**
@@ -197,6 +201,10 @@ public final class DataDirectory implements AutoCloseable {
     return hardState;
   }
 
+  public CommitFile commit() {
+    return commit;
+  }
+
   public RepairFile repair() {
     return repair;
   }
@@ -220,7 +228,11 @@ public final class DataDirectory implements AutoCloseable {
   /** Lets another process open the directory. */
   @Override
   public void close() throws IOException {
-    lock.close();
+    try {
+      commit.close();
+    } finally {
+      lock.close();
+    }
   }
 
   private static List<String> names(Path directory) throws IOException {

@@ -218,12 +218,12 @@ class RaftLogTest {
         Invariant.Broken.class,
         () ->
             new RecoveredLog(
-                EntryId.NONE, new EntryId(2, 5), tail, starts, List.of(), null, false, null));
+                EntryId.NONE, new EntryId(2, 5), tail, starts, List.of(), null, false, null, 0));
     assertThrows(
         Invariant.Broken.class,
         () ->
             new RecoveredLog(
-                EntryId.NONE, new EntryId(2, 6), tail, starts, List.of(), null, false, null));
+                EntryId.NONE, new EntryId(2, 6), tail, starts, List.of(), null, false, null, 0));
   }
 
   @Test

@@ -38,7 +38,7 @@ class ApplierTest {
     NodeContext<String> context =
         new NodeContext<>(parts, failure, new SnapshotCounters(), input -> {});
     LogWriter log = new LogWriter(context, () -> {});
-    Applier<String> applier = new Applier<>(context, new SnapshotTaker(context, log));
+    Applier<String> applier = new Applier<>(context, new SnapshotTaker(context, log), log);
     Thread applying =
         Thread.ofPlatform()
             .start(

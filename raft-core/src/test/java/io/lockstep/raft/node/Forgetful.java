@@ -18,6 +18,11 @@ abstract class Forgetful implements StateMachine<String> {
   public void publish() {}
 
   @Override
+  public long accessIndex() {
+    return 0;
+  }
+
+  @Override
   public StateHash hash() {
     return StateHash.of(1, 0);
   }

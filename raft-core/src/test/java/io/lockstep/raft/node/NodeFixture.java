@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,18 +51,20 @@ final class NodeFixture {
   Membership membership = new Membership(List.of(SELF));
   @Nullable String joinedAs;
   MemoryRepairs repairs = new MemoryRepairs();
+  MemoryCommits commits = new MemoryCommits();
   NodeOptions options = NodeOptions.DEFAULT;
   RaftOptions raftOptions = RaftOptions.LAN;
 
   /** The contents of each snapshot. */
   Bytes state = Bytes.utf8("no state");
 
-  StateMachine<String> stateMachine = new TracedStates(trace, () -> state);
+  long accessIndex;
+  StateMachine<String> stateMachine = new TracedStates(trace, () -> state, () -> accessIndex);
   ScriptedCore core;
   RaftNode<String> node;
 
   /** Traces each operation. The result of a command is its text. */
-  private record TracedStates(List<String> trace, Supplier<Bytes> state)
+  private record TracedStates(List<String> trace, Supplier<Bytes> state, LongSupplier access)
       implements StateMachine<String> {
     @Override
     public String apply(Entry entry) {
@@ -72,6 +75,11 @@ final class NodeFixture {
     @Override
     public long nextDueMillis() {
       return 77;
+    }
+
+    @Override
+    public long accessIndex() {
+      return access.getAsLong();
     }
 
     @Override
@@ -181,6 +189,7 @@ final class NodeFixture {
         hardState,
         snapshots,
         repairs,
+        commits,
         new TracedTransport(),
         stateMachine,
         loops,

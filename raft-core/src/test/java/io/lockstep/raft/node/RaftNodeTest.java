@@ -15,6 +15,7 @@ import io.lockstep.raft.Membership;
 import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
+import io.lockstep.raft.TransferCause;
 import io.lockstep.raft.bytes.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -239,7 +240,7 @@ class RaftNodeTest {
     node.node.transferLeadership(null);
     node.time.passMillis(1);
     assertEquals(
-        List.of(new Input.TransferLeadership(null)),
+        List.of(new Input.TransferLeadership(null, TransferCause.REQUESTED)),
         node.core.inputs(Input.TransferLeadership.class));
   }
 

@@ -154,6 +154,7 @@ class SingleNodeTest {
                 hardState,
                 snapshots,
                 new MemoryRepairs(),
+                new MemoryCommits(),
                 new NoPeers(),
                 history,
                 new NodeParts.Loops(

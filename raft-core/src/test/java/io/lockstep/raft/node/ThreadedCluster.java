@@ -82,6 +82,11 @@ final class ThreadedCluster {
     }
 
     @Override
+    public long accessIndex() {
+      return 0;
+    }
+
+    @Override
     public StateHash hash() {
       return StateHash.of(1, commands.hashCode());
     }
@@ -232,6 +237,7 @@ final class ThreadedCluster {
                 hard,
                 snapshots,
                 new MemoryRepairs(),
+                new MemoryCommits(),
                 new Calls(self),
                 history,
                 new NodeParts.Loops(loops.get(0), loops.get(1), loops.get(2), loops.get(3)),

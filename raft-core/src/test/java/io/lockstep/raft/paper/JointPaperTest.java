@@ -28,6 +28,7 @@ import io.lockstep.raft.MembershipChange;
 import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus.RoleName;
+import io.lockstep.raft.TransferCause;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -340,7 +341,7 @@ class JointPaperTest {
     Subject subject = leader(3);
     subject.change(remove(C));
     subject.receive(C, new Message.Appended(1, 2, 0));
-    subject.step(new Input.TransferLeadership(C));
+    subject.step(new Input.TransferLeadership(C, TransferCause.REQUESTED));
     assertTrue(subject.nothingSent(Message.TimeoutNow.class));
     assertNull(subject.outcome(subject.propose("x")), "no transfer is under way");
   }
@@ -349,7 +350,7 @@ class JointPaperTest {
   @Test
   void noChangeDuringATransfer() {
     Subject subject = leader(3);
-    subject.step(new Input.TransferLeadership(B));
+    subject.step(new Input.TransferLeadership(B, TransferCause.REQUESTED));
     assertEquals(new ChangeOutcome.NotLeader(null), subject.changed(subject.change(remove(C))));
   }
 

@@ -18,6 +18,7 @@ import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.RaftStatus.RoleName;
+import io.lockstep.raft.TransferCause;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -254,7 +255,7 @@ class LeaseReadPaperTest {
   void theLeaseEndsBeforeATransferOfLeadership() {
     Subject subject = leasing();
     assertTrue(serves(subject));
-    subject.step(new Input.TransferLeadership(B));
+    subject.step(new Input.TransferLeadership(B, TransferCause.REQUESTED));
     assertEquals(new Message.TimeoutNow(1), subject.lastSent(B, Message.TimeoutNow.class));
     assertTrue(!serves(subject));
   }
@@ -263,7 +264,7 @@ class LeaseReadPaperTest {
   @Test
   void afterAFailedTransferTheLeaderHasNoLease() {
     Subject subject = leasing();
-    subject.step(new Input.TransferLeadership(B));
+    subject.step(new Input.TransferLeadership(B, TransferCause.REQUESTED));
     for (int i = 0; i < 20; i++) {
       round(subject);
       subject.echo(B, C);

@@ -16,6 +16,7 @@ import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.Outcome;
 import io.lockstep.raft.RaftStatus.RoleName;
+import io.lockstep.raft.TransferCause;
 import org.junit.jupiter.api.Test;
 
 /** Leadership transfer: Raft thesis 3.10. */
@@ -28,7 +29,7 @@ class TransferPaperTest {
   }
 
   private static void transfer(Subject subject, NodeId to) {
-    subject.step(new Input.TransferLeadership(to));
+    subject.step(new Input.TransferLeadership(to, TransferCause.REQUESTED));
   }
 
   /** 3.10, step 1: the prior leader stops accepting new client requests. */

@@ -195,6 +195,7 @@ public final class Disk {
           Effect.SendSnapshot _,
           Effect.MembershipChanged _,
           Effect.StateDiverged _,
+          Effect.SteppedDown _,
           Effect.ChangeAnswered _,
           Effect.Complete _ ->
           throw new AssertionError("no disk operation: " + operation);

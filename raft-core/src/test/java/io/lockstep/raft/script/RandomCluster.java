@@ -10,6 +10,7 @@ import io.lockstep.raft.Outcome;
 import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.SnapshotOptions;
+import io.lockstep.raft.TransferCause;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.CoreFactory;
 import java.util.ArrayList;
@@ -186,7 +187,13 @@ final class RandomCluster {
       }
     } else {
       NodeId to = hosts.get(random.nextInt(hosts.size())).id();
-      guarded(i, () -> step(i, new Input.TransferLeadership(random.nextBoolean() ? to : null)));
+      guarded(
+          i,
+          () ->
+              step(
+                  i,
+                  new Input.TransferLeadership(
+                      random.nextBoolean() ? to : null, TransferCause.REQUESTED)));
     }
   }
 

@@ -38,6 +38,7 @@ final class Show {
       case Effect.Apply apply -> node + " applies " + entries(apply.entries());
       case Effect.MembershipChanged changed ->
           node + " goes by " + membership(changed.membership());
+      case Effect.SteppedDown down -> "steps down: " + down.reason();
       case Effect.StateDiverged diverged ->
           node
               + " has diverged: "

@@ -12,6 +12,7 @@ import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.RaftStatus.RoleName;
+import io.lockstep.raft.TransferCause;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.core.RaftCore;
 import java.util.ArrayList;
@@ -119,7 +120,9 @@ final class Transcript {
       case "propose" -> propose(host(rest.getFirst()), rest.subList(1, rest.size()));
       case "read" -> step(host(rest.getFirst()), new Input.Read(++tickets));
       case "transfer" ->
-          step(host(rest.get(0)), new Input.TransferLeadership(host(rest.get(1)).id()));
+          step(
+              host(rest.get(0)),
+              new Input.TransferLeadership(host(rest.get(1)).id(), TransferCause.REQUESTED));
       case "snapshot" -> show(host(rest.getFirst()), host -> host.takeSnapshot(nowNanos, true));
       case "carry" -> carry(host(rest.get(0)), host(rest.get(1)));
       case "fail" -> {

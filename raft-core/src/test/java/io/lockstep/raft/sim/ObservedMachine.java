@@ -33,6 +33,9 @@ final class ObservedMachine<R> implements StateMachine<R> {
     invariants.applied(node, entry);
     R result = machine.apply(entry);
     applied = entry.index();
+    if (machine.accessIndex() == applied) {
+      invariants.restarts().accessChanged(applied);
+    }
     if (applied % COMPARED_EVERY == 0) {
       compare();
     }
@@ -45,7 +48,13 @@ final class ObservedMachine<R> implements StateMachine<R> {
   }
 
   @Override
+  public long accessIndex() {
+    return machine.accessIndex();
+  }
+
+  @Override
   public void publish() {
+    invariants.restarts().published(node, applied);
     machine.publish();
   }
 

@@ -2,6 +2,7 @@ package io.lockstep.raft.sim;
 
 import io.lockstep.raft.journal.SegmentStore;
 import io.lockstep.raft.node.CoreFactory;
+import io.lockstep.raft.spi.CommitStore;
 import io.lockstep.raft.spi.HardStateStore;
 import io.lockstep.raft.spi.LogStore;
 import io.lockstep.raft.spi.RepairStore;
@@ -57,6 +58,10 @@ public interface PlantedBug {
   }
 
   default HardStateStore hardState(HardStateStore real) {
+    return real;
+  }
+
+  default CommitStore commits(CommitStore real) {
     return real;
   }
 

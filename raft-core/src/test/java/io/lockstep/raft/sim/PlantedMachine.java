@@ -30,6 +30,11 @@ public class PlantedMachine<R> implements StateMachine<R> {
   }
 
   @Override
+  public long accessIndex() {
+    return real.accessIndex();
+  }
+
+  @Override
   public void publish() {
     real.publish();
   }

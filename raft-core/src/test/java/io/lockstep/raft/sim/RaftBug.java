@@ -8,6 +8,9 @@ import io.lockstep.raft.journal.AppendableSegment;
 import io.lockstep.raft.journal.Segment;
 import io.lockstep.raft.journal.SegmentStore;
 import io.lockstep.raft.node.CoreFactory;
+import io.lockstep.raft.sim.check.RestartInvariants;
+import io.lockstep.raft.spi.CommitMark;
+import io.lockstep.raft.spi.CommitStore;
 import io.lockstep.raft.spi.HardStateStore;
 import io.lockstep.raft.spi.LogStore;
 import io.lockstep.raft.spi.PendingRepair;
@@ -252,6 +255,44 @@ public enum RaftBug implements PlantedBug {
         real.truncateFrom(real.last().index());
       }
       return real;
+    }
+  },
+
+  /** The commit index reaches the disk only with a change of the access rules. */
+  FORGETS_ITS_COMMIT_INDEX(1, RestartInvariants.RECOVERS) {
+    @Override
+    public CommitStore commits(CommitStore real) {
+      return new PlantedCommits(real) {
+        @Override
+        public void save(CommitMark mark) {}
+      };
+    }
+  },
+
+  /** New access rules are published before their index is durable. */
+  ACCESS_INDEX_IS_NOT_FORCED(1, RestartInvariants.FAILS_CLOSED) {
+    @Override
+    public CommitStore commits(CommitStore real) {
+      return new PlantedCommits(real) {
+        @Override
+        public void saveForced(CommitMark mark) throws IOException {
+          real.save(mark);
+        }
+      };
+    }
+  },
+
+  /** A start without a commit mark assumes that the node has never served. */
+  TRUSTS_A_LOST_COMMIT_MARK(1, RestartInvariants.FAILS_CLOSED) {
+    @Override
+    public CommitStore commits(CommitStore real) {
+      return new PlantedCommits(real) {
+        @Override
+        public CommitMark load() {
+          CommitMark found = real.load();
+          return new CommitMark(found.committed(), found.accessIndex(), true);
+        }
+      };
     }
   },
 

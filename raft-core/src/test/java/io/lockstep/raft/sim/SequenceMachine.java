@@ -19,13 +19,16 @@ import java.util.List;
 /**
  * Records the numbers of all commands in order. A read returns a prefix of this sequence, which
  * reveals stale, lost, repeated and reordered commands. Some entries set a due time, so that
- * leaders advance cluster time.
+ * leaders advance cluster time. Some commands count as changes of the access rules.
  */
 final class SequenceMachine implements StateMachine<Long> {
+  private static final int ACCESS_CHANGE_EVERY = 16;
+
   private List<Long> numbers = new ArrayList<>();
   private List<Long> publishedNumbers = numbers;
   private long appliedIndex;
   private long digest;
+  private long accessIndex;
   private int publishedSize;
   private long publishedIndex;
   private long clusterTimeMillis;
@@ -43,6 +46,9 @@ final class SequenceMachine implements StateMachine<Long> {
     if (entry.kind() == EntryKind.COMMAND) {
       number = new ByteReader(entry.payload()).i64();
       numbers.add(number);
+      if (appliedIndex % ACCESS_CHANGE_EVERY == 0) {
+        accessIndex = appliedIndex;
+      }
     }
     digest = Chance.mix(digest * 31 + number + entry.clusterTimeMillis());
     return number;
@@ -52,6 +58,11 @@ final class SequenceMachine implements StateMachine<Long> {
   @Override
   public long nextDueMillis() {
     return appliedIndex % 3 == 0 ? clusterTimeMillis + 700 : Long.MAX_VALUE;
+  }
+
+  @Override
+  public long accessIndex() {
+    return accessIndex;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.journal.AppendableSegment;
 import io.lockstep.raft.journal.Segment;
 import io.lockstep.raft.journal.SegmentStore;
+import io.lockstep.raft.spi.CommitStore;
 import io.lockstep.raft.spi.HardStateStore;
 import io.lockstep.raft.spi.NoSpaceException;
 import io.lockstep.raft.spi.PendingRepair;
@@ -35,6 +36,7 @@ public final class SimDisk {
   private final long forceNanos;
   private final Map<Long, SimFile> files = new TreeMap<>();
   private final SimFiles snapshots = new SimFiles();
+  private final SimCommitFile commit = new SimCommitFile();
   private HardState hardState = HardState.INITIAL;
   private @Nullable PendingRepair repair;
   private @Nullable SimFile rottenFile;
@@ -122,6 +124,7 @@ public final class SimDisk {
     kill();
     files.values().forEach(file -> file.cutPower(chance));
     snapshots.cutPower(chance);
+    commit.cutPower(chance);
   }
 
   /** Draws the duration of a task of the log loop. */
@@ -176,6 +179,11 @@ public final class SimDisk {
         operation(process, () -> repair = null);
       }
     };
+  }
+
+  /** Returns access to the commit mark for {@code process}. */
+  CommitStore commits(SimProcess process) {
+    return commit.open(this, process);
   }
 
   void failIfForcesDo() throws IOException {

@@ -267,6 +267,7 @@ public final class SimNode<R> {
             cluster.bug().hardState(disk.hardState(process)),
             new ObservedSnapshots(snapshots, cluster.invariants(), index),
             repairs,
+            cluster.bug().commits(disk.commits(process)),
             transport,
             new ObservedMachine<>(
                 cluster.bug().stateMachine(service.stateMachine(), index),
@@ -378,6 +379,7 @@ public final class SimNode<R> {
     if (raft == null) {
       return;
     }
+    cluster.invariants().restarts().observe(index, raft);
     RaftStatus status = raft.status();
     if (status != seen) {
       seen = status;
@@ -401,6 +403,7 @@ public final class SimNode<R> {
     cluster.network().detach(index, powerLost);
     if (powerLost) {
       disk.cutPower();
+      cluster.invariants().restarts().mayHaveLostWrites(index);
     } else {
       disk.kill();
     }

@@ -125,6 +125,8 @@ public final class EtcdResource implements Resource {
     String reason = "";
     if (!coordinator.mayServe()) {
       reason = "ALARM CORRUPT";
+    } else if (!coordinator.recovery().isDone()) {
+      reason = coordinator.recovery().reason();
     } else if (!local && coordinator.status().leader() == null) {
       reason = "RAFT NO LEADER";
     }

@@ -37,6 +37,10 @@ public final class GrpcResource implements Resource {
     this.open = new OpenCalls(loop, coordinator);
   }
 
+  public static boolean isHealthCheck(String path) {
+    return HealthService.serves(path);
+  }
+
   /** Whether a request is a gRPC call. */
   public static boolean accepts(Exchange exchange) {
     return Metadata.isGrpc(exchange);

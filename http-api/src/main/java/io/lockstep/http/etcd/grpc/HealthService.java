@@ -53,7 +53,10 @@ final class HealthService {
   }
 
   private void update() {
-    ServingStatus now = coordinator.mayServe() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+    ServingStatus now =
+        coordinator.mayServe() && coordinator.recovery().isDone()
+            ? ServingStatus.SERVING
+            : ServingStatus.NOT_SERVING;
     if (now != status) {
       status = now;
       List.copyOf(watchers).forEach(call -> call.send(response(now)));

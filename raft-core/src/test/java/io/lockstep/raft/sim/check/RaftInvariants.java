@@ -66,6 +66,7 @@ public final class RaftInvariants {
   private final long[] snapshotOf;
   private final Map<Long, Long> states = new TreeMap<>();
   private final ObservedLosses losses;
+  private final RestartInvariants restarts;
 
   /** Nodes under repair. They do not vote, so no quorum of votes includes them. */
   private final boolean[] underRepair;
@@ -95,10 +96,15 @@ public final class RaftInvariants {
     snapshotOf = new long[nodes.size()];
     leading = new boolean[nodes.size()];
     losses = new ObservedLosses(nodes.size());
+    restarts = new RestartInvariants(this.nodes, this::report);
     underRepair = new boolean[nodes.size()];
     termOf = new long[nodes.size()];
     disksLost = new int[nodes.size()];
     votes = nodes.stream().<Map<Long, NodeId>>map(n -> new TreeMap<>()).toList();
+  }
+
+  public RestartInvariants restarts() {
+    return restarts;
   }
 
   /** Returns the first violation, or null. */
@@ -151,6 +157,7 @@ public final class RaftInvariants {
     logs[node] = new ObservedLog();
     votes.get(node).clear();
     losses.forget(node);
+    restarts.mayHaveLostWrites(node);
     snapshotOf[node] = 0;
     commitOf[node] = 0;
     appliedOf[node] = 0;
@@ -203,6 +210,7 @@ public final class RaftInvariants {
       losses.lost(node, log);
     }
     underRepair[node] = rotten || marked;
+    restarts.started(node, rotten || marked);
     logs[node] = found;
     snapshotOf[node] = snapshotIndex;
     commitOf[node] = 0;

@@ -1,0 +1,113 @@
+package io.lockstep.http.dispatch;
+
+import io.lockstep.http.request.RecoveryProblem;
+import io.lockstep.http.server.ErrorFormat;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.HttpLoop;
+import io.lockstep.http.server.ServerContext;
+import io.lockstep.raft.RecoveryStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps requests away from the state until the node has recovered its users and permissions; see
+ * {@link RecoveryStatus}. It comes before routing and authentication, so it covers every protocol.
+ * Most recoveries are short, so a request waits briefly before it is refused. Owned by one loop.
+ */
+public final class RecoveryGate {
+  private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+  private static final long POLL_MILLIS = 10;
+
+  private final HttpLoop loop;
+  private final ServerContext parts;
+  private final Predicate<String> showsNoData;
+  private final Function<String, @Nullable ErrorFormat> errorFormats;
+
+  /** The limits on connections and streams bound this list. */
+  private List<Waiting> waiting = new ArrayList<>();
+
+  private record Waiting(Exchange exchange, long untilNanos, BooleanSupplier then) {}
+
+  /**
+   * Creates the gate of {@code loop}.
+   *
+   * @param showsNoData accepts the paths that are served during the recovery too
+   * @param errorFormats returns the error format of a path; null for Lockstep's own format
+   */
+  public RecoveryGate(
+      HttpLoop loop,
+      ServerContext parts,
+      Predicate<String> showsNoData,
+      Function<String, @Nullable ErrorFormat> errorFormats) {
+    this.loop = loop;
+    this.parts = parts;
+    this.showsNoData = showsNoData;
+    this.errorFormats = errorFormats;
+  }
+
+  boolean blocks(Exchange exchange) {
+    return !parts.recovery().isDone() && !showsNoData.test(exchange.target().path());
+  }
+
+  /**
+   * Runs {@code then} after the recovery, or refuses the request. Call this before the body is
+   * read.
+   *
+   * @param then returns true if it delays the request further, and will resume its body itself
+   */
+  void delay(Exchange exchange, BooleanSupplier then) {
+    long now = parts.nodeInfo().nanoTime();
+    long until = now + Math.min(WAIT_NANOS_MAX, (exchange.deadlineNanos(0) - now) / 2);
+    exchange.channel().pause();
+    add(new Waiting(exchange, until, then));
+  }
+
+  private void add(Waiting request) {
+    if (waiting.isEmpty()) {
+      loop.context().owner().setTimer(POLL_MILLIS, _ -> poll());
+    }
+    waiting.add(request);
+  }
+
+  private void poll() {
+    List<Waiting> requests = waiting;
+    waiting = new ArrayList<>();
+    long now = parts.nodeInfo().nanoTime();
+    RecoveryStatus status = parts.recovery();
+    for (Waiting request : requests) {
+      if (status.isDone() || now - request.untilNanos() >= 0 || request.exchange().isOver()) {
+        loop.later(() -> finish(request, status));
+      } else {
+        add(request);
+      }
+    }
+  }
+
+  private void finish(Waiting request, RecoveryStatus status) {
+    Exchange exchange = request.exchange();
+    AtomicBoolean delayed = new AtomicBoolean();
+    if (!exchange.isOver()) {
+      exchange.run(
+          status.isDone()
+              ? () -> delayed.set(request.then().getAsBoolean())
+              : () -> refuse(exchange, status));
+    }
+    if (!delayed.get()) {
+      exchange.channel().resume();
+    }
+  }
+
+  private void refuse(Exchange exchange, RecoveryStatus status) {
+    ErrorFormat format = errorFormats.apply(exchange.target().path());
+    if (format != null) {
+      exchange.errorsAs(format);
+    }
+    exchange.problem(RecoveryProblem.of(status));
+  }
+}
