@@ -79,6 +79,15 @@ class ContractBacklogTest {
   }
 
   @Test
+  void backlogOfWaitsDoesNotDelayTheEndOfALease() {
+    lockWithWaiters(3 * STEP, SHORT_MILLIS);
+    cluster.apply(put("k", "v", cluster.lease(SHORT_MILLIS + 1)));
+    cluster.after(SHORT_MILLIS + 1).tick();
+    cluster.after(1).apply(put("other", "v"));
+    assertNull(cluster.value("k"));
+  }
+
+  @Test
   void belowTheFourthLevelOneEntryEndsAllWaits() {
     cluster = new TestMachine();
     cluster.apply(new Command.RaiseLevel(Level.THIRD));

@@ -68,14 +68,12 @@ final class Expiry {
     removeOldAnswers(draft);
     removeIdleLocks(draft);
     draft.skipped = new SkippedWaiters();
-    long overdueMillis = kind == EntryKind.COMMAND ? before.overdueMillis() : 0;
-    boolean inBacklog = overdueMillis > 0 && overdueMillis <= OVERDUE_MILLIS_MAX;
     long size = draft.level < Level.THIRD ? Long.MAX_VALUE : draft.rules.expiryStep();
-    long waits = inBacklog ? size / BACKLOG_STEP_DIVISOR : size;
+    long waits = leavesBacklog(kind, before.overdueMillis()) ? size / BACKLOG_STEP_DIVISOR : size;
     endWaits(draft, ExpiryStep.ofWaits(draft, waits));
     endRequestsOf(draft, silentServers(draft), ExpiryStep.ofWaits(draft, waits));
     timeOutConfirmations(draft, ExpiryStep.ofWaits(draft, waits));
-    if (!inBacklog) {
+    if (!leavesBacklog(kind, before.clusterTimeMillis() - before.leases().firstDeadlineMillis())) {
       endLeases(draft, new ExpiryStep(draft, size));
       if (draft.level >= Level.FOURTH) {
         endLeasesWithLocks(draft, new ExpiryStep(draft, size));
@@ -84,6 +82,11 @@ final class Expiry {
     endDelays(draft, ExpiryStep.ofWaits(draft, waits));
     draft.skipped = null;
     MemberCommands.removeExpiredKeys(draft);
+  }
+
+  /** Whether an entry leaves a backlog of this age to the leader's empty entries. */
+  private static boolean leavesBacklog(EntryKind kind, long overdueMillis) {
+    return kind == EntryKind.COMMAND && overdueMillis > 0 && overdueMillis <= OVERDUE_MILLIS_MAX;
   }
 
   /**
