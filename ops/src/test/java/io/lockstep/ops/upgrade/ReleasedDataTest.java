@@ -61,7 +61,7 @@ class ReleasedDataTest {
           assertSameResponses(client, recorded);
           client.post("/v1/cluster:upgrade", "");
           assertLevel(Level.NEWEST, client);
-          assertSameResponses(client, withLargeValues(recorded));
+          assertSameResponses(client, withRaisedLimits(recorded));
         });
   }
 
@@ -98,7 +98,7 @@ class ReleasedDataTest {
         client -> {
           Client administrator = client.with(credentials.administrator());
           assertLevel(Level.NEWEST, administrator);
-          assertSameResponses(administrator, withLargeValues(recorded));
+          assertSameResponses(administrator, withRaisedLimits(recorded));
           moreChecks.accept(client, credentials);
           // A restore ends all grants.
           assertTeamsWork(client, credentials, !name.equals(BACKUP));
@@ -139,9 +139,11 @@ class ReleasedDataTest {
     assertEquals(restored ? "" : ReleasedDataMain.ZONE, cluster.path("leader_zone").asText());
   }
 
-  /** The third level raises the limit for values. */
-  private static String withLargeValues(String recorded) {
-    return recorded.replace("\"value_bytes_max\":524288", "\"value_bytes_max\":1572864");
+  /** The third level raises the limit for values, and the fourth the limit for range deletes. */
+  private static String withRaisedLimits(String recorded) {
+    return recorded
+        .replace("\"value_bytes_max\":524288", "\"value_bytes_max\":1572864")
+        .replace("\"keys_of_range_delete_max\":10000,", "\"keys_of_range_delete_max\":1000000,");
   }
 
   private static void assertTeamsWork(Client client, Credentials credentials, boolean withLocks) {
