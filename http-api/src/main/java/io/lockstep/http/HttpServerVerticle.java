@@ -27,7 +27,9 @@ import io.vertx.core.net.impl.VertxConnection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -169,26 +171,35 @@ final class HttpServerVerticle implements Deployable {
    * thread.
    */
   Future<Void> drain() {
+    return runAndAwait(HttpLoop::beginClosing, httpLoop -> httpLoop.openExchanges() == 0);
+  }
+
+  /** Completes when the clients of HTTP/2 know that this node stops. Callable from any thread. */
+  Future<Void> announceStop() {
+    return runAndAwait(HttpLoop::announceStop, HttpLoop::isStopAcknowledged);
+  }
+
+  private Future<Void> runAndAwait(Consumer<HttpLoop> step, Predicate<HttpLoop> isDone) {
     HttpLoop httpLoop = loop;
     if (httpLoop == null) {
       return Future.succeededFuture();
     }
-    Promise<Void> drained = Promise.promise();
+    Promise<Void> done = Promise.promise();
     httpLoop
         .context()
         .runOnContext(
             nothing -> {
-              httpLoop.beginClosing();
-              awaitIdle(httpLoop, drained);
+              step.accept(httpLoop);
+              poll(httpLoop, isDone, done);
             });
-    return drained.future();
+    return done.future();
   }
 
-  private static void awaitIdle(HttpLoop httpLoop, Promise<Void> drained) {
-    if (httpLoop.openExchanges() == 0) {
-      drained.complete();
+  private static void poll(HttpLoop httpLoop, Predicate<HttpLoop> isDone, Promise<Void> done) {
+    if (isDone.test(httpLoop)) {
+      done.complete();
     } else {
-      httpLoop.context().owner().setTimer(DRAIN_POLL_MILLIS, timer -> awaitIdle(httpLoop, drained));
+      httpLoop.context().owner().setTimer(DRAIN_POLL_MILLIS, timer -> poll(httpLoop, isDone, done));
     }
   }
 

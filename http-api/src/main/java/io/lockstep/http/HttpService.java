@@ -76,6 +76,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,6 +85,10 @@ import org.slf4j.LoggerFactory;
 /** The HTTP API of one node. Methods may be called from any thread. */
 public final class HttpService {
   private static final long GRACE_MILLIS = 3_000;
+
+  /** How long a stop waits until the clients of HTTP/2 have read its first GOAWAY. */
+  private static final long ANNOUNCE_MILLIS_MAX = 1_000;
+
   private static final int RADIX = 36;
   private static final int ADMIN_CONNECTIONS_MAX = 100;
 
@@ -217,7 +222,8 @@ public final class HttpService {
    */
   public Future<Void> close() {
     return Future.join(verticles.stream().map(HttpServerVerticle::refuseConnections).toList())
-        .transform(refused -> drain())
+        .transform(refused -> onAllLoops(HttpServerVerticle::announceStop, ANNOUNCE_MILLIS_MAX))
+        .compose(announced -> drain())
         .compose(drained -> Future.join(deployments.stream().map(vertx::undeploy).toList()))
         .compose(
             stopped -> {
@@ -230,11 +236,15 @@ public final class HttpService {
 
   private Future<Void> drain() {
     coordinator.beginShutdown();
-    Promise<Void> drained = Promise.promise();
-    long timer = vertx.setTimer(GRACE_MILLIS, id -> drained.tryComplete());
-    Future.all(verticles.stream().map(HttpServerVerticle::drain).toList())
-        .onComplete(all -> drained.tryComplete());
-    return drained.future().onComplete(done -> vertx.cancelTimer(timer));
+    return onAllLoops(HttpServerVerticle::drain, GRACE_MILLIS);
+  }
+
+  /** Completes when all loops have finished {@code step}, or after {@code millisMax}. */
+  private Future<Void> onAllLoops(Function<HttpServerVerticle, Future<Void>> step, long millisMax) {
+    Promise<Void> finished = Promise.promise();
+    long timer = vertx.setTimer(millisMax, id -> finished.tryComplete());
+    Future.all(verticles.stream().map(step).toList()).onComplete(all -> finished.tryComplete());
+    return finished.future().onComplete(done -> vertx.cancelTimer(timer));
   }
 
   /** The route, user and id of the request that {@code thread} is serving; empty for none. */

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The HTTP server of a node that has not found its cluster yet. {@code /livez} returns 200. Every
  * other path returns 503 and says what the node is waiting for. {@link HttpService} can bind the
  * same port before {@link #close} stops this server, so no connection is refused during the switch.
+ * Clients of gRPC get no connection, so that they use other nodes.
  */
 public final class StartingService {
   private static final long RETRY_MILLIS = 1_000;

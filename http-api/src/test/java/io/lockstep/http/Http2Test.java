@@ -24,6 +24,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -198,6 +199,19 @@ class Http2Test {
       stopping.closeHttp();
       assertEquals(Http2Error.NO_ERROR, http.awaitGoAway());
       assertTrue(watch.response().text().contains("goodbye"), watch.response().text());
+    }
+  }
+
+  @Test
+  void writeThatCrossesTheFirstGoAwayIsServed() throws Exception {
+    try (HttpTestNode stopping = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+        RawHttp2Client http = new RawHttp2Client(stopping.port())) {
+      assertEquals(201, http.send("PUT", "/v1/kv/before", "1").status());
+      CompletableFuture<Void> stopped = CompletableFuture.runAsync(stopping::closeHttp);
+      assertEquals(List.of(Integer.MAX_VALUE), http.awaitGoAways(1));
+      assertEquals(201, http.send("PUT", "/v1/kv/crossing", "1").status());
+      assertEquals(List.of(Integer.MAX_VALUE, 3), http.awaitGoAways(2));
+      stopped.join();
     }
   }
 }

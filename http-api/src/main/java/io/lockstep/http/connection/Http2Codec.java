@@ -115,7 +115,16 @@ final class Http2Codec extends Http2ConnectionHandler {
 
   /** Tells the client that the streams so far are served, and that later ones are ignored. */
   void writeGoAway() {
-    int last = connection().remote().lastStreamCreated();
+    writeGoAwayAfter(connection().remote().lastStreamCreated());
+  }
+
+  /** Tells the client to open no more streams, and sends a ping to learn when it has read that. */
+  void writeStopNotice(long ping) {
+    writeGoAwayAfter(Integer.MAX_VALUE);
+    var _ = encoder().writePing(context(), false, ping, newPromise());
+  }
+
+  private void writeGoAwayAfter(int last) {
     var _ =
         goAway(context(), last, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, newPromise());
     flushSoon();

@@ -26,6 +26,9 @@ public final class Http2Session extends Http2EventAdapter {
   /** Changing the windows of this many streams counts as one frame. */
   private static final int STREAMS_PER_FRAME = 10;
 
+  /** The data of the ping that follows the first GOAWAY of a stop. */
+  private static final long STOP_PING = 1;
+
   /** Receives the events of a session, on its loop. */
   public interface Listener {
     /** Receives a request whose headers have arrived. */
@@ -51,6 +54,7 @@ public final class Http2Session extends Http2EventAdapter {
   private int uncountedStream;
 
   private boolean established;
+  private boolean stopAnnounced;
   private boolean goingAway;
 
   /** Creates the session of a socket whose client has sent the preface of HTTP/2. */
@@ -77,7 +81,23 @@ public final class Http2Session extends Http2EventAdapter {
     return established;
   }
 
-  /** Sends GOAWAY, and closes the connection after its last stream. */
+  /**
+   * Sends the first of two GOAWAY frames (RFC 9113, 6.8). Requests that are under way are still
+   * served. The second frame follows when the client has acknowledged a ping.
+   */
+  public void announceStop() {
+    if (!stopAnnounced && !goingAway) {
+      stopAnnounced = true;
+      codec.writeStopNotice(STOP_PING);
+    }
+  }
+
+  /** Whether the client may not have read the frame of {@link #announceStop} yet. */
+  public boolean awaitsStopAcknowledgment() {
+    return stopAnnounced && !goingAway;
+  }
+
+  /** Sends the final GOAWAY, and closes the connection after its last stream. */
   public void goAway() {
     if (!goingAway) {
       goingAway = true;
@@ -256,6 +276,9 @@ public final class Http2Session extends Http2EventAdapter {
   @Override
   public void onPingAckRead(ChannelHandlerContext handler, long data) throws Http2Exception {
     frames.count();
+    if (stopAnnounced && data == STOP_PING) {
+      goAway();
+    }
   }
 
   @Override

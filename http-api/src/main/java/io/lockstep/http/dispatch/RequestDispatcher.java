@@ -116,7 +116,7 @@ public final class RequestDispatcher {
     ClientSocket socket =
         new ClientSocket(http, loop.context().owner(), address, parts.unsent(), now);
     Connection connection = new Connection(socket, loop, limitReached, now);
-    Http2Detector.addTo(socket, () -> startHttp2(connection));
+    Http2Detector.addTo(socket, this::acceptsGrpc, () -> startHttp2(connection));
     connections.put(http, connection);
     http.closeHandler(
         nothing -> {
@@ -131,6 +131,11 @@ public final class RequestDispatcher {
     if (limitReached > 0) {
       extraConnections.add(connection);
     }
+  }
+
+  /** False while this node starts, recovers its permissions, or stops. */
+  private boolean acceptsGrpc() {
+    return parts.access() != null && parts.recovery().isDone() && !loop.stopAnnounced();
   }
 
   private Http2Session startHttp2(Connection connection) {

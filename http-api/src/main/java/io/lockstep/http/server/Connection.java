@@ -107,6 +107,17 @@ public final class Connection {
   }
 
   /** Tells a client of HTTP/2 to send further requests elsewhere. */
+  void announceStop() {
+    if (http2 != null) {
+      http2.announceStop();
+    }
+  }
+
+  boolean awaitsStopAcknowledgment() {
+    return http2 != null && http2.awaitsStopAcknowledgment();
+  }
+
+  /** Tells a client of HTTP/2 that further requests are ignored. */
   void goAway() {
     if (http2 != null) {
       http2.goAway();

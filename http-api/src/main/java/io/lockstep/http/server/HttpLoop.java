@@ -46,6 +46,7 @@ public final class HttpLoop {
   private final List<LongConsumer> sweeps = new ArrayList<>();
   private final List<Runnable> closings = new ArrayList<>();
   private final UnsentLimit unsent;
+  private boolean stopAnnounced;
   private boolean closing;
 
   /** Whether the rest of {@link #tasks} is scheduled for the next turn. */
@@ -131,11 +132,28 @@ public final class HttpLoop {
     closings.add(action);
   }
 
+  /** Tells the clients of HTTP/2 that this node will stop. Their requests are still served. */
+  public void announceStop() {
+    stopAnnounced = true;
+    for (Connection connection : List.copyOf(connections)) {
+      attempt("announcing the shutdown", connection::announceStop);
+    }
+  }
+
+  public boolean stopAnnounced() {
+    return stopAnnounced;
+  }
+
+  /** Whether all clients of HTTP/2 have read the announcement, and so send no new requests. */
+  public boolean isStopAcknowledged() {
+    return connections.stream().noneMatch(Connection::awaitsStopAcknowledgment);
+  }
+
   /** Refuses new requests from now on, and closes each connection when it has no open request. */
   public void beginClosing() {
     closing = true;
     for (Connection connection : List.copyOf(connections)) {
-      attempt("announcing the shutdown", connection::goAway);
+      attempt("refusing further streams", connection::goAway);
     }
     closings.forEach(each -> attempt("a step of the shutdown", each));
     for (Connection connection : List.copyOf(connections)) {

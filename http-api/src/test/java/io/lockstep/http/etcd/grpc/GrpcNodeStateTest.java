@@ -26,6 +26,7 @@ import io.lockstep.http.fixture.GrpcClient;
 import io.lockstep.http.fixture.GrpcClient.Call;
 import io.lockstep.http.fixture.GrpcClient.Status;
 import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.RawHttp2Client;
 import io.lockstep.http.fixture.TestCertificates;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
@@ -37,10 +38,14 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Role;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.raft.tls.TlsSource;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -107,15 +112,40 @@ class GrpcNodeStateTest {
   }
 
   @Test
-  void startingNodeIsUnavailable() {
+  void startingNodeSendsItsSettingsOnlyAfterARequest() throws IOException {
     int port = Ports.free();
     Vertx vertx = Vertx.vertx();
-    try (GrpcClient grpc = new GrpcClient(port)) {
+    try {
       HttpOptions options = HttpOptions.listen("127.0.0.1", port);
       StartingService.listen(vertx, options, new NodeId("n1"), () -> "waits for n2").await();
-      assertEquals(NO_LEADER, grpc.call(RANGE, below("a")).status());
+      try (RawHttp2Client probe = new RawHttp2Client(port)) {
+        assertEquals(200, probe.request("GET", "/livez").status());
+      }
+      try (RawHttp2Client eager = new RawHttp2Client(port)) {
+        var response = eager.request("POST", RANGE, "Content-Type: application/grpc").response();
+        assertEquals("14", response.header("grpc-status"));
+      }
+      assertClosesWithoutSettings(port);
     } finally {
       vertx.close().await();
+    }
+  }
+
+  @Test
+  void recoveringNodeCompletesNoConnection() throws IOException {
+    try (HttpTestNode node = HttpTestNode.lone(OPTIONS);
+        GrpcClient grpc = new GrpcClient(node.port())) {
+      node.recovery = RecoveryStatus.UNVERIFIED;
+      assertClosesWithoutSettings(node.port());
+      node.recovery = null;
+      assertEquals(Status.OK, grpc.call(RANGE, below("a")).status());
+    }
+  }
+
+  private static void assertClosesWithoutSettings(int port) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        RawHttp2Client _ = new RawHttp2Client(socket, 1 << 16)) {
+      assertEquals(-1, socket.getInputStream().read());
     }
   }
 
