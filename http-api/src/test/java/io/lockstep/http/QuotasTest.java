@@ -11,6 +11,7 @@ import io.lockstep.http.etcd.proto.WatchCreateRequest;
 import io.lockstep.http.etcd.proto.WatchRequest;
 import io.lockstep.http.etcd.proto.WatchResponse;
 import io.lockstep.http.fixture.GrpcClient;
+import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A team that reaches a limit of its quota gets an error that names it, and others continue. */
 class QuotasTest {
@@ -60,6 +63,7 @@ class QuotasTest {
         name,
         new Permission(ObjectKind.KEY, KeyRange.prefix(Bytes.utf8(name + "/")), true, true, false),
         new Permission(ObjectKind.LOCK, Permission.ALL_NAMES, true, true, false),
+        new Permission(ObjectKind.SEQUENCE, Permission.ALL_NAMES, true, true, false),
         new Permission(ObjectKind.LEASE, Permission.ALL_NAMES, true, true, false));
   }
 
@@ -225,8 +229,15 @@ class QuotasTest {
     call(200, "POST", "/v1/locks/f:renew", "{'token':" + token + "}", team);
     call(200, "POST", "/v1/locks/f:release", "{'token':" + token + "}", team);
     call(200, "DELETE", "/v1/kv/fast/a", "", team);
+    call(201, "PUT", "/v1/kv/fast/a", "1", boss);
     call(200, "POST", "/v1/txn", "{'then':[{'delete':'fast/a'}]}", team);
-    call(200, "POST", "/v3/kv/deleterange", "{'key':'" + base64("fast/a") + "'}", team);
+    call(201, "PUT", "/v1/kv/fast/a", "1", boss);
+    call(
+        200,
+        "POST",
+        "/v3/kv/deleterange",
+        "{'prev_kv':true,'key':'" + base64("fast/a") + "'}",
+        team);
     LONE.node().clock.advance(500);
     call(404, "GET", "/v1/kv/fast/a", "", team);
     call(429, "GET", "/v1/kv/fast/a", "", team);
@@ -251,5 +262,139 @@ class QuotasTest {
     assertEquals(List.of("seen/large/", "seen/small/"), inside.findValuesAsText("prefix"));
     assertEquals(2, inside.get("keys").asInt());
     assertEquals(List.of(), call(200, "GET", "/v1/quotas", "", team).json().findValues("quota"));
+  }
+
+  @Test
+  void rateLimitCountsRemovalsThatFreeNothingAndReadsBesideADelete() throws IOException {
+    String team = team("futile");
+    call(201, "PUT", "/v1/kv/futile/a", "1", team);
+    call(201, "PUT", "/v1/kv/foreign", "1", boss);
+    quota("users/futile", "{'requests_per_second':1}");
+    LONE.node().clock.stop();
+
+    call(404, "DELETE", "/v1/kv/futile/none", "", team);
+    call(429, "DELETE", "/v1/kv/futile/none", "", team, "Idempotency-Key: k");
+    call(429, "DELETE", "/v1/kv/foreign", "", team);
+    call(429, "POST", "/v1/locks/none:release", "{'token':1}", team);
+    call(429, "POST", "/v3/lease/revoke", "{'ID':5}", team);
+    call(429, "POST", "/v3/kv/deleterange", "{'key':'" + base64("futile/none") + "'}", team);
+    call(429, "POST", "/v1/txn", "{'then':[{'get':'futile/a'},{'delete':'futile/b'}]}", team);
+    call(429, "POST", "/v1/txn", "{'then':[{'get':'futile/b'},{'delete':'futile/a'}]}", team);
+    call(412, "DELETE", "/v1/kv/futile/a", "", team, "If-Match: \"1\"");
+    call(429, "DELETE", "/v1/kv/futile/a", "", team, "If-Match: \"1\"");
+
+    LONE.node().clock.advance(1);
+    call(200, "DELETE", "/v1/kv/futile/a", "", team);
+  }
+
+  @Test
+  void usedUpHistoryBudgetAsksForARetryWithTheSameKey() throws IOException {
+    String team = team("churn");
+    call(400, "PUT", "/v1/quotas/prefixes/churn/", "{'history_bytes':0}", boss);
+    quota("prefixes/churn/", "{'history_bytes':'1KiB'}");
+    call(201, "PUT", "/v1/kv/churn/a", "1", team);
+
+    Response refused = call(429, "PUT", "/v1/kv/churn/a", "2", team, "Idempotency-Key: k");
+    assertRefused("rate-limited", "history_bytes", refused);
+    assertTrue(refused.json().get("retryable").asBoolean());
+    assertTrue(refused.json().get("detail").asText().endsWith("to raise the quota"));
+    assertTrue(
+        call(200, "GET", "/v1/usage", "", team).json().at("/prefixes/0/history_bytes").asInt()
+            > 1_024);
+
+    quota("prefixes/churn/", "{'history_bytes':'1MiB'}");
+    call(200, "PUT", "/v1/kv/churn/a", "2", team, "Idempotency-Key: k");
+  }
+
+  @Test
+  void newSequencesCountForTheUserThatTakesTheFirstId() throws IOException {
+    String team = team("counter");
+    quota("users/counter", "{'object_bytes':300}");
+
+    call(200, "POST", "/v1/ids/first:next", "", team);
+    call(200, "POST", "/v1/ids/first:next", "", team);
+    assertRefused(
+        "user-quota-exceeded", "object_bytes", call(429, "POST", "/v1/ids/second:next", "", team));
+    call(200, "POST", "/v1/ids/second:next", "", boss);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "writer | PUT | /v1/kv/writer/a | 1",
+        "reader | GET | /v1/kv/reader/a?min_revision=999999 | ''",
+        "waiter | POST | /v1/locks/waiter:acquire | {\"wait\":\"60s\"}"
+      })
+  void openRequestsOfOneUserLeaveRoomForOthers(
+      String name, String method, String target, String body) throws IOException {
+    String greedy = team(name);
+    String modest = team(name + "2");
+    quota("users/" + name, "{'open_requests':1}");
+    quota("users/" + name + "2", "{'open_requests':1}");
+    Runnable resume = LONE.node().pauseApplying();
+    try (RawHttpClient.Connection open = http.connect()) {
+      open.send(method, target, Bytes.utf8(body).toArray(), greedy, "Request-Timeout: 60s");
+      awaitOpenRequests(name, 1);
+
+      assertRefused("rate-limited", "open_requests", call(429, method, target, body, greedy));
+      call(404, "GET", "/v1/kv/" + name + "2/a?consistency=stale", "", modest);
+    } finally {
+      resume.run();
+    }
+    awaitOpenRequests(name, 0);
+  }
+
+  @Test
+  void watchesRenewalsAndReleasesDoNotCompeteWithOtherOpenRequests() throws IOException {
+    String team = team("holder");
+    quota("users/holder", "{'open_requests':1}");
+    try (var watch = new RawHttpClient.Stream(http.connect(), "/v1/watch/holder/a", team);
+        RawHttpClient.Connection waiter = http.connect()) {
+      assertEquals(200, watch.head().status());
+      JsonNode token =
+          call(200, "POST", "/v1/locks/h:acquire", "{'ttl':'10m'}", team).json().get("token");
+      awaitOpenRequests("holder", 0);
+      waiter.send("POST", "/v1/locks/h:acquire", Bytes.utf8("{\"wait\":\"60s\"}").toArray(), team);
+      awaitOpenRequests("holder", 1);
+
+      call(200, "POST", "/v1/locks/h:renew", "{'token':" + token + "}", team);
+      call(200, "POST", "/v1/locks/h:release", "{'token':" + token + "}", team);
+      assertEquals(200, waiter.answer(false).status());
+    }
+  }
+
+  @Test
+  void unfinishedUploadsCountAsOpenRequests() throws IOException {
+    String team = team("uploader");
+    quota("users/uploader", "{'open_requests':1}");
+    String start =
+        "PUT /v1/kv/uploader/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 20000\r\n"
+            + team
+            + "\r\n\r\nx";
+    var refusal = new NodeQuotas.Refusal(QuotaSubject.user("uploader"), QuotaLimit.OPEN_REQUESTS);
+    try (RawHttpClient.Connection first = http.connect();
+        RawHttpClient.Connection second = http.connect()) {
+      first.write(start);
+      second.write(start);
+
+      Waiting.until(
+          "one upload is refused", () -> LONE.node().http.quotas().refusals().containsKey(refusal));
+      call(201, "PUT", "/v1/kv/upload", "x".repeat(20_000), boss);
+    }
+  }
+
+  private static void awaitOpenRequests(String user, long count) {
+    HttpTestNode node = LONE.node();
+    Waiting.until(
+        count + " requests are open",
+        () ->
+            node.http
+                    .quotas()
+                    .used(
+                        node.coordinator.view().usage(),
+                        QuotaSubject.user(user),
+                        QuotaLimit.OPEN_REQUESTS)
+                == count);
   }
 }

@@ -5,9 +5,11 @@ import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.apply.InitialStateReader;
 import io.lockstep.kv.apply.LockResults;
+import io.lockstep.kv.apply.Removals;
 import io.lockstep.kv.apply.ReplayedAnswer;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.apply.Usage;
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.HolderInfo;
 import io.lockstep.kv.command.KeyRecord;
@@ -148,7 +150,12 @@ public final class KvView {
   }
 
   public Usage usage() {
-    return new Usage(state);
+    return new Usage(state, knownMillis());
+  }
+
+  /** See {@link Removals#hasTarget}. */
+  public boolean hasTargetOf(Command removal) {
+    return Removals.hasTarget(state, removal);
   }
 
   /** Whether {@code revision} exists and is not compacted. */

@@ -18,6 +18,7 @@ import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.quota.QuotaTable;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.EntryKind;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +120,7 @@ class ContractQuotasTest {
     cluster.apply(Result.Done.class, quota(QuotaSubject.prefix(b("p1")), QuotaLimit.KEYS, 2));
     assertEquals(
         List.of("p1", "p12", "p123"),
-        cluster.view().usage().quotas().covering(b("p1234")).stream()
+        cluster.view().usage().quotas().covering(b("p1234"), new WorkMeter()).stream()
             .map(quota -> quota.subject().name().utf8())
             .toList());
   }

@@ -127,7 +127,9 @@ class QuotaRandomTest {
       QuotaSubject subject = SUBJECTS.get(random.nextInt(SUBJECTS.size()));
       SortedMap<QuotaLimit, Long> limits = new TreeMap<>();
       for (QuotaLimit limit : QuotaLimit.of(subject.kind())) {
-        if (limit != QuotaLimit.STORED_ANSWERS && random.nextBoolean()) {
+        if (limit != QuotaLimit.STORED_ANSWERS
+            && limit.level() == Level.THIRD
+            && random.nextBoolean()) {
           limits.put(
               limit, random.nextLong(limit.valueMin(), limit == QuotaLimit.BYTES ? 3_000 : 9));
         }
@@ -203,7 +205,7 @@ class QuotaRandomTest {
                   .takeWhile(Objects::nonNull)
                   .filter(answer -> answer.key().scope().equals(user))
                   .count();
-          case WATCHES, REQUESTS_PER_SECOND -> 0;
+          case WATCHES, REQUESTS_PER_SECOND, HISTORY_BYTES, OBJECT_BYTES, OPEN_REQUESTS -> 0;
         };
       };
     }

@@ -87,11 +87,14 @@ public final class QuotasResource implements Resource {
     List<QuotaLimit> possible = QuotaLimit.of(subject.kind());
     for (QuotaLimit limit : possible) {
       long max =
-          limit == QuotaLimit.BYTES
+          limit.isSize()
               ? json.size(limit.text(), ABSENT)
               : json.number(limit.text(), limit.valueMin(), ABSENT);
       if (max > QuotaLimit.VALUE_MAX) {
         throw json.refuse(limit.text(), "must be at most 2^40");
+      }
+      if (max != ABSENT && max < limit.valueMin()) {
+        throw json.refuse(limit.text(), "must be at least " + limit.valueMin());
       }
       if (max != ABSENT) {
         limits.put(limit, max);

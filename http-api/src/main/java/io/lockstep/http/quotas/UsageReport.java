@@ -120,7 +120,11 @@ final class UsageReport {
     List<QuotaLimit> limits =
         subject.kind() == Kind.PREFIX ? List.of(QuotaLimit.BYTES) : QuotaLimit.of(Kind.USER);
     return new Row(
-        quota, limits.stream().mapToLong(limit -> node.used(usage, subject, limit)).sum());
+        quota,
+        limits.stream()
+            .filter(limit -> limit == QuotaLimit.BYTES || !limit.isSize())
+            .mapToLong(limit -> node.used(usage, subject, limit))
+            .sum());
   }
 
   private boolean isVisible(Quota quota) {
@@ -162,10 +166,20 @@ final class UsageReport {
 
   private void writeUsed(QuotaSubject subject) {
     for (QuotaLimit limit : QuotaLimit.of(subject.kind())) {
-      if (limit != QuotaLimit.REQUESTS_PER_SECOND) {
+      if (isCounted(subject, limit)) {
         json.field(limit.text(), node.used(usage, subject, limit));
       }
     }
+  }
+
+  private boolean isCounted(QuotaSubject subject, QuotaLimit limit) {
+    Quota quota = usage.quotas().get(subject);
+    return switch (limit) {
+      case KEYS, BYTES, LEASES, LOCKS, STORED_ANSWERS, WATCHES -> true;
+      case REQUESTS_PER_SECOND -> false;
+      case HISTORY_BYTES -> quota != null && view.level() >= limit.level();
+      case OBJECT_BYTES, OPEN_REQUESTS -> quota != null && quota.limits().containsKey(limit);
+    };
   }
 
   /** Writes the field {@code quota} into an open object, unless the quota has no limits. */

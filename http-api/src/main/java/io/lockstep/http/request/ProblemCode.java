@@ -269,7 +269,10 @@ public enum ProblemCode {
       "User quota exceeded",
       "The user has reached a limit of its quota; renewals, releases and deletes still work."),
   RATE_LIMITED(
-      429, "Rate limited", "The user sends more requests per second than its quota allows."),
+      429,
+      "Rate limited",
+      "A quota limits the requests per second, the open requests, or the history that writes"
+          + " create. The request can pass later."),
   HEADERS_TOO_LARGE(431, "Headers too large", "The request's headers are over the limit."),
   INTERNAL(500, "Internal error", "A bug in Lockstep; see the log of this node."),
   NO_LEADER(503, "No leader", "No leader accepted the request in time."),

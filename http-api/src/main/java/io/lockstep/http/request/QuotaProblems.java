@@ -7,6 +7,7 @@ import io.lockstep.kv.command.QuotaSubject;
 /** The error responses for the quotas of prefixes and users. */
 public final class QuotaProblems {
   private static final int QUOTED_CHARACTERS_MAX = 200;
+  private static final long HISTORY_RETRY_MILLIS = 1_000;
 
   private QuotaProblems() {}
 
@@ -39,13 +40,20 @@ public final class QuotaProblems {
                 isRate ? "" : " (" + reached.used() + " in use)",
                 remedy(limit));
     ProblemCode code =
-        subject.kind() == QuotaSubject.Kind.PREFIX
-            ? ProblemCode.PREFIX_QUOTA_EXCEEDED
-            : isRate ? ProblemCode.RATE_LIMITED : ProblemCode.USER_QUOTA_EXCEEDED;
+        limit.isTransient()
+            ? ProblemCode.RATE_LIMITED
+            : subject.kind() == QuotaSubject.Kind.PREFIX
+                ? ProblemCode.PREFIX_QUOTA_EXCEEDED
+                : ProblemCode.USER_QUOTA_EXCEEDED;
     Problem problem =
         Problem.of(code, detail).with("quota", limit.text()).with("limit", reached.max());
     if (Utf8.valid(subject.name())) {
       problem = problem.with(subject.kind().text(), name);
+    }
+    if (limit.isTransient()) {
+      problem =
+          problem.retryAfter(
+              limit == QuotaLimit.HISTORY_BYTES ? HISTORY_RETRY_MILLIS : Problems.jittered());
     }
     return isRate ? problem : problem.with("used", reached.used());
   }
@@ -66,6 +74,9 @@ public final class QuotaProblems {
       case STORED_ANSWERS -> "stored answer";
       case WATCHES -> "watch";
       case REQUESTS_PER_SECOND -> "request per second";
+      case HISTORY_BYTES -> "history byte";
+      case OBJECT_BYTES -> "object byte";
+      case OPEN_REQUESTS -> "open request";
     };
   }
 
@@ -77,6 +88,9 @@ public final class QuotaProblems {
       case STORED_ANSWERS -> "send fewer idempotency keys";
       case WATCHES -> "close watches on this node";
       case REQUESTS_PER_SECOND -> "slow down";
+      case HISTORY_BYTES -> "write less often or smaller values while history_bytes refills";
+      case OBJECT_BYTES -> "reuse names, remove latches, periods and pools of worker ids";
+      case OPEN_REQUESTS -> "send fewer requests at once";
     };
   }
 }

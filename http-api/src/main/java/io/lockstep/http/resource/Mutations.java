@@ -111,13 +111,13 @@ public final class Mutations {
   public static void refuse(
       Exchange exchange, AppliedResult applied, Failure failure, @Nullable KeyCondition condition) {
     Problem problem = AppliedResults.problem(applied, failure, condition);
-    // The table of stored answers itself causes these failures, so it does not store them.
-    boolean ofTable =
+    // The table of stored answers holds neither its own failures nor those that pass with time.
+    boolean isUnstored =
         failure instanceof Failure.AnswersFull
             || failure instanceof Failure.RequestSuperseded
             || failure instanceof Failure.QuotaReached quota
-                && quota.limit() == QuotaLimit.STORED_ANSWERS;
-    boolean kept = hasIdempotencyKey(exchange) && !ofTable;
+                && (quota.limit() == QuotaLimit.STORED_ANSWERS || quota.limit().isTransient());
+    boolean kept = hasIdempotencyKey(exchange) && !isUnstored;
     exchange.problem(kept ? Problems.keptUnderKey(problem, applied.replayed()) : problem);
   }
 

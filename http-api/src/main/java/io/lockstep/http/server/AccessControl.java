@@ -190,6 +190,20 @@ public final class AccessControl {
 
   /** Confirms that the state is current, and then checks the level and the permissions. */
   private void whenCurrent(Exchange exchange, AccessCheck check, Runnable then) {
+    whenCurrent(
+        exchange,
+        () -> {
+          if (coordinator.view().level() < check.level()) {
+            throw new ProblemException(Problems.of(new LevelTooLow(check.level()), null));
+          }
+          exchange.access().identifyAgain();
+          require(exchange, coordinator.view(), check);
+          then.run();
+        });
+  }
+
+  /** Runs {@code then} when this node has confirmed that its state is current. */
+  void whenCurrent(Exchange exchange, Runnable then) {
     coordinator.read(
         exchange.deadlineNanos(0),
         new ReadTask(exchange) {
@@ -198,12 +212,6 @@ public final class AccessControl {
             if (refusal != null) {
               throw new ProblemException(Problems.of(refusal));
             }
-            Problem tooLow = levelRefusal(coordinator.view().level(), check);
-            if (tooLow != null) {
-              throw new ProblemException(tooLow);
-            }
-            exchange.access().identifyAgain();
-            require(exchange, coordinator.view(), check);
             then.run();
           }
         });

@@ -10,6 +10,7 @@ import io.vertx.core.http.HttpHeaders;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the body of one request into memory. Enforces a size limit, a timeout, and the limit of
@@ -114,14 +115,27 @@ final class BodyReader implements BodyListener {
     if (array.length - size < length) {
       int wanted = Math.max(size + length, Math.max(array.length * 2, sizeHint));
       int grown = Math.min(bytesMax, wanted);
-      if (!memory.reserve(exchange, grown)) {
-        refuse(RequestMemory.exhausted());
+      Problem refusal = reserve(grown);
+      if (refusal != null) {
+        refuse(refusal);
         return;
       }
       array = Arrays.copyOf(array, grown);
     }
     chunk.getBytes(0, length, array, size);
     size += length;
+  }
+
+  /** Reserves memory for the body. Returns the refusal, or null if there is room. */
+  private @Nullable Problem reserve(int bytes) {
+    if (bytes > RequestMemory.SMALL_BYTES) {
+      try {
+        exchange.access().countUpload();
+      } catch (ProblemException e) {
+        return e.problem();
+      }
+    }
+    return memory.reserve(exchange, bytes) ? null : RequestMemory.exhausted();
   }
 
   @Override

@@ -11,7 +11,6 @@ import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
-import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
@@ -88,9 +87,11 @@ public final class RequestAccess {
     return quota;
   }
 
-  /** Counts the refusal of a command by a quota. */
-  void refusedByQuota(Failure.QuotaReached reached) {
-    control().quotas().countRefusal(reached);
+  /** See {@link RequestQuota#countUpload}. A node that is starting has no quotas. */
+  void countUpload() {
+    if (control != null) {
+      quota().countUpload();
+    }
   }
 
   /** Called when the response is complete, or the client has disconnected. */
@@ -150,8 +151,10 @@ public final class RequestAccess {
 
   /** Runs {@code then} if the client may submit {@code command}. May run it asynchronously. */
   public void whenAllowed(Command command, Runnable then) {
-    quota().countRequest(command);
-    control().whenAllowed(exchange, new AccessCheck.ForCommand(command), then);
+    quota()
+        .admit(
+            command,
+            () -> control().whenAllowed(exchange, new AccessCheck.ForCommand(command), then));
   }
 
   /** Runs {@code then} if the client has the permission {@code need}. May run it asynchronously. */

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * long. Thread-safe, if each exchange is used only on its loop.
  */
 public final class RequestMemory {
-  private static final int SMALL_BYTES = 8 << 10;
+  static final int SMALL_BYTES = 8 << 10;
 
   /** Larger requests leave a quarter of the budget to the others. */
   private static final int MEDIUM_BYTES = 256 << 10;

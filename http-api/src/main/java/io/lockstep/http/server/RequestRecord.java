@@ -7,7 +7,6 @@ import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.request.TraceParent;
 import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.command.AppliedResult;
-import io.lockstep.kv.command.Failure;
 import io.lockstep.raft.MembershipChange;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -93,9 +92,7 @@ public final class RequestRecord {
   /** Records the result of the request's command. */
   public void applied(AppliedResult result) {
     applied = result;
-    if (result.result() instanceof Failure.QuotaReached reached && !result.replayed()) {
-      exchange.access().refusedByQuota(reached);
-    }
+    exchange.access().quota().applied(result);
   }
 
   /** The result of the request's last command; null if there is none. */

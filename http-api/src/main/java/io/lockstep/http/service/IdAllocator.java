@@ -6,7 +6,9 @@ import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Failure.Forbidden;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.Result;
@@ -126,9 +128,39 @@ final class IdAllocator {
       if (block.suffices(next.take(), stampMin)) {
         block.waiting().remove();
         allocated(next, block.take(next.take(), stampMin), block.since());
+      } else if (needsOwnEntry(next)) {
+        block.waiting().remove();
+        takeThroughLog(next, stampMin);
       } else {
         reserve(name, block, stampMin);
       }
+    }
+  }
+
+  /**
+   * Whether a request must count against the quota of its user, which a reservation does not: it
+   * creates the sequence, or a block would serve only a few requests of its size.
+   */
+  private boolean needsOwnEntry(IdRequest request) {
+    KvView view = parts.views().get();
+    return view.level() >= Level.FOURTH
+        && view.usage().quotas().get(QuotaSubject.user(request.request().author())) != null
+        && (request.take().count() > BLOCK_IDS / 10
+            || view.sequence(request.take().name()).since() == 0);
+  }
+
+  private void takeThroughLog(IdRequest request, long stampMin) {
+    TakeIds take = request.take();
+    propose(
+        request,
+        new TakeIds(
+            take.name(), take.count(), take.stamped(), 0, 0, take.stamped() ? stampMin : 0));
+  }
+
+  private void propose(IdRequest request, TakeIds take) {
+    if (request.proposal().begin()) {
+      Request entry = new Request(request.request().principal(), request.request().key(), take);
+      gate.propose(RequestCodec.encode(entry), request.proposal());
     }
   }
 
@@ -139,13 +171,12 @@ final class IdAllocator {
   private void allocated(IdRequest request, IdsTaken ids, long since) {
     if (request.request().key() == null) {
       unconfirmed.add(new Allocation(request, ids, since));
-    } else if (request.proposal().begin()) {
+    } else {
       TakeIds take = request.take();
       TakeIds stored =
           new TakeIds(
               take.name(), take.count(), take.stamped(), since, ids.first(), ids.stampFirst());
-      Request keyed = new Request(request.request().principal(), request.request().key(), stored);
-      gate.propose(RequestCodec.encode(keyed), request.proposal());
+      propose(request, stored);
     }
   }
 

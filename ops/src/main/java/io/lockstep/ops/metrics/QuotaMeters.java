@@ -5,7 +5,6 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
-import io.lockstep.kv.quota.QuotaTable;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -24,7 +23,7 @@ public final class QuotaMeters {
   private final MultiGauge used;
 
   /** The series that the gauges have. */
-  private final AtomicReference<QuotaTable> shown = new AtomicReference<>(QuotaTable.EMPTY);
+  private final AtomicReference<List<Quota>> shown = new AtomicReference<>(List.of());
 
   private QuotaMeters(MeterRegistry registry, Supplier<KvView> views, NodeQuotas node) {
     this.registry = registry;
@@ -46,8 +45,8 @@ public final class QuotaMeters {
   }
 
   private void update() {
-    QuotaTable quotas = views.get().usage().quotas();
-    if (shown.getAndSet(quotas) != quotas) {
+    List<Quota> quotas = views.get().usage().quotas().all();
+    if (!shown.getAndSet(quotas).equals(quotas)) {
       show(quotas);
     }
     for (NodeQuotas.Refusal refusal : node.refusals().keySet()) {
@@ -61,10 +60,10 @@ public final class QuotaMeters {
     }
   }
 
-  private void show(QuotaTable quotas) {
+  private void show(List<Quota> quotas) {
     List<MultiGauge.Row<?>> limitRows = new ArrayList<>();
     List<MultiGauge.Row<?>> usedRows = new ArrayList<>();
-    for (Quota quota : quotas.all()) {
+    for (Quota quota : quotas) {
       for (QuotaLimit limit : quota.limits().keySet()) {
         Tags tags = tags(quota.subject(), limit);
         limitRows.add(MultiGauge.Row.of(tags, quota.max(limit)));

@@ -183,7 +183,8 @@ final class NodeAssembly {
     threads.start();
     coordinator.start();
     raft.start(() -> transport.start(new PeerMessageRouter(raft, coordinator)));
-    ServiceMeters.bind(metrics, machine::view, transport::stats, coordinator::openRequests);
+    ServiceMeters.bind(
+        metrics, () -> coordinator.local().view(), transport::stats, coordinator::openRequests);
     bindNodeMeters(metrics, raft, http, machine);
     checks.log(LogQueue.ofProcess());
     checks.limits(transport, machine, config, raftOptions());

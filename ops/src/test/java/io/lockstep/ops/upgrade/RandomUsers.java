@@ -5,6 +5,7 @@ import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.SetQuota;
 import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Principal;
@@ -51,7 +52,7 @@ final class RandomUsers {
             : QuotaSubject.prefix(Bytes.utf8(any(PREFIXES)));
     SortedMap<QuotaLimit, Long> limits = new TreeMap<>();
     for (QuotaLimit limit : QuotaLimit.of(subject.kind())) {
-      if (random.nextInt(3) == 0) {
+      if (limit.level() == Level.THIRD && random.nextInt(3) == 0) {
         limits.put(limit, random.nextLong(1, limit == QuotaLimit.BYTES ? 2_000 : 12));
       }
     }

@@ -124,21 +124,18 @@ public final class EntryApplier {
     if (missing != null) {
       return IdempotentRequests.forbidden(draft, key, missing);
     }
-    AppliedResult replayed =
-        key == null ? null : IdempotentRequests.replay(draft, key, request.command());
-    if (replayed != null) {
-      return replayed;
-    }
+    return IdempotentRequests.applyOnce(draft, request, () -> executeNew(draft, request));
+  }
+
+  /** Executes a request that is not a retry, and closes its revision. */
+  private static Result executeNew(Draft draft, Request request) {
     draft.wallMillis = request.wallMillis();
     draft.author = request.author();
     int level = CommandTraits.of(request.command()).level();
     Result result =
         draft.level < level ? new LevelTooLow(level) : executeWithinQuotas(draft, request);
     draft.closeRevision();
-    if (key != null) {
-      IdempotentRequests.store(draft, key, result);
-    }
-    return applied(draft, result);
+    return result;
   }
 
   /** Executes a request, and undoes it if it takes a prefix or its user above a quota. */

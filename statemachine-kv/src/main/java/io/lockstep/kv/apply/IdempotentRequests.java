@@ -2,8 +2,6 @@ package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
-import io.lockstep.kv.command.CommandTraits;
-import io.lockstep.kv.command.CommandTraits.Growth;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.AnswersFull;
 import io.lockstep.kv.command.Failure.Forbidden;
@@ -13,9 +11,7 @@ import io.lockstep.kv.command.FirstOutcome;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Principal;
-import io.lockstep.kv.command.Quota;
-import io.lockstep.kv.command.QuotaLimit;
-import io.lockstep.kv.command.QuotaSubject;
+import io.lockstep.kv.command.QuotaExemption;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
@@ -45,36 +41,21 @@ final class IdempotentRequests {
   /** Answers a retry from its stored answer. Runs {@code execution} for any other request. */
   static AppliedResult applyOnce(Draft draft, Request request, Supplier<Result> execution) {
     RequestKey key = request.key();
-    AppliedResult replayed = key == null ? null : replay(draft, key, request.command());
-    if (replayed != null) {
-      return replayed;
+    if (key == null) {
+      Failure refusal = AnswerLimits.excessRefusal(draft, request);
+      return answer(draft, refusal == null ? execution.get() : refusal);
     }
-    Result result = execution.get();
-    if (key != null) {
-      store(draft, key, result);
-    }
-    return answer(draft, result);
-  }
-
-  /**
-   * Returns the result for a request that must not be executed: a retry, a superseded request, or a
-   * request whose answer there is no room to store. For any other request, makes room for its
-   * answer and returns null; the caller must then execute it.
-   */
-  static @Nullable AppliedResult replay(Draft draft, RequestKey key, Command command) {
     StoredAnswer stored = firstAnswer(draft, key);
     if (stored == null) {
-      Failure refusal = admit(draft, key, command);
-      return refusal == null ? null : answer(draft, refusal);
+      return answer(draft, applyNew(draft, key, request.command(), execution));
     }
-    if (!stored.key().isSameRequest(key)) {
-      return answer(draft, new RequestMismatch());
-    }
-    return ReplayedAnswer.of(draft.state(), stored, draft.index);
+    return stored.key().isSameRequest(key)
+        ? ReplayedAnswer.of(draft.state(), stored, draft.index)
+        : answer(draft, new RequestMismatch());
   }
 
-  /** Makes room for the answer to a new request. Returns the refusal, or null if there is room. */
-  private static @Nullable Failure admit(Draft draft, RequestKey key, Command command) {
+  private static Result applyNew(
+      Draft draft, RequestKey key, Command command, Supplier<Result> execution) {
     StoredAnswer latest = draft.level >= Level.THIRD ? draft.requests.latestOfSession(key) : null;
     if (latest != null) {
       if (latest.supersedes(key)) {
@@ -82,35 +63,60 @@ final class IdempotentRequests {
       }
       draft.requests = draft.requests.without(latest);
     }
-    Failure overQuota = makeRoomOfUser(draft, key.scope(), command);
-    if (overQuota == null && makeRoom(draft, command)) {
-      return null;
+    Failure refusal = AnswerLimits.makeRoom(draft, key.scope(), command);
+    if (refusal != null) {
+      QuotaExemption exemption = QuotaExemption.of(command);
+      if (!AnswerLimits.isExempt(draft, key.scope(), exemption)) {
+        restore(draft, latest);
+        return refusal instanceof AnswersFull ? AnswerLimits.tableFull(draft) : refusal;
+      }
+      if (latest == null) {
+        return applyWithoutRoom(draft, key, exemption, refusal, execution);
+      }
     }
+    Result result = execution.get();
+    if (result instanceof Failure.QuotaReached reached && reached.limit().isTransient()) {
+      restore(draft, latest);
+    } else {
+      store(draft, key, result);
+    }
+    return result;
+  }
+
+  /** Keeps the last answer of a session, which refuses late copies of its earlier requests. */
+  private static void restore(Draft draft, @Nullable StoredAnswer latest) {
     if (latest != null) {
-      // Without this answer, a late copy of an earlier request would be applied again.
       draft.requests = draft.requests.with(latest);
     }
-    return overQuota != null
-        ? overQuota
-        : new AnswersFull(Math.min(draft.requests.size(), draft.limits.storedAnswersMax()));
   }
 
   /**
-   * Removes the oldest answers of a user until one more fits into the user's quota, but at most
-   * {@link Expiry#REMOVALS_MAX}. If they are too recent, refuses a command that can grow the state.
+   * Executes an exempt command. Stores the answer if the command has freed something, because a
+   * retry could free a successor with the same name. A delete without an effect gets {@code
+   * refusal}.
    */
-  private static @Nullable Failure makeRoomOfUser(Draft draft, String user, Command command) {
-    long max = draft.access.quotas().max(user, QuotaLimit.STORED_ANSWERS);
-    long used = max == Quota.UNLIMITED ? 0 : draft.requests.countOf(user);
-    for (int removed = 0; removed < Expiry.REMOVALS_MAX && used - removed >= max; removed++) {
-      if (!removeIfOld(draft, draft.requests.oldestOf(user))) {
-        return CommandTraits.of(command).growth() == Growth.GROWS
-            ? new Failure.QuotaReached(
-                QuotaSubject.user(user), QuotaLimit.STORED_ANSWERS, max, used - removed)
-            : null;
-      }
+  private static Result applyWithoutRoom(
+      Draft draft,
+      RequestKey key,
+      QuotaExemption exemption,
+      Failure refusal,
+      Supplier<Result> execution) {
+    long revision = draft.revision();
+    Result result = execution.get();
+    boolean mustStore =
+        switch (exemption) {
+          case RENEWAL -> false;
+          case RELEASE ->
+              draft.revision() > revision
+                  || result instanceof Result.LeaseRevoked
+                  || result instanceof Result.LockForced;
+          case DELETE -> QuotaExemption.hasDeleted(result);
+          case NONE, SERVICE -> true;
+        };
+    if (mustStore) {
+      store(draft, key, result);
     }
-    return null;
+    return exemption == QuotaExemption.DELETE && !mustStore ? refusal : result;
   }
 
   /**
@@ -150,7 +156,7 @@ final class IdempotentRequests {
     return new AppliedResult(draft.index, draft.revision(), true, first, refusal);
   }
 
-  static void store(Draft draft, RequestKey key, Result result) {
+  private static void store(Draft draft, RequestKey key, Result result) {
     draft.requests =
         draft.requests.with(
             StoredAnswer.of(
@@ -178,51 +184,15 @@ final class IdempotentRequests {
   }
 
   /**
-   * Removes the oldest answers until one more fits. Returns false if the limits allow no answers,
-   * or if the oldest answer is too recent to remove. Stops after {@link Expiry#REMOVALS_MAX}
-   * removals and returns true, even if the answers still exceed their limits.
-   *
-   * <p>Stored answers may use a quarter of the quota, or half of it if {@code command} does not
-   * grow the state.
-   */
-  private static boolean makeRoom(Draft draft, Command command) {
-    long max = draft.limits.storedAnswersMax();
-    long share = draft.limits.storedAnswersBytesMax();
-    long bytesMax =
-        share == Long.MAX_VALUE || CommandTraits.of(command).growth() == Growth.GROWS
-            ? share
-            : 2 * share;
-    for (int i = 0; i < Expiry.REMOVALS_MAX; i++) {
-      if (draft.requests.size() < max && draft.requests.weightBytes() < bytesMax) {
-        return true;
-      }
-      if (max == 0 || !removeIfOld(draft, draft.requests.oldest())) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /**
    * Removes the oldest answers until the state is smaller by {@code bytes}, or until the oldest
    * remaining answer is too young to be removed.
    */
   static void removeAnswers(Draft draft, long bytes) {
     long target = draft.requests.weightBytes() - bytes;
     for (int i = 0; i < REMOVALS_MAX && draft.requests.weightBytes() > target; i++) {
-      if (!removeIfOld(draft, draft.requests.oldest())) {
+      if (!AnswerLimits.removeIfOld(draft, draft.requests.oldest())) {
         return;
       }
     }
-  }
-
-  /** Removes an answer. Returns false if there is none or it is too young. */
-  private static boolean removeIfOld(Draft draft, @Nullable StoredAnswer oldest) {
-    if (oldest == null
-        || draft.now - oldest.clusterTimeMillis() < draft.limits.storedAnswerMillisMin()) {
-      return false;
-    }
-    draft.requests = draft.requests.without(oldest);
-    return true;
   }
 }

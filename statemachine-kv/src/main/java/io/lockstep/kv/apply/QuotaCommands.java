@@ -3,6 +3,8 @@ package io.lockstep.kv.apply;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaLimit;
@@ -11,6 +13,9 @@ import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.quota.QuotaTable;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -49,34 +54,78 @@ final class QuotaCommands {
         : new Failure.TooManyQuotas(QuotaTable.QUOTAS_MAX);
   }
 
-  /** Whether a quota can refuse {@code command}. */
+  /** Whether a quota can refuse {@code command}, or must record its effect. */
   static boolean applyTo(Draft draft, Command command) {
-    return !draft.access.quotas().isEmpty()
-        && CommandTraits.of(command).growth() == CommandTraits.Growth.GROWS;
+    boolean changesObject =
+        command instanceof Command.OfIds || command instanceof Command.OfLatchesAndPeriods;
+    return !draft.access.quotas().isEmpty() && (grows(command) || changesObject);
+  }
+
+  private static boolean grows(Command command) {
+    return CommandTraits.of(command).growth() == CommandTraits.Growth.GROWS;
   }
 
   /**
-   * Checks a command that has just been executed. Only its net effect counts, so a transaction may
-   * replace keys in a full prefix.
+   * Checks a command that has just been executed, and charges it to the budgets of its prefixes and
+   * its user. The caller must undo a refused command. Only its net effect counts, so a transaction
+   * may replace keys in a full prefix.
    *
    * @param before the state before the command
    * @return the first limit that the command has taken a usage above, or further above; null if
    *     there is none
    */
   static @Nullable Failure refusal(Draft draft, State before, Request request) {
-    QuotaTable quotas = draft.access.quotas();
-    SortedMap<QuotaSubject, Quota> affected = new TreeMap<>();
-    for (Bytes key : draft.keysPut()) {
-      quotas.covering(key).forEach(quota -> affected.put(quota.subject(), quota));
+    Failure refusal = ObjectBudget.charge(draft, before, request);
+    if (refusal != null || !grows(request.command())) {
+      return refusal;
     }
+    List<Cost> costs = costs(draft, before, request);
+    refusal = usageRefusal(draft, before, costs);
+    for (int i = 0; draft.level >= Level.FOURTH && refusal == null && i < costs.size(); i++) {
+      refusal = HistoryBudget.charge(draft, costs.get(i).quota(), costs.get(i).historyBytes());
+    }
+    return refusal;
+  }
+
+  /** A quota that covers a command, and the history that the command creates under it. */
+  private record Cost(Quota quota, long historyBytes) {}
+
+  /** The costs of a command, in the order of the subjects. */
+  private static List<Cost> costs(Draft draft, State before, Request request) {
+    QuotaTable quotas = draft.access.quotas();
+    SortedMap<Quota, Long> ofPrefixes = new TreeMap<>(Comparator.comparing(Quota::subject));
+    long allPuts = 0;
+    for (Bytes key : draft.keysPut()) {
+      draft.meter.search(key);
+      KeyRecord record = draft.keys.get(key);
+      long bytes = record == null ? 0 : HistoryBudget.costOfPut(record);
+      allPuts += bytes;
+      for (Quota quota : quotas.covering(key, draft.meter)) {
+        ofPrefixes.merge(quota, bytes, Long::sum);
+      }
+    }
+    List<Cost> costs = new ArrayList<>();
+    ofPrefixes.forEach(
+        (quota, bytes) -> costs.add(new Cost(quota, HistoryBudget.costOfRevision(bytes))));
     Quota ofUser = quotas.get(QuotaSubject.user(Principal.parse(request.principal()).user()));
     if (ofUser != null) {
-      affected.put(ofUser.subject(), ofUser);
+      costs.add(
+          new Cost(
+              ofUser,
+              allPuts > 0
+                  ? HistoryBudget.costOfRevision(allPuts)
+                  : HistoryBudget.costWithoutPuts(draft, before, request.command())));
     }
+    return costs;
+  }
+
+  private static @Nullable Failure usageRefusal(Draft draft, State before, List<Cost> costs) {
     Usage earlier = new Usage(before);
-    Usage now = new Usage(draft.keys, draft.access, draft.requests);
-    for (Quota quota : affected.values()) {
+    Usage now = new Usage(draft.keys, draft.access, draft.requests, draft.limits, draft.now);
+    for (Cost cost : costs) {
+      Quota quota = cost.quota();
       for (QuotaLimit limit : quota.limits().keySet()) {
+        draft.meter.search(quota.subject().name());
         long used = now.of(quota.subject(), limit);
         long usedEarlier = used > quota.max(limit) ? earlier.of(quota.subject(), limit) : used;
         if (used > usedEarlier) {

@@ -2,6 +2,7 @@ package io.lockstep.kv.apply;
 
 import io.lockstep.kv.access.AccessState;
 import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.key.KeySpace;
@@ -16,15 +17,24 @@ public final class Usage {
   private final KeySpace keys;
   private final AccessState access;
   private final RequestTable requests;
+  private final Limits limits;
+  private final long now;
 
   public Usage(State state) {
-    this(state.keys(), state.access(), state.requests());
+    this(state, state.clusterTimeMillis());
   }
 
-  Usage(KeySpace keys, AccessState access, RequestTable requests) {
+  /** The usage at the cluster time {@code now}, which is not before that of the state. */
+  public Usage(State state, long now) {
+    this(state.keys(), state.access(), state.requests(), state.limits(), now);
+  }
+
+  Usage(KeySpace keys, AccessState access, RequestTable requests, Limits limits, long now) {
     this.keys = keys;
     this.access = access;
     this.requests = requests;
+    this.limits = limits;
+    this.now = now;
   }
 
   public QuotaTable quotas() {
@@ -45,7 +55,9 @@ public final class Usage {
       case LEASES -> access.leaseCounts().of(name.utf8());
       case LOCKS -> access.tickets().locks().of(name.utf8());
       case STORED_ANSWERS -> requests.countOf(name.utf8());
-      case WATCHES, REQUESTS_PER_SECOND -> 0;
+      case HISTORY_BYTES -> HistoryBudget.used(quotas(), subject, limits, now);
+      case OBJECT_BYTES -> quotas().objects().totals().of(name.utf8());
+      case WATCHES, REQUESTS_PER_SECOND, OPEN_REQUESTS -> 0;
     };
   }
 }

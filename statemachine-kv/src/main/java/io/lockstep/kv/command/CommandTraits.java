@@ -118,6 +118,8 @@ public record CommandTraits(int format, int level, RequestPriority priority, Gro
       case SetLimits c when !c.changesAll() -> row(8, FIRST, SERVICE, BOUNDED);
       case SetLimits _, Compact _, ServerAlive _ -> row(1, FIRST, SERVICE, BOUNDED);
       case EtcdCompact _ -> row(13, THIRD, SERVICE, BOUNDED);
+      case Command.SetQuota c when c.quota().level() > THIRD ->
+          row(14, Level.FOURTH, SERVICE, BOUNDED);
       case Command.SetQuota _ -> row(13, THIRD, SERVICE, BOUNDED);
       case ServerGone _, FirstQuota _ -> row(8, FIRST, SERVICE, BOUNDED);
       case AnnounceAddress _ -> row(4, FIRST, SERVICE, BOUNDED);

@@ -25,4 +25,9 @@ public record Quota(QuotaSubject subject, SortedMap<QuotaLimit, Long> limits) {
   public long max(QuotaLimit limit) {
     return limits.getOrDefault(limit, UNLIMITED);
   }
+
+  /** The lowest {@link Level} that has all of these limits. */
+  int level() {
+    return limits.isEmpty() ? Level.THIRD : limits.lastKey().level();
+  }
 }

@@ -4,6 +4,7 @@ import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.kv.quota.UserCounts;
 import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ public final class RequestTable {
           OrderedMap.natural((name, answer) -> answer.digest()),
           OrderedMap.natural((index, name) -> 0),
           OrderedMap.natural((position, name) -> 0),
+          UserCounts.ZERO,
           0);
 
   /** Walks all answers, the oldest first. Owned by one thread. */
@@ -56,16 +58,19 @@ public final class RequestTable {
   /** Leaves out the answers to anonymous clients, which cannot have a quota. */
   private final OrderedMap<OfUser, AnswerName> byUser;
 
+  private final UserCounts bytesByUser;
   private final long weightBytes;
 
   private RequestTable(
       OrderedMap<AnswerName, StoredAnswer> answers,
       OrderedMap<Long, AnswerName> byIndex,
       OrderedMap<OfUser, AnswerName> byUser,
+      UserCounts bytesByUser,
       long weightBytes) {
     this.answers = answers;
     this.byIndex = byIndex;
     this.byUser = byUser;
+    this.bytesByUser = bytesByUser;
     this.weightBytes = weightBytes;
   }
 
@@ -108,7 +113,20 @@ public final class RequestTable {
 
   /** The number of answers to {@code user}. */
   public long countOf(String user) {
+    if (user.equals(Principal.ANONYMOUS.user())) {
+      return (long) answers.size() - byUser.size();
+    }
     return (long) byUser.rank(new OfUser(user, Long.MAX_VALUE)) - byUser.rank(new OfUser(user, 0));
+  }
+
+  /** The size of the answers to {@code user}. */
+  public long weightBytesOf(String user) {
+    return bytesByUser.of(user);
+  }
+
+  /** The number of users that have an answer. */
+  public int users() {
+    return bytesByUser.users();
   }
 
   /** The oldest answer to {@code user}; null if there is none. */
@@ -133,6 +151,7 @@ public final class RequestTable {
         name.scope().equals(Principal.ANONYMOUS.user())
             ? others.byUser
             : others.byUser.put(OfUser.of(answer), name),
+        others.bytesByUser.plus(name.scope(), answer.weightBytes()),
         others.weightBytes + answer.weightBytes());
   }
 
@@ -141,6 +160,7 @@ public final class RequestTable {
         answers.remove(nameOf(answer)),
         byIndex.remove(answer.index()),
         byUser.remove(OfUser.of(answer)),
+        bytesByUser.plus(answer.key().scope(), -answer.weightBytes()),
         weightBytes - answer.weightBytes());
   }
 

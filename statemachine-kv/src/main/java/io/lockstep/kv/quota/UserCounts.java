@@ -18,6 +18,11 @@ public final class UserCounts {
     return count == null ? 0 : count;
   }
 
+  /** The number of users whose number is not 0. */
+  public int users() {
+    return counts.size();
+  }
+
   public UserCounts plus(String user, long delta) {
     long sum = of(user) + delta;
     return new UserCounts(sum == 0 ? counts.remove(user) : counts.put(user, sum));

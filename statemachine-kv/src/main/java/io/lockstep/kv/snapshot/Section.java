@@ -132,7 +132,14 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               1,
               Level.THIRD,
               Section::writeLeaderZone,
-              Section::readLeaderZone));
+              Section::readLeaderZone),
+          new Section(
+              19,
+              "charges of quotas",
+              1,
+              Level.FOURTH,
+              ChargesSection::write,
+              ChargesSection::read));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {

@@ -15,6 +15,7 @@ import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.HolderInfo;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.QuotaExemption;
 import io.lockstep.kv.command.RenewalResult;
 import io.lockstep.kv.command.RenewalResult.Alive;
 import io.lockstep.kv.command.RenewalResult.Held;
@@ -82,17 +83,55 @@ public final class ModelAnswers {
       return newResult(new Failure.RequestSuperseded());
     }
     all.remove(latest);
-    if (!makeRoom(request.command())) {
+    Command command = request.command();
+    boolean hasRoom = makeRoom(command) || model.level >= 4 && hasLessThanItsShare(key.scope());
+    QuotaExemption exemption = QuotaExemption.of(command);
+    if (!hasRoom && (model.level < 4 || !passesFullTable(exemption))) {
       if (latest != null) {
         all.add(latest);
         all.sort(Comparator.comparingLong(Answer::index));
       }
       return newResult(new AnswersFull(Math.min(all.size(), model.limits.storedAnswersMax())));
     }
+    long revision = model.revision();
     Result result = model.execute(request);
+    if (!hasRoom && latest == null && exemption != QuotaExemption.SERVICE) {
+      boolean changed = model.revision() > revision;
+      if (exemption == QuotaExemption.DELETE) {
+        if (!changed && !(result instanceof Result.Done)) {
+          return newResult(new AnswersFull(Math.min(all.size(), model.limits.storedAnswersMax())));
+        }
+      } else if (exemption == QuotaExemption.RENEWAL
+          || !(changed
+              || result instanceof Result.LeaseRevoked
+              || result instanceof Result.LockForced)) {
+        return newResult(result);
+      }
+    }
     Result stored = toStore(result);
     all.add(new Answer(key, model.index, model.revision(), model.now, stored, length(stored)));
     return newResult(result);
+  }
+
+  private boolean passesFullTable(QuotaExemption exemption) {
+    return switch (exemption) {
+      case NONE -> false;
+      case RENEWAL, RELEASE -> true;
+      case DELETE, SERVICE -> isBelow(all, 3, 2);
+    };
+  }
+
+  private boolean hasLessThanItsShare(String user) {
+    long users = all.stream().map(answer -> answer.key().scope()).distinct().count();
+    List<Answer> own = all.stream().filter(answer -> answer.key().scope().equals(user)).toList();
+    return isBelow(all, 2, 1) && isBelow(own, 1, users);
+  }
+
+  /** Whether {@code answers} take less than a fraction of the table's limits. */
+  private boolean isBelow(List<Answer> answers, long numerator, long denominator) {
+    long quota = model.limits.quotaBytes();
+    return answers.size() * denominator < model.limits.storedAnswersMax() * numerator
+        && (quota == 0 || weight(answers) * denominator < quota / 4 * numerator);
   }
 
   private @Nullable Answer latestOfSession(RequestKey key) {
@@ -189,7 +228,7 @@ public final class ModelAnswers {
    */
   private boolean makeRoom(Command command) {
     long quarter = model.limits.quotaBytes() / 4;
-    long bytesMax = releasesOrRenews(command) ? 2 * quarter : quarter;
+    long bytesMax = model.level < 4 && releasesOrRenews(command) ? 2 * quarter : quarter;
     BooleanSupplier full =
         () ->
             all.size() >= model.limits.storedAnswersMax()
@@ -409,8 +448,12 @@ public final class ModelAnswers {
   }
 
   long weight() {
+    return weight(all);
+  }
+
+  private static long weight(List<Answer> answers) {
     long sum = 0;
-    for (Answer answer : all) {
+    for (Answer answer : answers) {
       RequestKey key = answer.key();
       sum += 400 + answer.bytes() + key.scope().length();
       sum += key.text().length() + key.fingerprint().length();

@@ -17,6 +17,10 @@ const used = (field, format = number) => (row) => {
     : html`${format(row[field])} <small>of ${format(limit)}</small> <${Meter} share=${limit ? row[field] / limit : 1} />`;
 };
 
+/** As `used`, for a field that only some rows have. Without a use or a limit there is no column. */
+const usedIfAny = (rows, field, format) =>
+  rows.some((row) => row[field] > 0 || row.quota?.[field] !== undefined) && ((row) => field in row && used(field, format)(row));
+
 const Rows = ({ title, rows, ...table }) => html`
   <${Card} title=${title} aside=${rows.length > ROWS_MAX && `the first ${ROWS_MAX}`}>
     <${Table} rows=${rows.slice(0, ROWS_MAX)} ...${table} />
@@ -28,6 +32,7 @@ function Prefixes({ usage }) {
     Prefix: ({ prefix }) => html`<${Name} name=${prefix} href=${link("usage", prefix)} />`,
     Size: used("bytes", size),
     Keys: used("keys"),
+    "Recent history": usedIfAny(rows, "history_bytes", size),
     "Share of the size": usage.bytes > 0 && ((row) => html`<${Meter} share=${row.bytes / usage.bytes} neutral />`),
     "": ({ prefix }) => html`<a href=${link("keys", prefix)}>Open keys</a>`,
   };
@@ -41,6 +46,9 @@ function Users({ users }) {
     "Locks and waiters": used("locks"),
     "Stored answers": used("stored_answers"),
     "Watches at this node": used("watches"),
+    "Recent history": usedIfAny(users, "history_bytes", size),
+    "Other objects": usedIfAny(users, "object_bytes", size),
+    "Open requests": usedIfAny(users, "open_requests"),
     Requests: ({ quota }) => quota?.requests_per_second !== undefined && `at most ${number(quota.requests_per_second)}/s`,
   };
   return html`<${Rows} title="Users" rows=${users} id=${(row) => row.user} columns=${columns} empty="No user owns anything or has a quota." />`;

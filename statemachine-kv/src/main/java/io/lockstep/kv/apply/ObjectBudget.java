@@ -1,0 +1,98 @@
+package io.lockstep.kv.apply;
+
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Quota;
+import io.lockstep.kv.command.QuotaLimit;
+import io.lockstep.kv.command.QuotaSubject;
+import io.lockstep.kv.command.Request;
+import io.lockstep.kv.primitive.OncePeriods;
+import io.lockstep.kv.quota.ObjectCharges;
+import io.lockstep.kv.quota.QuotaTable;
+import io.lockstep.raft.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces {@link QuotaLimit#OBJECT_BYTES}. Only users with that limit are charged. The claim of a
+ * period counts as a lease while it runs, and is charged when it is finished.
+ */
+final class ObjectBudget {
+  private ObjectBudget() {}
+
+  /** Records the effect of a command that has just been executed, or returns its refusal. */
+  static @Nullable Failure charge(Draft draft, State before, Request request) {
+    ObjectCharges.Key key = keyOf(request.command(), request.author());
+    if (key == null) {
+      return null;
+    }
+    QuotaTable quotas = draft.access.quotas();
+    long growth = growth(draft, before, key);
+    if (growth < 0) {
+      ObjectCharges rest = quotas.objects().without(key.kind(), key.name());
+      draft.meter.change((long) quotas.objects().entries().size() - rest.entries().size());
+      draft.access = draft.access.with(quotas.with(rest));
+      return null;
+    }
+    long max = quotas.max(key.user(), QuotaLimit.OBJECT_BYTES);
+    long used = quotas.objects().totals().of(key.user());
+    long needed = key.kind() == ObjectKind.ONCE ? growthOfClaim(draft, before, key.name()) : growth;
+    if (needed > 0 && used + needed > max) {
+      return new Failure.QuotaReached(
+          QuotaSubject.user(key.user()), QuotaLimit.OBJECT_BYTES, max, used);
+    }
+    if (growth > 0 && max != Quota.UNLIMITED) {
+      draft.access = draft.access.with(quotas.with(quotas.objects().plus(key, growth)));
+    }
+    return null;
+  }
+
+  /** The change of the object's size. It is negative only if the object was removed. */
+  private static long growth(Draft draft, State before, ObjectCharges.Key key) {
+    if (key.kind() == ObjectKind.ONCE) {
+      int finished =
+          draft.latchesAndPeriods.once(key.name()).done().size()
+              - before.latchesAndPeriods().once(key.name()).done().size();
+      return finished * periodBytes(key.name());
+    }
+    return draft.sequencesAndFences.weightBytes()
+        - before.sequencesAndFences().weightBytes()
+        + draft.workers.weightBytes()
+        - before.workers().weightBytes()
+        + draft.latchesAndPeriods.weightBytes()
+        - before.latchesAndPeriods().weightBytes();
+  }
+
+  /** The bytes that a new claim will add when it is finished; 0 if there is no new claim. */
+  private static long growthOfClaim(Draft draft, State before, Bytes name) {
+    OncePeriods once = draft.latchesAndPeriods.once(name);
+    boolean isNew = once.running().size() > before.latchesAndPeriods().once(name).running().size();
+    return isNew && once.done().size() < OncePeriods.DONE_MAX ? periodBytes(name) : 0;
+  }
+
+  private static long periodBytes(Bytes name) {
+    return OncePeriods.PERIOD_WEIGHT_BYTES + name.length();
+  }
+
+  private static ObjectCharges.@Nullable Key keyOf(Command command, String user) {
+    if (command instanceof Command.OfIds ids) {
+      return switch (ids) {
+        case Command.ReserveIds c -> new ObjectCharges.Key(ObjectKind.SEQUENCE, c.name(), user);
+        case Command.TakeIds c -> new ObjectCharges.Key(ObjectKind.SEQUENCE, c.name(), user);
+        case Command.AdvanceFence c -> new ObjectCharges.Key(ObjectKind.FENCE, c.name(), user);
+        case Command.LeaseWorkerId c -> new ObjectCharges.Key(ObjectKind.WORKER, c.name(), user);
+        case Command.RemovePool c -> new ObjectCharges.Key(ObjectKind.WORKER, c.name(), user);
+      };
+    }
+    if (command instanceof Command.OfLatchesAndPeriods other) {
+      return switch (other) {
+        case Command.ArriveLatch c -> new ObjectCharges.Key(ObjectKind.LATCH, c.name(), user);
+        case Command.RemoveLatch c -> new ObjectCharges.Key(ObjectKind.LATCH, c.name(), user);
+        case Command.ClaimOnce c -> new ObjectCharges.Key(ObjectKind.ONCE, c.name(), user);
+        case Command.FinishOnce c -> new ObjectCharges.Key(ObjectKind.ONCE, c.name(), user);
+        case Command.RemoveOnce c -> new ObjectCharges.Key(ObjectKind.ONCE, c.name(), user);
+      };
+    }
+    return null;
+  }
+}

@@ -1,0 +1,54 @@
+package io.lockstep.kv.quota;
+
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.map.Digest;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.raft.bytes.Bytes;
+
+/**
+ * The bytes that users have added to objects that no lease ends, such as latches. A charge lasts
+ * until its object is removed. Immutable.
+ *
+ * @param totals the sum of each user's {@code entries}
+ */
+public record ObjectCharges(OrderedMap<Key, Long> entries, UserCounts totals) {
+  /** No charges. */
+  public static final ObjectCharges EMPTY =
+      new ObjectCharges(
+          OrderedMap.natural(
+              (key, bytes) ->
+                  new Digest(bytes).add(key.kind().text()).add(key.name()).add(key.user()).value()),
+          UserCounts.ZERO);
+
+  /** An object and a user. The users of one object are adjacent. */
+  public record Key(ObjectKind kind, Bytes name, String user) implements Comparable<Key> {
+    @Override
+    public int compareTo(Key other) {
+      int order = kind.compareTo(other.kind);
+      order = order != 0 ? order : name.compareTo(other.name);
+      return order != 0 ? order : user.compareTo(other.user);
+    }
+  }
+
+  public ObjectCharges plus(Key key, long bytes) {
+    Long before = entries.get(key);
+    return new ObjectCharges(
+        entries.put(key, before == null ? bytes : before + bytes), totals.plus(key.user(), bytes));
+  }
+
+  /** Removes the charges of all users for one object. */
+  public ObjectCharges without(ObjectKind kind, Bytes name) {
+    ObjectCharges rest = this;
+    MapCursor<Key, Long> cursor = entries.cursor(new Key(kind, name, ""));
+    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+      Key key = entry.key();
+      if (key.kind() != kind || !key.name().equals(name)) {
+        break;
+      }
+      rest =
+          new ObjectCharges(rest.entries.remove(key), rest.totals.plus(key.user(), -entry.value()));
+    }
+    return rest;
+  }
+}
