@@ -107,13 +107,25 @@ class AdministrationIT {
     assertHas(run("usage").ok(), "\nteam a/ +1 +5.\\d KiB +\\d+%\n");
     run("quota", "set", "--prefix=team a/", "--keys=1", "--bytes=1048576").ok();
     atSocket("user", "put", "team", "--roles=root").ok();
-    atSocket("quota", "set", "--user=team", "--locks=5", "--requests-per-second=100").ok();
+    atSocket(
+            "quota",
+            "set",
+            "--user=team",
+            "--locks=5",
+            "--requests-per-second=100",
+            "--open-requests=7",
+            "--object-bytes=2MiB",
+            "--history-bytes=1048576")
+        .ok();
     run("quota", "set", "--user=team", "--keys=5").failed(2);
 
     assertHas(run("kv", "put", "team a/two", "x").failed(1), "allows 1 key .*lockstep usage");
     String quotas = run("quota", "list").ok();
     assertHas(quotas, "team a/ +1 of 1 \\(100%\\) +5.\\d KiB of 1.0 MiB");
     assertHas(quotas, "\nteam +0 +0 of 5 \\(0%\\) +0 +0 +100/s");
+    assertHas(quotas, "\nteam +history_bytes +0 B of 1.0 MiB");
+    assertHas(quotas, "\nteam +object_bytes +0 B of 2.0 MiB");
+    assertHas(quotas, "\nteam +open_requests +0 of 7");
     StringBuilder metrics = new StringBuilder();
     for (Object endpoint : cluster.endpoints()) {
       try (InputStream page = URI.create(endpoint + "/metrics").toURL().openStream()) {

@@ -9,7 +9,9 @@ import java.util.Map;
  * Changes need the permission {@code admin} on the cluster.
  */
 public interface Quotas {
-  /** A limit. The first two apply to a prefix, and the others to a user. */
+  /**
+   * A limit. The first two apply to a prefix, {@link #HISTORY_BYTES} to both, the others to a user.
+   */
   enum Limit {
     KEYS,
     BYTES,
@@ -19,7 +21,13 @@ public interface Quotas {
     /** Each node counts its own watches. */
     WATCHES,
     /** Each node counts its own requests. A report has no usage for this limit. */
-    REQUESTS_PER_SECOND
+    REQUESTS_PER_SECOND,
+    /** The history that writes may create in ten minutes. It has a default. */
+    HISTORY_BYTES,
+    /** The size of sequences, fences, latches, finished periods and pools of worker ids. */
+    OBJECT_BYTES,
+    /** Each node counts its own open requests. */
+    OPEN_REQUESTS
   }
 
   /**

@@ -46,7 +46,7 @@ public final class QuotaCommands {
       description = "Replace the quota of a key prefix or a user.",
       footer = {
         "",
-        "A limit that you leave out does not apply.",
+        "A limit that you leave out does not apply, but --history-bytes has a default.",
         "",
         "Examples:",
         "  lockstep quota set --prefix team-a/ --keys 100000 --bytes 64MiB",
@@ -89,34 +89,66 @@ public final class QuotaCommands {
         description = "User: requests to each node.")
     @Nullable Long requestsPerSecond;
 
+    @Option(
+        names = "--open-requests",
+        paramLabel = "N",
+        description = "User: open requests on each node.")
+    @Nullable Long openRequests;
+
+    @Option(
+        names = "--object-bytes",
+        paramLabel = "SIZE",
+        description = "User: sequences, fences, latches, periods and worker pools.")
+    @Nullable String objectBytes;
+
+    @Option(
+        names = "--history-bytes",
+        paramLabel = "SIZE",
+        description = "Prefix or user: the history created in ten minutes.")
+    @Nullable String historyBytes;
+
     @Override
     protected int run() {
       String target = target();
       boolean hasPrefixLimit = keys != null || bytes != null;
       boolean hasUserLimit =
-          Stream.of(leases, locks, storedAnswers, watches, requestsPerSecond)
+          Stream.of(
+                  leases,
+                  locks,
+                  storedAnswers,
+                  watches,
+                  requestsPerSecond,
+                  openRequests,
+                  objectBytes)
               .anyMatch(Objects::nonNull);
-      if (prefix != null && (hasUserLimit || !hasPrefixLimit)) {
-        throw CommandException.usage("a prefix takes --keys or --bytes, and no other limit");
-      }
-      if (user != null && (hasPrefixLimit || !hasUserLimit)) {
+      if (prefix != null && (hasUserLimit || !hasPrefixLimit && historyBytes == null)) {
         throw CommandException.usage(
-            "a user takes --leases, --locks, --stored-answers, --watches or"
-                + " --requests-per-second, and no other limit");
+            "a prefix takes --keys, --bytes or --history-bytes, and no other limit");
+      }
+      if (user != null && (hasPrefixLimit || !hasUserLimit && historyBytes == null)) {
+        throw CommandException.usage(
+            "a user takes --leases, --locks, --stored-answers, --watches, --requests-per-second,"
+                + " --open-requests, --object-bytes or --history-bytes, and no other limit");
       }
       Json limits =
           Json.object()
               .put("keys", keys)
-              .put(
-                  "bytes",
-                  bytes != null && bytes.matches("[0-9]{1,18}") ? Long.valueOf(bytes) : bytes)
+              .put("bytes", size(bytes))
               .put("leases", leases)
               .put("locks", locks)
               .put("stored_answers", storedAnswers)
               .put("watches", watches)
-              .put("requests_per_second", requestsPerSecond);
+              .put("requests_per_second", requestsPerSecond)
+              .put("open_requests", openRequests)
+              .put("object_bytes", size(objectBytes))
+              .put("history_bytes", size(historyBytes));
       output().result(put(target, limits), "Set the quota of " + subject() + ".");
       return ExitStatus.OK;
+    }
+
+    /** A size for JSON: a number, or text with a unit. */
+    private static @Nullable Object size(@Nullable String text) {
+      return text != null && text.matches("[0-9]{1,18}") ? Long.valueOf(text) : text;
     }
   }
 

@@ -6,8 +6,10 @@ import io.lockstep.cli.common.Text;
 import io.lockstep.client.Quotas;
 import io.lockstep.client.Quotas.Limit;
 import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.KeyJson;
 import io.lockstep.client.internal.QuotaClient;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,32 @@ final class UsageTables {
       output.print(users(report.users()));
     } else if (report.prefixes().isEmpty()) {
       output.line(ifEmpty);
+    }
+    printBudgets(output, "prefix", response.list("prefixes"));
+    printBudgets(output, "user", response.list("users"));
+  }
+
+  /** Prints the limits that have no column in the other tables, if they are set or in use. */
+  private static void printBudgets(Output output, String kind, List<Json> rows) {
+    Table table = new Table(kind.toUpperCase(Locale.ROOT), "LIMIT", "USED");
+    boolean hasRows = false;
+    for (Json row : rows) {
+      Json quota = row.get("quota");
+      for (String limit : List.of("history_bytes", "object_bytes", "open_requests")) {
+        long used = row.number(limit, 0);
+        Long max = quota.isObject() && quota.has(limit) ? Long.valueOf(quota.number(limit)) : null;
+        if (used > 0 || max != null) {
+          hasRows = true;
+          table.row(
+              KeyJson.name(row, kind),
+              limit,
+              share(used, max, limit.endsWith("_bytes") ? Text::size : Long::toString));
+        }
+      }
+    }
+    if (hasRows) {
+      output.line("");
+      output.print(table);
     }
   }
 
