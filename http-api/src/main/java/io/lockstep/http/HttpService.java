@@ -87,7 +87,7 @@ public final class HttpService {
   private static final long GRACE_MILLIS = 3_000;
 
   /** How long a stop waits until the clients of HTTP/2 have read its first GOAWAY. */
-  private static final long ANNOUNCE_MILLIS_MAX = 1_000;
+  public static final long ANNOUNCE_MILLIS_MAX = 1_000;
 
   private static final int RADIX = 36;
   private static final int ADMIN_CONNECTIONS_MAX = 100;
@@ -215,10 +215,11 @@ public final class HttpService {
 
   /**
    * Stops within a few seconds. It first refuses new connections: a browser retries a refused
-   * connection, but never a request that got a response such as 503. Then it ends watches with a
-   * goodbye message, ends the waits for locks, refuses new requests on open connections, and gives
-   * the running ones up to three seconds to complete. A node process waits only 1.5 seconds for the
-   * result before it stops its other parts, so there a request gets less time.
+   * connection, but never a request that got a response such as 503. Next it sends the clients of
+   * HTTP/2 to other nodes. Then it ends watches with a goodbye message, ends the waits for locks,
+   * refuses new requests on open connections, and gives the running ones up to three seconds to
+   * complete. A node process waits only 2.5 seconds for the result before it stops its other parts,
+   * so there a request gets less time.
    */
   public Future<Void> close() {
     return Future.join(verticles.stream().map(HttpServerVerticle::refuseConnections).toList())

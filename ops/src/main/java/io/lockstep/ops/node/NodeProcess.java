@@ -1,5 +1,6 @@
 package io.lockstep.ops.node;
 
+import io.lockstep.http.HttpService;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;
@@ -162,13 +163,16 @@ public final class NodeProcess {
     LOG.info("{} stops", config.id());
     try {
       transferLeadership(parts);
-      awaitQuietly(parts.http().close(), "open requests");
+      awaitQuietly(
+          parts.http().close(),
+          HttpService.ANNOUNCE_MILLIS_MAX + CLOSE_MILLIS_MAX,
+          "open requests");
       CountDownLatch closed = new CountDownLatch(1);
       parts.raft().stop(closed::countDown);
       if (!closed.await(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
         LOG.warn("the log was not closed in time; acknowledged writes are safe");
       }
-      awaitQuietly(parts.transport().close(), "peer connections");
+      awaitQuietly(parts.transport().close(), CLOSE_MILLIS_MAX, "peer connections");
       parts.loops().stop();
       parts.directory().close();
       LOG.info("{} has stopped", config.id());
@@ -202,9 +206,9 @@ public final class NodeProcess {
     }
   }
 
-  private static void awaitQuietly(io.vertx.core.Future<?> closing, String what) {
+  private static void awaitQuietly(io.vertx.core.Future<?> closing, long millisMax, String what) {
     try {
-      closing.await(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+      closing.await(millisMax, TimeUnit.MILLISECONDS);
     } catch (java.util.concurrent.TimeoutException | RuntimeException late) {
       LOG.warn("{} were not closed in time", what);
     }
