@@ -16,6 +16,7 @@ import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestUsers;
+import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.NodeQuotas;
 import io.lockstep.kv.command.AuthMode;
@@ -381,6 +382,37 @@ class QuotasTest {
       Waiting.until(
           "one upload is refused", () -> LONE.node().http.quotas().refusals().containsKey(refusal));
       call(201, "PUT", "/v1/kv/upload", "x".repeat(20_000), boss);
+    }
+  }
+
+  @Test
+  void followerThatLacksTheGrantCatchesUpAndPassesItsReleaseAboveTheRate() throws IOException {
+    try (Trio trio = new Trio()) {
+      RawHttpClient leader = trio.leader.client();
+      RawHttpClient follower = trio.follower.client();
+      String team = new TestUsers(trio.leader).user("late");
+      assertEquals(
+          200, leader.put("/v1/quotas/users/late", "{\"requests_per_second\":1}").status());
+      assertEquals(404, follower.get("/v1/kv/a").status());
+      trio.follower.clock.stop();
+      assertEquals(404, follower.get("/v1/kv/a", team).status());
+      Runnable resume = trio.follower.pauseApplying();
+      try (RawHttpClient.Connection release = follower.connect()) {
+        try {
+          JsonNode grant = leader.post("/v1/locks/l:acquire", "{\"ttl\":\"10m\"}", team).json();
+          release.send(
+              "POST",
+              "/v1/locks/l:release",
+              Bytes.utf8("{\"token\":" + grant.get("token") + "}").toArray(),
+              team);
+          Waiting.until(
+              "the follower catches up",
+              () -> trio.follower.coordinator.openRequests().reads() == 1);
+        } finally {
+          resume.run();
+        }
+        assertEquals(200, release.answer(false).status());
+      }
     }
   }
 

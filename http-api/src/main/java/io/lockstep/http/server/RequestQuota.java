@@ -8,6 +8,7 @@ import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaExemption;
 import io.lockstep.kv.command.QuotaLimit;
+import io.lockstep.kv.command.QuotaSubject;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,6 +175,11 @@ public final class RequestQuota {
       watches += count;
       vacate();
     }
+  }
+
+  /** Whether the user has a quota. */
+  boolean isSet() {
+    return control.view().usage().quotas().get(QuotaSubject.user(exchange.access().user())) != null;
   }
 
   /** Closes one watch of a stream that has several. */

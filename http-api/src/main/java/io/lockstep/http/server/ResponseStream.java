@@ -24,7 +24,7 @@ public final class ResponseStream {
   private long stateRevision = Long.MAX_VALUE;
 
   private Runnable beforeEarlyEnd = () -> {};
-  private boolean retainsState;
+  private int retainedSlot = RetainedStateLimit.NONE;
   private int status;
 
   /** Writes the last frame for a client that has lost a permission; null if there is none. */
@@ -186,12 +186,14 @@ public final class ResponseStream {
   boolean sweep() {
     resume();
     boolean over = exchange.isOver();
+    RetainedStateLimit limit = exchange.serverContext().retainedStates();
+    boolean retainsState = retainedSlot != RetainedStateLimit.NONE;
     if (retainsState && (over || !isStateCompacted())) {
-      retainsState = false;
-      exchange.serverContext().retainedStates().release();
+      limit.release(retainedSlot);
+      retainedSlot = RetainedStateLimit.NONE;
     } else if (!retainsState && !over && paused && isStateCompacted()) {
-      retainsState = exchange.serverContext().retainedStates().tryRetain();
-      if (!retainsState) {
+      retainedSlot = limit.tryRetain(exchange.access().user(), exchange.access().quota().isSet());
+      if (retainedSlot == RetainedStateLimit.NONE) {
         endEarly();
       }
     }
