@@ -3,6 +3,7 @@ package io.lockstep.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.raft.RecoveryStatus;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -107,13 +108,17 @@ class BitRotIT {
             .atMost(PATIENCE)
             .until(() -> ready(node).body().contains("repairing"));
         assertEquals(503, ready(node).status());
+        Http.Answer stale = Http.get(node.uri("/v1/kv/other?consistency=stale"), PATIENCE);
+        assertTrue(stale.body().contains(RecoveryStatus.ENTRIES_MISSING.reason()), stale::body);
       }
       String[] soon = {"Request-Timeout", "1s"};
       Http.Answer write =
           Http.send("PUT", first.uri("/v1/kv/other"), "x", Duration.ofSeconds(20), soon);
       assertEquals(503, write.status(), write::body);
       for (TestNodeProcess node : cluster.nodes) {
-        assertEquals("", Http.get(node.uri("/v1/cluster"), PATIENCE).text("leader"), node.id);
+        Awaitility.await(node.id + " knows no leader")
+            .atMost(PATIENCE)
+            .until(() -> ready(node).body().contains("no leader is known"));
       }
       first.kill9();
       delete(first.data);

@@ -1,5 +1,6 @@
 package io.lockstep.raft.node;
 
+import io.lockstep.raft.EntryId;
 import io.lockstep.raft.spi.CommitMark;
 import io.lockstep.raft.spi.CommitStore;
 
@@ -7,6 +8,13 @@ import io.lockstep.raft.spi.CommitStore;
 public final class MemoryCommits implements CommitStore {
   volatile CommitMark written = CommitMark.UNKNOWN;
   volatile CommitMark forced = CommitMark.UNKNOWN;
+
+  /** The store of a node that has never applied an entry, and so serves without a leader. */
+  public static MemoryCommits ofEmptyState() {
+    MemoryCommits store = new MemoryCommits();
+    store.saveForced(new CommitMark(EntryId.NONE, 0, true));
+    return store;
+  }
 
   @Override
   public CommitMark load() {

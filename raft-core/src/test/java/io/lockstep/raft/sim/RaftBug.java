@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public enum RaftBug implements PlantedBug {
   VOTES_COUNTED_TWICE(1, "one leader a term", PlantedRules.votesCountedTwice()),
   TWO_VOTES_IN_ONE_TERM(
-      15,
+      16,
       "one vote a term|one leader a term|no vote before the flush"
           + "|a leader has its own vote on disk",
       PlantedRules.twoVotesInOneTerm()),
@@ -49,11 +49,11 @@ public enum RaftBug implements PlantedBug {
       "a confirmed index covers all earlier writes" + "|a read sees all earlier writes",
       PlantedRules.roundsConfirmThemselves()),
   EVERY_REQUEST_CONFIRMS(
-      1018,
+      1607,
       "a confirmed index covers all earlier writes" + "|a read sees all earlier writes",
       PlantedRules.everyRequestConfirms()),
   APPENDS_WITHOUT_PREVIOUS_CHECK(
-      30,
+      53,
       "logs match|no part of a node throws" + "|committed entries never change",
       PlantedRules.appendsWithoutPreviousCheck()),
   REPLIES_BEFORE_FLUSH(1, "no append reply before the flush", PlantedRules.repliesBeforeFlush()),
@@ -70,16 +70,16 @@ public enum RaftBug implements PlantedBug {
       1, "a confirmed moment bounds cluster time", PlantedRules.confirmsTheLastStamp()),
   NEW_LEADER_RESTARTS_TIME(1, "no part of a node throws", PlantedRules.newLeaderRestartsTime()),
   CLAIMS_A_SNAPSHOT_TOO_EARLY(
-      26, "no append reply before the flush", PlantedRules.claimsASnapshotTooEarly()),
+      35, "no append reply before the flush", PlantedRules.claimsASnapshotTooEarly()),
   INSTALL_KEEPS_A_CONFLICTING_SUFFIX(
-      35, "no part of a node throws", PlantedRules.installKeepsAConflictingSuffix()),
+      61, "no part of a node throws", PlantedRules.installKeepsAConflictingSuffix()),
   TIME_RESTARTS_AFTER_A_SNAPSHOT(
       26, "no part of a node throws", PlantedRules.timeRestartsAfterASnapshot()),
 
   VOTES_UNDER_REPAIR(
       41, "no vote before lost committed entries are restored", PlantedRules.votesUnderRepair()),
   FOUNDERS_LIST_LETS_JOINED_ACT(
-      68,
+      181,
       "one leader a term|logs match|a leader has all committed entries"
           + "|committed entries never change|a majority has each committed entry",
       PlantedRules.foundersListLetsJoinedAct()),
@@ -181,9 +181,9 @@ public enum RaftBug implements PlantedBug {
   },
 
   NOT_YET_COMMITTED_IS_LOST(
-      5, "a refused command has no effect", PlantedRules.notYetCommittedIsLost()),
+      22, "a refused command has no effect", PlantedRules.notYetCommittedIsLost()),
   MEMBERSHIP_AT_COMMIT(
-      29, "a majority has each committed entry", PlantedRules.membershipAtCommit()),
+      38, "a majority has each committed entry", PlantedRules.membershipAtCommit()),
   ONE_QUORUM_WHILE_JOINT(
       1, "a majority has each committed entry", PlantedRules.oneQuorumWhileJoint()),
   VOTERS_CHANGE_AT_ONCE(1, "voters change through both sets", PlantedRules.votersChangeAtOnce()),
@@ -194,14 +194,14 @@ public enum RaftBug implements PlantedBug {
       182, "all nodes come to the same state", PlantedRules.truncationKeepsMembership()),
 
   LEASE_SURVIVES_A_TRANSFER(336, Stale.READ, PlantedLeases.leaseSurvivesATransfer()),
-  EVERY_ANSWER_RENEWS_THE_LEASE(290, Stale.READ, PlantedLeases.everyAnswerRenewsTheLease()),
-  LEASE_FROM_RECEIPT(336, Stale.READ, PlantedLeases.leaseFromReceipt()),
+  EVERY_ANSWER_RENEWS_THE_LEASE(482, Stale.READ, PlantedLeases.everyAnswerRenewsTheLease()),
+  LEASE_FROM_RECEIPT(417, Stale.READ, PlantedLeases.leaseFromReceipt()),
   VOTER_USES_OWN_LEASE_LENGTH(482, Stale.READ, PlantedLeases.voterUsesOwnLeaseLength()),
-  RESTARTED_VOTER_IS_FREE(482, Stale.READ, PlantedLeases.restartedVoterIsFree()),
+  RESTARTED_VOTER_IS_FREE(1003, Stale.READ, PlantedLeases.restartedVoterIsFree()),
   HINTS_IGNORE_THE_LEASE(145, Stale.READ, PlantedLeases.trustsHints()),
 
   /** Every eighth force does nothing. */
-  SKIPS_A_FORCE(14, "a recovery finds all forced entries|a node recovers after a crash") {
+  SKIPS_A_FORCE(23, "a recovery finds all forced entries|a node recovers after a crash") {
     @Override
     public SegmentStore segments(SegmentStore real) {
       return new PlantedStore(real) {
@@ -237,7 +237,7 @@ public enum RaftBug implements PlantedBug {
   /**
    * A start counts all entries that it reads as durable, though some may be only in the page cache.
    */
-  TRUSTS_WHAT_IT_READS(22, "a node recovers after a crash|a recovery finds all forced entries") {
+  TRUSTS_WHAT_IT_READS(49, "a node recovers after a crash|a recovery finds all forced entries") {
     @Override
     public SegmentStore segments(SegmentStore real) {
       return new PlantedStore(real) {
@@ -270,7 +270,7 @@ public enum RaftBug implements PlantedBug {
   },
 
   /** New access rules are published before their index is durable. */
-  ACCESS_INDEX_IS_NOT_FORCED(1, RestartInvariants.FAILS_CLOSED) {
+  ACCESS_INDEX_IS_NOT_FORCED(8, RestartInvariants.FAILS_CLOSED) {
     @Override
     public CommitStore commits(CommitStore real) {
       return new PlantedCommits(real) {
@@ -283,7 +283,7 @@ public enum RaftBug implements PlantedBug {
   },
 
   /** A start without a commit mark assumes that the node has never served. */
-  TRUSTS_A_LOST_COMMIT_MARK(1, RestartInvariants.FAILS_CLOSED) {
+  TRUSTS_A_LOST_COMMIT_MARK(12, RestartInvariants.FAILS_CLOSED) {
     @Override
     public CommitStore commits(CommitStore real) {
       return new PlantedCommits(real) {
@@ -297,7 +297,7 @@ public enum RaftBug implements PlantedBug {
   },
 
   /** A start reads the term but not the vote. */
-  FORGETS_ITS_VOTE(315, "one vote a term") {
+  FORGETS_ITS_VOTE(722, "one vote a term") {
     @Override
     public HardStateStore hardState(HardStateStore real) {
       return new HardStateStore() {
