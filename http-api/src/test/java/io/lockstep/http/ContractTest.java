@@ -19,6 +19,7 @@ import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.HttpOptions.Sizes;
 import io.lockstep.http.server.HttpOptions.Times;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.spi.LogStore;
 import io.lockstep.raft.tls.TlsSource;
 import java.io.IOException;
@@ -373,6 +374,8 @@ class ContractTest {
           contract.request(node.client(), 503, operation.method(), target, signed);
         }
       }
+      node.recovery = RecoveryStatus.UNVERIFIED;
+      contract.request(node.client(), 503, "GET", "/v1/cluster", "");
     }
   }
 

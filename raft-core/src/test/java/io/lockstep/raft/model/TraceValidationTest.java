@@ -36,13 +36,13 @@ class TraceValidationTest {
   private static final Map<RaftBug, Long> BUGS =
       new EnumMap<>(
           Map.of(
-              RaftBug.TWO_VOTES_IN_ONE_TERM, 2L,
-              RaftBug.VOTES_FOR_OUTDATED_LOGS, 17L,
-              RaftBug.COMMITS_OLD_TERMS_BY_COUNTING, 4L,
-              RaftBug.LEADER_COUNTS_UNFLUSHED, 4L,
+              RaftBug.TWO_VOTES_IN_ONE_TERM, 6L,
+              RaftBug.VOTES_FOR_OUTDATED_LOGS, 44L,
+              RaftBug.COMMITS_OLD_TERMS_BY_COUNTING, 9L,
+              RaftBug.LEADER_COUNTS_UNFLUSHED, 5L,
               RaftBug.REPLIES_BEFORE_FLUSH, 6L,
               RaftBug.VOTES_BEFORE_FLUSH, 2L,
-              RaftBug.FORGETS_ITS_VOTE, 202L));
+              RaftBug.FORGETS_ITS_VOTE, 1815L));
 
   private static final int BUG_SEEDS_MAX = 500;
   private static final Pattern EXPLAINED = Pattern.compile("<<\"explained\", (\\d+), (\\d+)>>");
