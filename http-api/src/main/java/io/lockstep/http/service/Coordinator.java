@@ -69,7 +69,7 @@ public final class Coordinator {
     router = new ProposalRouter(parts, admission, sweeper, renewals, ids, handOvers, forwards);
     forwardedProposals = new ForwardedProposals(parts, admission, router, sweeper);
     revisionWaits = new RevisionWaits(parts.views(), sweeper, options);
-    latchWaits = new LatchWaits(parts.views(), sweeper, options);
+    latchWaits = new LatchWaits(parts.service(), parts.views(), sweeper, options);
     lockWaits = new LockWaits(parts, options, router, sweeper, SERVICE_PRINCIPAL);
     ticketWaits = new TicketWaits(parts, options, router, reads, sweeper, SERVICE_PRINCIPAL);
     membership = new MembershipRequests(parts, sweeper);

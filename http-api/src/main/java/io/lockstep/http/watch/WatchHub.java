@@ -314,6 +314,7 @@ public final class WatchHub {
               : Long.MAX_VALUE;
       sweep(sendingState, stream -> !stream.releaseStateIfUnneeded(compacted));
       sweep(progressStreams, stream -> sendProgress(stream, nowNanos, progressNanos));
+      runTasks();
     }
   }
 
@@ -324,7 +325,7 @@ public final class WatchHub {
     }
     unswept += streams.size();
     int[] remaining = {streams.size()};
-    inSlices(
+    tasks.add(
         () -> {
           unswept--;
           T stream = streams.remove();

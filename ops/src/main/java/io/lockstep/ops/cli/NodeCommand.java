@@ -114,6 +114,15 @@ public final class NodeCommand implements Callable<Integer> {
   private int connectionsPerAddress = 2_000;
 
   @Option(
+      names = "--etcd-progress-interval",
+      defaultValue = "4s",
+      paramLabel = "DURATION",
+      description =
+          "How often an idle watch of etcd's API with progress_notify reports its revision,"
+              + " 100ms to 1h (default: 4s).")
+  private String etcdProgressInterval = "4s";
+
+  @Option(
       names = "--peer",
       required = true,
       paramLabel = "HOST:PORT",
@@ -324,7 +333,8 @@ public final class NodeCommand implements Callable<Integer> {
           new ClientRules(
               allowedOrigins.stream().filter(origin -> !origin.isEmpty()).toList(),
               connections,
-              connectionsPerAddress),
+              connectionsPerAddress,
+              durationOf("--etcd-progress-interval", etcdProgressInterval, 100).toMillis()),
           peerAddress.isEmpty() ? null : parse("--peer-address", peerAddress, PeerAddress::parse),
           abandonedCluster.isEmpty()
               ? null
@@ -336,7 +346,7 @@ public final class NodeCommand implements Callable<Integer> {
               : new TokenIssuer(
                   jwtIssuer.strip(), jwtAudience.strip(), jwtKeys.strip(), jwtClaim.strip()),
           parse("--zone", zone, Zones::parse),
-          stallThresholdOf(stallThreshold));
+          durationOf("--stall-threshold", stallThreshold, 10));
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(
           Objects.requireNonNull(spec).commandLine(), wrong.getMessage(), wrong);
@@ -383,12 +393,12 @@ public final class NodeCommand implements Callable<Integer> {
     }
   }
 
-  private static Duration stallThresholdOf(String text) {
+  private static Duration durationOf(String option, String text, long millisMin) {
     try {
-      return Duration.ofMillis(Durations.millis("--stall-threshold", text.strip(), 10, 3_600_000));
+      return Duration.ofMillis(Durations.millis(option, text.strip(), millisMin, 3_600_000));
     } catch (ProblemException wrong) {
       throw new IllegalArgumentException(
-          "--stall-threshold is a duration from 10ms to 1h, not '" + text + "'", wrong);
+          option + " is a duration from " + millisMin + "ms to 1h, not '" + text + "'", wrong);
     }
   }
 

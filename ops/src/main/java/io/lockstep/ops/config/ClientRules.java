@@ -10,10 +10,15 @@ import java.util.Locale;
  * @param origins the origins whose web pages may use this node, in the form that browsers send
  * @param connectionsMax the maximum number of open connections
  * @param connectionsPerAddressMax the maximum number of open connections from one address
+ * @param etcdProgressMillis the interval between the progress notifications of etcd's watches
  */
-public record ClientRules(List<String> origins, int connectionsMax, int connectionsPerAddressMax) {
+public record ClientRules(
+    List<String> origins,
+    int connectionsMax,
+    int connectionsPerAddressMax,
+    long etcdProgressMillis) {
   /** The defaults of the options. */
-  public static final ClientRules DEFAULT = new ClientRules(List.of(), 20_000, 2_000);
+  public static final ClientRules DEFAULT = new ClientRules(List.of(), 20_000, 2_000, 4_000);
 
   private static final String ORIGIN_FORM =
       "--allow-origin is scheme, host and port, such as https://console.example";

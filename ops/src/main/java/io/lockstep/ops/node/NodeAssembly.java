@@ -412,6 +412,7 @@ final class NodeAssembly {
             .withLoops(loopsFor(Runtime.getRuntime().availableProcessors()))
             .withUnsent(Runtime.getRuntime().maxMemory() / UNSENT_SHARE)
             .withConnections(clients.connectionsMax(), clients.connectionsPerAddressMax())
+            .withEtcdProgress(clients.etcdProgressMillis())
             .withOrigins(clients.origins());
     if (certificates == null) {
       return options;
