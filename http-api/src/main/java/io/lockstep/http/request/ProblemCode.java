@@ -222,7 +222,10 @@ public enum ProblemCode {
       422,
       "Transaction too large",
       "The transaction would compare, read, delete or return more than the limit."),
-  TOO_MANY_ITEMS(422, "Too many items", "The list in the request is over the limit."),
+  TOO_MANY_ITEMS(
+      422,
+      "Too many items",
+      "A list in the request, or the work for its items, is over the limit."),
   REQUEST_MISMATCH(
       422,
       "Idempotency key reused",
