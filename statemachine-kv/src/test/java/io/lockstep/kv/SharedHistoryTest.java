@@ -62,15 +62,21 @@ class SharedHistoryTest {
         Named.of(
             "expiring locks",
             t -> {
-              t.limitUsers(QuotaLimit.LOCKS, 100);
+              limitHistoryOfUsers(t);
               repeat(20, () -> t.apply(GREEDY, acquireOwn("l" + t.cluster.nextIndex(), 1_000, 0)));
             }),
         Named.of(
             "sequences",
             t -> {
-              t.limitUsers(QuotaLimit.LOCKS, 100);
+              limitHistoryOfUsers(t);
               repeat(20, () -> t.apply(GREEDY, new Command.TakeIds(b("s"), 1, false)));
             }));
+  }
+
+  private static void limitHistoryOfUsers(TwoTeams teams) {
+    if (teams.cluster.view().level() >= Level.FOURTH) {
+      teams.limitUsers(QuotaLimit.HISTORY_BYTES, 1 << 20);
+    }
   }
 
   private static void repeat(int times, Runnable step) {
@@ -113,7 +119,7 @@ class SharedHistoryTest {
 
   @Test
   void steadyTeamBesideAGreedyOneIsNeverRefused() {
-    teams.limitUsers(QuotaLimit.LOCKS, 100);
+    limitHistoryOfUsers(teams);
     for (int second = 0; second < 4_000; second++) {
       cluster.after(1_000);
       repeat(3, () -> teams.apply(GREEDY, put("greedy/a", "1")));
@@ -135,6 +141,15 @@ class SharedHistoryTest {
     assertPassed(teams.apply(GREEDY, delete("greedy/a")));
     cluster.after(900_000);
     assertPassed(teams.keyed(GREEDY, "lockstep-session:s:2", write).result());
+  }
+
+  @Test
+  void otherLimitsOfAUserDoNotThrottleItsLocks() {
+    teams.limitUsers(QuotaLimit.LOCKS, 100);
+    for (int i = 0; i < 2_000; i++) {
+      assertPassed(teams.apply(GREEDY, acquireOwn("l", 1_000, 0)));
+      assertPassed(teams.apply(GREEDY, TestMachine.release("l", cluster.holderToken("l"))));
+    }
   }
 
   @Test

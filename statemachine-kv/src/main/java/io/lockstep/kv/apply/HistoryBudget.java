@@ -71,7 +71,7 @@ final class HistoryBudget {
   static @Nullable Failure charge(Draft draft, Quota quota, long cost) {
     draft.meter.change(quota.subject().name());
     boolean isDefault = quota.max(QuotaLimit.HISTORY_BYTES) == Quota.UNLIMITED;
-    if (cost == 0 || isDefault && recentBytes(draft) < defaultBudget(draft.limits)) {
+    if (cost == 0 || isDefault && !isDefaultCharged(draft, quota)) {
       return null;
     }
     QuotaTable quotas = draft.access.quotas();
@@ -83,6 +83,12 @@ final class HistoryBudget {
     draft.access =
         draft.access.with(quotas.with(quota.subject(), new HistoryCharge(used + cost, draft.now)));
     return null;
+  }
+
+  /** Users have no default, because it would limit their locks to a few each second. */
+  private static boolean isDefaultCharged(Draft draft, Quota quota) {
+    return quota.subject().kind() != QuotaSubject.Kind.USER
+        && recentBytes(draft) >= defaultBudget(draft.limits);
   }
 
   /** The size of the history that all clients have created in the last period. */

@@ -46,7 +46,7 @@ public final class QuotaCommands {
       description = "Replace the quota of a key prefix or a user.",
       footer = {
         "",
-        "A limit that you leave out does not apply, but --history-bytes has a default.",
+        "A limit that you leave out does not apply, but a prefix has a default --history-bytes.",
         "",
         "Examples:",
         "  lockstep quota set --prefix team-a/ --keys 100000 --bytes 64MiB",
