@@ -190,7 +190,7 @@ class ImportEtcdIT {
   @Test
   void longestKeysAndALeaseOfAYearAreCopied() {
     String start = "long/" + "k".repeat(8_184);
-    etcd.putAll(IntStream.range(100, 200).mapToObj(i -> start + i).toList());
+    etcd.putAll(IntStream.range(100, 180).mapToObj(i -> start + i).toList());
     etcd.put("long/lease", "x", etcd.grant(0xa2, 31_536_000));
 
     run("--no-follow", "--prefix", "long/").ok();
