@@ -23,6 +23,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.VertxConnection;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,7 @@ public final class RequestDispatcher {
   private final Handshakes handshakes;
   private final ExtraConnections extraConnections = new ExtraConnections();
   private final Map<HttpConnection, Connection> connections = new HashMap<>();
+  private boolean rechecking;
 
   /**
    * Creates the dispatcher of {@code loop}.
@@ -84,11 +86,13 @@ public final class RequestDispatcher {
     }
   }
 
+  /** Ends the open requests whose clients have lost their token or a permission. */
   private void recheck(AccessControl access) {
-    if (access.isEnforced() || parts.tls() != null) {
-      for (Connection connection : List.copyOf(connections.values())) {
-        connection.recheckPermissions();
-      }
+    if (!rechecking && (access.isEnforced() || parts.tls() != null)) {
+      List<Exchange> open = new ArrayList<>();
+      connections.values().forEach(connection -> connection.addExchangesTo(open));
+      rechecking = true;
+      loop.forEachInSteps(open.iterator(), Exchange::recheckPermissions, () -> rechecking = false);
     }
   }
 

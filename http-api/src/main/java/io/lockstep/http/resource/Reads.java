@@ -161,16 +161,18 @@ public final class Reads {
   private void reach(
       Exchange exchange, Consistency wanted, String parameter, long revision, Reading reading) {
     long deadline = exchange.deadlineNanos(0);
+    Reply reply =
+        new Reply(
+            exchange,
+            () -> local(exchange, wanted, coordinator.local(), reading),
+            refusal ->
+                revision == 0
+                    ? Problems.of(refusal)
+                    : Problems.of(refusal).with(parameter, revision));
     if (revision == 0) {
-      local(exchange, wanted, coordinator.local(), reading);
+      reply.answered(null);
     } else {
-      coordinator.awaitRevision(
-          revision,
-          deadline,
-          new Reply(
-              exchange,
-              () -> local(exchange, wanted, coordinator.local(), reading),
-              refusal -> Problems.of(refusal).with(parameter, revision)));
+      coordinator.awaitRevision(revision, deadline, reply);
     }
   }
 
@@ -226,6 +228,10 @@ public final class Reads {
 
     @Override
     protected void answered(@Nullable RequestRefusal refusal) {
+      exchange().runFairly(() -> respond(refusal));
+    }
+
+    private void respond(@Nullable RequestRefusal refusal) {
       RequestRefusal reason =
           refusal == null && !coordinator.mayServe() ? RequestRefusal.DIVERGED : refusal;
       if (reason == null) {

@@ -132,12 +132,9 @@ public final class Connection {
     }
   }
 
-  /** Ends the waiting and streaming requests whose client has lost a required permission. */
-  public void recheckPermissions() {
-    for (Exchange open : List.copyOf(exchanges)) {
-      open.access().tokenIsInUse();
-      open.access().recheck();
-    }
+  /** Adds the open requests to {@code all}. */
+  public void addExchangesTo(List<Exchange> all) {
+    all.addAll(exchanges);
   }
 
   /** The unsent data of the socket, and that of each stream. */

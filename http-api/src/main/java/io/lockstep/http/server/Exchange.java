@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * has disconnected, the exchange is over: attempts to send more have no effect.
  */
 public final class Exchange {
+  /** A body up to this size, such as that of a renewal, is always parsed at once. */
+  private static final int SMALL_BODY_BYTES = 8 << 10;
+
   private static final long TIMEOUT_MILLIS_MIN = 100;
   private static final long TIMEOUT_MILLIS_MAX = 60_000;
   private static final long TIMEOUT_MILLIS_DEFAULT = 5_000;
@@ -268,6 +271,21 @@ public final class Exchange {
         });
   }
 
+  /** Keeps the token of an open request valid, and ends the request if it has lost a permission. */
+  public void recheckPermissions() {
+    if (!over) {
+      access.tokenIsInUse();
+      access.recheck();
+    }
+  }
+
+  /** Runs a step that can take milliseconds: at once, or later if the loop has many of them. */
+  public void runFairly(Runnable step) {
+    if (!loop.fairSteps().tryRun(step)) {
+      loop.fairSteps().defer(connection, this::isOver, () -> run(step));
+    }
+  }
+
   /** Reads the body, up to the general limit, and passes it to {@code then}. */
   public void body(Consumer<Bytes> then) {
     body(loop.options().sizes().bodyBytesMax(), ProblemCode.BODY_TOO_LARGE, then);
@@ -279,7 +297,17 @@ public final class Exchange {
    * @param tooLarge the error code for a larger body
    */
   public void body(int bytesMax, ProblemCode tooLarge, Consumer<Bytes> then) {
-    BodyReader.read(this, bytesMax, tooLarge, then);
+    BodyReader.read(
+        this,
+        bytesMax,
+        tooLarge,
+        body -> {
+          if (body.length() > SMALL_BODY_BYTES) {
+            runFairly(() -> then.accept(body));
+          } else {
+            then.accept(body);
+          }
+        });
   }
 
   /** Records that the whole body has arrived. */

@@ -10,12 +10,14 @@ import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,8 @@ public final class HttpLoop {
   private final RequestLog log = new RequestLog();
   private final Queue<LoopTask> tasks = new ArrayDeque<>();
   private final LongWork longWork = new LongWork(System::nanoTime, this::inNextTurn);
+  private final FairSteps<Connection> fairSteps =
+      new FairSteps<>(System::nanoTime, this::inNextTurn);
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final Set<BodyReader> bodies = new LinkedHashSet<>();
   private final Set<ResponseStream> streams = new LinkedHashSet<>();
@@ -86,6 +90,22 @@ public final class HttpLoop {
    */
   public void later(Runnable step) {
     longWork.add(() -> attempt("a step of a long task", step));
+  }
+
+  /**
+   * Passes each item to {@code action}, in as many turns as that needs, and then runs {@code done}.
+   */
+  public <T> void forEachInSteps(Iterator<T> items, Consumer<T> action, Runnable done) {
+    long started = System.nanoTime();
+    while (items.hasNext()) {
+      T item = items.next();
+      attempt("a step of a long task", () -> action.accept(item));
+      if (System.nanoTime() - started >= LongWork.SHARE_NANOS) {
+        later(() -> forEachInSteps(items, action, done));
+        return;
+      }
+    }
+    done.run();
   }
 
   /** Whether the caller runs on this loop. */
@@ -169,6 +189,7 @@ public final class HttpLoop {
   /** Enforces the timeouts of requests and connections. Called a few times per second. */
   public void sweep(long nowNanos) {
     sweptNanos = nowNanos;
+    fairSteps.sweep();
     removeFinished(bodies, body -> body.expireAt(nowNanos));
     removeFinished(streams, ResponseStream::sweep);
     sweeps.forEach(each -> attempt("a periodic check", () -> each.accept(nowNanos)));
@@ -240,6 +261,10 @@ public final class HttpLoop {
   /** The time of the last sweep, which is precise enough for rate-limiting the log. */
   public long sweptNanos() {
     return sweptNanos;
+  }
+
+  FairSteps<Connection> fairSteps() {
+    return fairSteps;
   }
 
   DateText date() {

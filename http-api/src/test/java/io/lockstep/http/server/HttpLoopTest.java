@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -144,5 +145,26 @@ class HttpLoopTest {
             });
     Waiting.until("the tasks ran", () -> ran.contains(3));
     assertEquals(List.of(0, 2, 3), List.copyOf(ran));
+  }
+
+  @Test
+  void slowItemsAreVisitedInSeveralTurns() {
+    Queue<String> ran = new ConcurrentLinkedQueue<>();
+    Consumer<String> slow =
+        item -> {
+          long started = System.nanoTime();
+          while (System.nanoTime() - started < LongWork.SHARE_NANOS) {
+            Thread.onSpinWait();
+          }
+          ran.add(item);
+        };
+    loop.context()
+        .runOnContext(
+            _ -> {
+              loop.forEachInSteps(List.of("a", "b").iterator(), slow, () -> ran.add("done"));
+              ran.add("other");
+            });
+    Waiting.until("all have run", () -> ran.size() == 4);
+    assertEquals(List.of("a", "other", "b", "done"), List.copyOf(ran));
   }
 }
