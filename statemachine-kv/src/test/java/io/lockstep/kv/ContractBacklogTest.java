@@ -7,6 +7,7 @@ import static io.lockstep.kv.TestMachine.acquireOwn;
 import static io.lockstep.kv.TestMachine.b;
 import static io.lockstep.kv.TestMachine.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -19,6 +20,7 @@ import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LeaseSource;
 import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.LockRequest;
@@ -85,6 +87,42 @@ class ContractBacklogTest {
     cluster.after(SHORT_MILLIS + 1).tick();
     cluster.after(1).apply(put("other", "v"));
     assertNull(cluster.value("k"));
+  }
+
+  @Test
+  void unrelatedCommandDoesNotScanAllOverdueWaitersAndTheLiveOneGetsTheLock() {
+    DeadlineCounter rules = new DeadlineCounter();
+    cluster = TestMachine.newest(rules);
+    // While the lock is shared, the removal of each waiter starts a search.
+    cluster.apply(
+        AcquireRequests.with(
+            acquire("l", cluster.lease(2 * SHORT_MILLIS), 0), LockRequest.of(LockMode.SHARED, "")));
+    repeat(9_000, _ -> acquireOwn("l", LONG_MILLIS, SHORT_MILLIS));
+    LeaseId live = cluster.lease(LONG_MILLIS);
+    cluster.apply(acquireKept("l", live, LONG_MILLIS));
+    cluster.after(SHORT_MILLIS + 1).tick();
+
+    long before = rules.checks;
+    cluster.apply(put("other", "v"));
+    assertTrue(rules.checks - before < 2_000, rules.checks - before + " checks");
+    cluster.after(SHORT_MILLIS);
+    while (cluster.machine.nextDueMillis() == Input.Applied.OVERDUE) {
+      cluster.tick();
+    }
+    assertNotNull(cluster.view().grant(LockName.lock(b("l")), live));
+  }
+
+  @Test
+  void releaseEndsOnlyTheSilentRequestsOfItsOwnLock() {
+    lockWithWaiters(3 * STEP, LONG_MILLIS);
+    long token = cluster.lock("other", cluster.lease(LONG_MILLIS)).token();
+    cluster.apply(acquireOwn("other", LONG_MILLIS, LONG_MILLIS));
+    cluster.after(3_001).tick();
+
+    cluster.apply(Result.LockReleased.class, TestMachine.release("other", token));
+    assertEquals(0, cluster.holderToken("other"));
+    assertFalse(cluster.view().waiters().hasWaiters(LockName.lock(b("other"))));
+    assertTrue(waiters() > STEP);
   }
 
   @Test
@@ -166,6 +204,7 @@ class ContractBacklogTest {
     Result.Renewed renewed =
         cluster.apply(Result.Renewed.class, new Command.Renew(List.of(renewal)));
     assertInstanceOf(RenewalResult.Held.class, renewed.results().getFirst());
+    cluster.apply(Result.KeyPut.class, TestMachine.guarded("k", "v", new LockGuard(b("l"), token)));
     assertTrue(waiters() > STEP);
 
     cluster.apply(Result.LockReleased.class, TestMachine.release("l", token));

@@ -155,7 +155,8 @@ class ContractWorkTest {
     for (int i = 0; i < 2_000; i++) {
       cluster.apply(put("v/" + i, "1", lease));
     }
-    cluster.apply(Failure.TooMuchWork.class, new Command.DeletePrefix(b("v/"), 0, List.of()));
+    cluster.apply(
+        Failure.TooManyKeysInRange.class, new Command.DeletePrefix(b("v/"), 0, List.of()));
     assertEquals(
         new Result.LeaseRevoked(lease, 2_000), cluster.apply(new Command.LeaseRevoke(lease)));
   }

@@ -1,5 +1,6 @@
 package io.lockstep.kv.apply;
 
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.WaitQueue.Position;
 import io.lockstep.kv.lock.Waiter;
@@ -17,6 +18,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class EligibleWaiters {
   private static final int CONFIRMING_MAX = 64;
+
+  /**
+   * From {@link Level#FOURTH} on, a search gives up after this many ineligible waiters in a row.
+   * They are overdue, and the removal of each one starts another search.
+   */
+  private static final int SKIPPED_MAX = 64;
 
   private final Draft draft;
   private final Lock lock;
@@ -60,9 +67,10 @@ final class EligibleWaiters {
     }
     Position lastSkipped = null;
     Entry<Position, Waiter> entry = unsearched.next();
+    int skipsLeft = draft.level < Level.FOURTH ? Integer.MAX_VALUE : SKIPPED_MAX;
     while (entry != null && !LockGrants.isEligible(draft, entry.value())) {
       lastSkipped = entry.key();
-      entry = unsearched.next();
+      entry = --skipsLeft == 0 ? null : unsearched.next();
     }
     if (lastSkipped != null) {
       skipTo(lastSkipped);

@@ -112,7 +112,7 @@ public final class EntryApplier {
       return applyRequest(draft, request);
     } catch (WorkMeter.BudgetExceeded e) {
       draft.rollBack(before);
-      return applied(draft, new Failure.TooMuchWork());
+      return applied(draft, RequestBudget.refusal(draft, request.command()));
     } finally {
       draft.meter.removeLimit();
     }

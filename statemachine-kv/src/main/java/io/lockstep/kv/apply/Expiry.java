@@ -16,6 +16,7 @@ import io.lockstep.kv.primitive.StoredAnswer;
 import io.lockstep.kv.watch.Event.LeaseEnd;
 import io.lockstep.raft.EntryKind;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends everything whose deadline has passed. This is the first step when an entry is applied. The
@@ -116,15 +117,20 @@ final class Expiry {
   }
 
   private static void endDependencies(Draft draft, OverdueDependencies overdue, ExpiryStep step) {
-    for (TicketId ticket : overdue.waits) {
+    for (Waiter waiter : overdue.waits) {
       if (step.take(1)) {
-        endWait(draft, ticket);
+        endWait(draft, waiter.ticket());
       }
     }
     endRequestsOf(draft, overdue.servers, step);
+    for (Waiter found : overdue.ofSilentServers) {
+      if (current(draft, found) != null && step.take(1)) {
+        LockGrants.endRequests(draft, found.ticket(), overdue::isOfSilentServer);
+        draft.closeRevision();
+      }
+    }
     for (Waiter found : overdue.confirmations) {
-      // An earlier timeout may have removed or disconnected this waiter.
-      Waiter waiter = draft.locks.require(found.lock()).queue().get(found.ticket());
+      Waiter waiter = current(draft, found);
       if (waiter != null && isConfirmationDue(draft, waiter) && step.take(1)) {
         timeOutConfirmation(draft, waiter);
       }
@@ -141,6 +147,11 @@ final class Expiry {
         endDelay(draft, lock);
       }
     }
+  }
+
+  /** The waiter as it is now; null if it has left its queue during this entry. */
+  private static @Nullable Waiter current(Draft draft, Waiter waiter) {
+    return draft.locks.require(waiter.lock()).queue().get(waiter.ticket());
   }
 
   private static void removeOldAnswers(Draft draft) {

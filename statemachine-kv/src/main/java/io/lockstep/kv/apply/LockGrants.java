@@ -176,6 +176,11 @@ final class LockGrants {
     return !names.isEmpty();
   }
 
+  /** Ends some acquire requests of a waiting ticket. */
+  static void endRequests(Draft draft, TicketId ticket, Predicate<WaitingRequest> ended) {
+    grantNext(draft, removeRequests(draft, ticket, ended));
+  }
+
   /**
    * Removes the matching requests from a ticket. If none remains, the ticket leaves its queues and
    * the names of its locks are returned. Otherwise returns an empty list.

@@ -25,6 +25,7 @@ import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.Waiter;
+import io.lockstep.kv.lock.WaitingRequest;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.primitive.OncePeriods;
@@ -57,8 +58,10 @@ final class OverdueDependencies {
 
   final SortedSet<Lease> leases =
       new TreeSet<>(Comparator.comparingLong(Lease::deadlineMillis).thenComparing(Lease::id));
-  final SortedSet<TicketId> waits = new TreeSet<>();
+  final SortedSet<Waiter> waits =
+      new TreeSet<>(Comparator.comparingLong(Waiter::deadlineMillis).thenComparing(Waiter::ticket));
   final SortedSet<Server> servers = new TreeSet<>();
+  final List<Waiter> ofSilentServers = new ArrayList<>();
   final List<Waiter> confirmations = new ArrayList<>();
   final List<LockName> delays = new ArrayList<>();
 
@@ -101,7 +104,7 @@ final class OverdueDependencies {
       case Command.LockAcquire acquire -> acquire(acquire);
       case Command.LockRelease release -> grant(release.name(), release.grant());
       case Command.ReleaseAfter release -> grant(release.name(), release.grant());
-      case Command.RenewWithTtl renew -> grant(renew.name(), renew.grant());
+      case Command.RenewWithTtl renew -> renewal(renew.renewal());
       case Command.CancelWait cancel -> ticket(cancel.ticket());
       case Command.ConfirmWaiter answer -> {
         ticket(answer.ticket());
@@ -209,7 +212,7 @@ final class OverdueDependencies {
     switch (renewal) {
       case Renewal.OfLease(LeaseId id) -> lease(id);
       case Renewal.OfGrant(LockName name, GrantReference reference) -> {
-        if (draft.level < Level.FOURTH || !isHeld(name, reference)) {
+        if (!isHeld(name, reference)) {
           grant(name, reference);
         }
       }
@@ -218,10 +221,11 @@ final class OverdueDependencies {
     }
   }
 
-  /** The renewal of a live grant must not wait for the other clients of its lock. */
+  /** The holder of a live grant must not wait for the other clients of its lock. */
   private boolean isHeld(LockName name, GrantReference reference) {
     Lock lock = draft.locks.get(name);
-    if (lock == null
+    if (draft.level < Level.FOURTH
+        || lock == null
         || reference instanceof GrantReference.ByToken(long token) && lock.ambiguous(token)) {
       return false;
     }
@@ -242,7 +246,8 @@ final class OverdueDependencies {
     LockName name = guard.kind().lockName(guard.name());
     if (name == null) {
       periods(guard.name());
-    } else {
+    } else if (!Guards.holds(draft, guard)
+        || !isHeld(name, new GrantReference.ByToken(guard.token()))) {
       lock(name);
     }
   }
@@ -272,12 +277,18 @@ final class OverdueDependencies {
   private void waiter(Waiter waiter) {
     lease(waiter.lease());
     if (draft.rules.due(draft.now, waiter.deadlineMillis())) {
-      waits.add(waiter.ticket());
+      waits.add(waiter);
     }
     if (Expiry.isConfirmationDue(draft, waiter)) {
       confirmations.add(waiter);
     }
-    waiter.requests().forEach(request -> server(request.server()));
+    if (waiter.requests().stream().anyMatch(this::isOfSilentServer)) {
+      ofSilentServers.add(waiter);
+    }
+  }
+
+  boolean isOfSilentServer(WaitingRequest request) {
+    return silentServers.stream().anyMatch(request::endsWith);
   }
 
   private void periods(Bytes name) {

@@ -1,7 +1,9 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.primitive.StoredAnswer;
@@ -15,6 +17,14 @@ final class RequestBudget {
     return draft.level >= Level.FOURTH
         && !endsOneObject(request.command())
         && !isRetry(draft, request.key());
+  }
+
+  /** A client splits the delete of a prefix with its limit, whose small maximum always fits. */
+  static Failure refusal(Draft draft, Command command) {
+    return command instanceof Command.DeletePrefix delete
+        ? new Failure.TooManyKeysInRange(
+            draft.keys.count(delete.prefix()), Limits.SMALL_RANGE_KEYS_MAX)
+        : new Failure.TooMuchWork();
   }
 
   /** A client cannot split these commands, and an expiry would do the same work later. */

@@ -10,6 +10,8 @@ import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
+import io.lockstep.kv.lock.Waiter;
+import io.lockstep.kv.lock.WaiterStatus;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.random.CommandGenerator;
 import io.lockstep.kv.random.Profile;
@@ -89,6 +91,16 @@ class OverdueDependenciesRandomTest {
     MapCursor<?, Lock> locks = allEnded.locks().cursor();
     for (Lock lock = locks.nextValue(); lock != null; lock = locks.nextValue()) {
       Lock actual = state.locks().get(lock.name());
+      for (Waiter waiter : lock.queue().first(lock.queue().size())) {
+        // The hand-over of several locks begins with a confirmation when the last of them is free.
+        Waiter same = actual == null ? null : actual.queue().get(waiter.ticket());
+        if (same != null
+            && state.tickets().locksOf(waiter.ticket()).size() > 1
+            && waiter.status() instanceof WaiterStatus.Confirming
+            && same.status() instanceof WaiterStatus.Connected) {
+          return true;
+        }
+      }
       for (Grant grant : lock.grants().first(lock.grants().size())) {
         if (actual != null && actual.queue().get(grant.ticket()) != null) {
           return true;
