@@ -49,11 +49,11 @@ enum SystemBug implements PlantedBug {
   /** The watch hub loses a wake-up. */
   HUB_LOSES_A_WAKEUP(3, "all nodes come to the same state"),
   /** The service is not notified of every publish. */
-  PUBLISH_NOT_REPORTED(51, "all nodes come to the same state"),
+  PUBLISH_NOT_REPORTED(20, "all nodes come to the same state"),
   /** A full stream drops messages, and never sends them again. */
   FULL_STREAM_LOSES_FRAMES(3, "watches are complete and in order"),
   /** A replayed grant reports the whole time to live as the remaining time. */
-  REPLAYED_GRANT_IS_WHOLE(353, "a lease lasts as long as its response promises"),
+  REPLAYED_GRANT_IS_WHOLE(355, "a lease lasts as long as its response promises"),
   /** A stored result is lost to newer ones before a retry can read it. */
   YOUNG_ANSWERS_FORGOTTEN(
       3, "exactly once|a retry gets the first answer|a retry keeps its place in the queue"),
@@ -62,7 +62,7 @@ enum SystemBug implements PlantedBug {
   /** A full queue refuses renewals like all other commands. */
   RENEWALS_REFUSED_UNDER_OVERLOAD(467, "renewals succeed under overload"),
   /** A leader returns ids of its block without confirming that it still leads. */
-  IDS_NOT_CONFIRMED(519, "an id is greater than those of calls that ended before"),
+  IDS_NOT_CONFIRMED(550, "an id is greater than those of calls that ended before"),
   /** A node uses a block of ids although another node has reserved ids since. */
   OUTDATED_BLOCK_GIVEN(30, "an id is greater than those of calls that ended before"),
   /** A lock that is requested in exclusive mode is granted in shared mode. */
@@ -79,7 +79,7 @@ enum SystemBug implements PlantedBug {
   /** A latch opens when one party is still missing. */
   LATCH_OPENS_EARLY(3, "a latch opens only when all have arrived"),
   /** Each leader has its own record of the work that is done. */
-  PERIOD_OF_EACH_LEADER(998, "work of a period is done once|one holder at a time"),
+  PERIOD_OF_EACH_LEADER(26, "work of a period is done once|one holder at a time"),
   WORKER_POOL_OF_EACH_LEADER(34, "one holder at a time|" + WorkerTimes.PROPERTY),
   LOST_WORKER_ID_NOT_RESTED(3, "a lost worker id is not reused at once"),
   /**
@@ -90,7 +90,7 @@ enum SystemBug implements PlantedBug {
   FENCE_OF_EACH_LEADER(9, "a fence never falls"),
   /** Of several requested locks, only the first is granted. */
   TOGETHER_TAKEN_APART(3, "the locks of one request are granted together"),
-  TOGETHER_OVERTAKES(18, "no request overtakes a waiter"),
+  TOGETHER_OVERTAKES(26, "no request overtakes a waiter"),
   /** A waiter is granted a lock although its client is not confirmed to be connected. */
   GRANTED_UNCONFIRMED(3, "no disconnected waiter gets a lock"),
   /** Requests for a single lock always overtake a request for several locks. */
@@ -101,7 +101,7 @@ enum SystemBug implements PlantedBug {
    * lease reads.
    */
   LEASE_READS_DESPITE_HINTS(
-      145,
+      179,
       "histories are linearizable|an id is greater than those of calls that ended before"
           + "|a fence never falls");
 
