@@ -193,8 +193,9 @@ public final class AccessControl {
     whenCurrent(
         exchange,
         () -> {
-          if (coordinator.view().level() < check.level()) {
-            throw new ProblemException(Problems.of(new LevelTooLow(check.level()), null));
+          Problem tooLow = levelRefusal(coordinator.view().level(), check);
+          if (tooLow != null) {
+            throw new ProblemException(tooLow);
           }
           exchange.access().identifyAgain();
           require(exchange, coordinator.view(), check);
