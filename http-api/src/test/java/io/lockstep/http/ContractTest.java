@@ -390,19 +390,30 @@ class ContractTest {
    */
   private void withoutSpace() throws IOException {
     try (HttpTestNode node = HttpTestNode.lone(DEFAULT)) {
-      Compaction.limitStoredAnswers(node, 1);
-      contract.request(node.client(), 201, "PUT", "/v1/kv/first", "x", "Idempotency-Key: first");
-      for (Operation operation : operationsWithStatus(429)) {
-        if (hasParameter(operation, "Idempotency-Key")) {
-          requestExample(node.client(), operation, "Idempotency-Key: second");
-        }
-      }
+      withFullTableOfAnswers(node);
+    }
+    // Only below level 4 does a full table refuse renewals and releases.
+    NodeId self = new NodeId("n1");
+    try (HttpTestNode node = HttpTestNode.atFirstLevel(self, List.of(self), new TestNetwork())) {
+      node.start();
+      Waiting.until("the node leads", () -> node.raft.status().isLeader());
+      withFullTableOfAnswers(node);
     }
     try (HttpTestNode node = HttpTestNode.lone(DEFAULT)) {
       node.log.room(LogStore.Room.RESERVE);
       Waiting.until("the disk is full", () -> node.client().put("/v1/kv/a", "x").status() == 507);
       for (Operation operation : operationsWithStatus(507)) {
         requestExample(node.client(), operation, "Request-Timeout: 100ms");
+      }
+    }
+  }
+
+  private void withFullTableOfAnswers(HttpTestNode node) throws IOException {
+    Compaction.limitStoredAnswers(node, 1);
+    contract.request(node.client(), 201, "PUT", "/v1/kv/first", "x", "Idempotency-Key: first");
+    for (Operation operation : operationsWithStatus(429)) {
+      if (hasParameter(operation, "Idempotency-Key")) {
+        requestExample(node.client(), operation, "Idempotency-Key: second");
       }
     }
   }
