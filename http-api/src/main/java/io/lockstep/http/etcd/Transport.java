@@ -46,6 +46,11 @@ public interface Transport {
   /** Continues to pass requests. Does nothing unless they are paused. */
   void resumeRequests();
 
+  /** Whether the client is known to accept messages above gRPC's default limit of 4 MiB. */
+  default boolean acceptsLargeMessages() {
+    return false;
+  }
+
   /** Whether some clients can parse a message of a stream only if it is not sent in parts. */
   default boolean prefersWholeMessages() {
     return false;

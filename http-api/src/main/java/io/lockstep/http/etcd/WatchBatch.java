@@ -26,6 +26,9 @@ final class WatchBatch {
   /** A batch of this size takes no further revision. */
   private static final int BATCH_BYTES = 16 << 20;
 
+  /** Leaves room for the largest event within gRPC's default limit for a message. */
+  private static final int SMALL_BATCH_BYTES = 512 << 10;
+
   /** A larger message is split if the client allows fragments. */
   private static final int UNFRAGMENTED_BYTES_MAX = 1_536 << 10;
 
@@ -128,8 +131,14 @@ final class WatchBatch {
         revisions < REVISIONS_MAX
             && (call.transport().prefersWholeMessages()
                 ? fitsWhole(WHOLE_SHARE)
-                : bytes < BATCH_BYTES);
+                : bytes < batchBytes());
     return more && (measuring.isInsideRevision() || hasRoom && watch.isCatchingUp(through));
+  }
+
+  private int batchBytes() {
+    return watch.spec().fragments() || call.transport().acceptsLargeMessages()
+        ? BATCH_BYTES
+        : SMALL_BATCH_BYTES;
   }
 
   private boolean fitsWhole(int share) {

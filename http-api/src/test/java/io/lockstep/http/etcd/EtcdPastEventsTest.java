@@ -34,6 +34,13 @@ class EtcdPastEventsTest {
   void nodeSendsPastEventsInBatches() {
     try (HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0))) {
       check(node.port());
+      try (GrpcClient withDefaultLimit = new GrpcClient(node.port())) {
+        long last = put(withDefaultLimit, "large", 1 << 20, 5);
+        GrpcClient.Call stream = watch(withDefaultLimit, from("large", last - 4));
+        for (int i = 0; i < 5; i++) {
+          assertEquals(1, stream.next(RESPONSE).getEventsCount());
+        }
+      }
     }
   }
 
@@ -67,7 +74,7 @@ class EtcdPastEventsTest {
 
   private static void checkLargeValues(GrpcClient client) {
     put(client, "large", 1 << 20, 10);
-    WatchResponse whole = watch(client, from("large", 1)).next(RESPONSE);
+    WatchResponse whole = watch(client, from("large", 1), "client-api-version: 3.5").next(RESPONSE);
     assertEquals(10, whole.getEventsCount());
     GrpcClient.Call stream = watch(client, from("large", 1).setFragment(true));
     for (int i = 0; i < 10; i++) {
@@ -125,10 +132,11 @@ class EtcdPastEventsTest {
         .setStartRevision(revision);
   }
 
-  private static GrpcClient.Call watch(GrpcClient client, WatchCreateRequest.Builder watch) {
+  private static GrpcClient.Call watch(
+      GrpcClient client, WatchCreateRequest.Builder watch, String... metadata) {
     GrpcClient.Call stream =
         client
-            .start("/etcdserverpb.Watch/Watch")
+            .start("/etcdserverpb.Watch/Watch", metadata)
             .send(WatchRequest.newBuilder().setCreateRequest(watch).build());
     assertTrue(stream.next(RESPONSE).getCreated());
     return stream;

@@ -130,6 +130,11 @@ final class GrpcCall implements Transport {
   }
 
   @Override
+  public boolean acceptsLargeMessages() {
+    return Metadata.isOfGoClient(exchange);
+  }
+
+  @Override
   public void endParts() {}
 
   private int write(byte[] bytes) {

@@ -57,6 +57,11 @@ final class Metadata {
     return text == null ? GrpcTimeout.NONE_NANOS : GrpcTimeout.nanos(text);
   }
 
+  /** Whether the call comes from etcd's Go client, which alone states its version. */
+  static boolean isOfGoClient(Exchange exchange) {
+    return exchange.header("client-api-version") != null;
+  }
+
   /** Whether the call must fail while this node knows no leader. */
   static boolean requiresLeader(Exchange exchange) {
     return "true".equalsIgnoreCase(exchange.header("hasleader"));
