@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Planted bugs of the service and of the state machine. */
 enum SystemBug implements PlantedBug {
-  LEASE_DUE_EARLY(3, "a lease runs for its whole time|nobody is granted a lock in its delay"),
+  LEASE_DUE_EARLY(5, "a lease runs for its whole time|nobody is granted a lock in its delay"),
   RETRY_EXECUTED(
       3, "exactly once|a retry gets the first answer|a retry keeps its place in the queue"),
   GUARD_IGNORED(5, "a guarded write needs the present token"),
@@ -53,18 +53,18 @@ enum SystemBug implements PlantedBug {
   /** A full stream drops messages, and never sends them again. */
   FULL_STREAM_LOSES_FRAMES(3, "watches are complete and in order"),
   /** A replayed grant reports the whole time to live as the remaining time. */
-  REPLAYED_GRANT_IS_WHOLE(355, "a lease lasts as long as its response promises"),
+  REPLAYED_GRANT_IS_WHOLE(481, "a lease lasts as long as its response promises"),
   /** A stored result is lost to newer ones before a retry can read it. */
   YOUNG_ANSWERS_FORGOTTEN(
       3, "exactly once|a retry gets the first answer|a retry keeps its place in the queue"),
   /** A full queue refuses a command, but proposes it nevertheless. */
   REFUSED_BUT_TAKEN(21, "a refused request has no effect|exactly once"),
   /** A full queue refuses renewals like all other commands. */
-  RENEWALS_REFUSED_UNDER_OVERLOAD(467, "renewals succeed under overload"),
+  RENEWALS_REFUSED_UNDER_OVERLOAD(456, "renewals succeed under overload"),
   /** A leader returns ids of its block without confirming that it still leads. */
-  IDS_NOT_CONFIRMED(550, "an id is greater than those of calls that ended before"),
+  IDS_NOT_CONFIRMED(72, "an id is greater than those of calls that ended before"),
   /** A node uses a block of ids although another node has reserved ids since. */
-  OUTDATED_BLOCK_GIVEN(30, "an id is greater than those of calls that ended before"),
+  OUTDATED_BLOCK_GIVEN(35, "an id is greater than those of calls that ended before"),
   /** A lock that is requested in exclusive mode is granted in shared mode. */
   EXCLUSIVE_TAKEN_AS_SHARED(3, "one holder at a time|tokens rise"),
   /** The state machine's own check stops the node. */
@@ -90,9 +90,9 @@ enum SystemBug implements PlantedBug {
   FENCE_OF_EACH_LEADER(9, "a fence never falls"),
   /** Of several requested locks, only the first is granted. */
   TOGETHER_TAKEN_APART(3, "the locks of one request are granted together"),
-  TOGETHER_OVERTAKES(26, "no request overtakes a waiter"),
+  TOGETHER_OVERTAKES(28, "no request overtakes a waiter"),
   /** A waiter is granted a lock although its client is not confirmed to be connected. */
-  GRANTED_UNCONFIRMED(3, "no disconnected waiter gets a lock"),
+  GRANTED_UNCONFIRMED(4, "no disconnected waiter gets a lock"),
   /** Requests for a single lock always overtake a request for several locks. */
   TOGETHER_STARVES(18, "the first waiter gets its locks when all are free"),
   DELAY_IGNORED(9, "nobody is granted a lock in its delay"),
@@ -101,7 +101,7 @@ enum SystemBug implements PlantedBug {
    * lease reads.
    */
   LEASE_READS_DESPITE_HINTS(
-      179,
+      700,
       "histories are linearizable|an id is greater than those of calls that ended before"
           + "|a fence never falls");
 
