@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.lockstep.http.etcd.EtcdMethods;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -24,6 +25,18 @@ class BaseRequestsTest {
             .map(BaseRequest::operation)
             .collect(toCollection(TreeSet::new));
     assertEquals(ApiSchemas.operations().keySet(), covered);
+  }
+
+  @Test
+  void everyOperationWithAKeyInItsPathIsSentToEachShape() throws IOException {
+    Map<String, ApiSchemas.Operation> missing = ApiSchemas.operations();
+    missing.values().removeIf(operation -> !operation.path().matches(".*\\{(key|prefix)}.*"));
+    missing.remove("getRequest"); // Its key is an idempotency key.
+    BaseRequest.all().stream()
+        .filter(BaseRequest::isForEachShape)
+        .map(BaseRequest::operation)
+        .forEach(missing::remove);
+    assertEquals(Set.of(), missing.keySet());
   }
 
   /** The first path of a method is its name; further paths are aliases. */

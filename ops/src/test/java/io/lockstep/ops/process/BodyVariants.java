@@ -33,6 +33,13 @@ final class BodyVariants {
   private static final Pattern NAME =
       Pattern.compile("(key|prefix|range_end|put|add|get|delete|names?|lock|fence)(_b64)?");
 
+  /** The fields that hold a key or a prefix of keys. */
+  private static final Pattern KEY =
+      Pattern.compile("(key|prefix|range_end|put|add|get|delete)(_b64)?");
+
+  /** So many of the longest keys fit into a log entry, also if each counts twice. */
+  private static final int LONGEST_KEYS_MAX = 100;
+
   private final Variant base;
   private final boolean isEtcd;
   private final JsonNode root;
@@ -114,18 +121,23 @@ final class BodyVariants {
     int max = itemsMax(schema);
     set(at, "one item repeated", false, filled(field, node, max, 0));
     set(at, "most items, longest names", false, filled(field, node, max, NAME_BYTES_MAX));
+    set(
+        at,
+        "longest keys",
+        false,
+        filled(field, node, Math.min(max, LONGEST_KEYS_MAX), Variant.KEY_BYTES_MAX));
     set(at, "an item too many", schema.has("maxItems"), filled(field, node, max + 1, 0));
     if (!schema.has("maxItems")) {
       set(at, "40,000 items", false, filled(field, node, 40_000, 0));
     }
   }
 
-  private static int itemsMax(JsonNode schema) {
+  static int itemsMax(JsonNode schema) {
     return schema.path("maxItems").asInt(ETCD_ITEMS_MAX);
   }
 
   /** Repeats the last item. If {@code nameBytes} is not 0, each copy has other names. */
-  private static ArrayNode filled(String field, JsonNode items, int count, int nameBytes) {
+  static ArrayNode filled(String field, JsonNode items, int count, int nameBytes) {
     ArrayNode full = items.deepCopy();
     JsonNode last = items.get(items.size() - 1);
     while (full.size() < count) {
@@ -162,19 +174,25 @@ final class BodyVariants {
     String given = node.isMissingNode() && field.endsWith("64") ? "b64:" : node.asText();
     // The bound of a range may be a key and a zero byte, which is the next possible key.
     boolean isBound = isEtcd || at.toString().startsWith("/permissions");
-    int max = schema.path("maxLength").asInt(isBound ? NAME_BYTES_MAX + 1 : NAME_BYTES_MAX);
+    int nameMax = isKey(at, field) ? Variant.KEY_BYTES_MAX : NAME_BYTES_MAX;
+    int max = schema.path("maxLength").asInt(isBound ? nameMax + 1 : nameMax);
     boolean limited = schema.has("maxLength") || NAME.matcher(field).matches();
     int room = base.bodyBytesMax() - encode(root).length() - 100;
     int longest = given.startsWith("b64:") ? room / 4 * 3 : room;
     for (int length :
-        new TreeSet<>(
-            List.of(256, Math.min(max, NAME_BYTES_MAX), max + 1, valueBytesMax(), longest))) {
+        new TreeSet<>(List.of(256, Math.min(max, nameMax), max + 1, valueBytesMax(), longest))) {
       set(
           at,
           length + " bytes",
           limited && length > max,
           TextNode.valueOf(padded(given, length, 0)));
     }
+  }
+
+  /** The name of an etcd lock is a prefix of keys. Permissions have the limit of names. */
+  private boolean isKey(JsonPointer at, String field) {
+    return base.target().matches("/v3/(lock|election)/.*")
+        || KEY.matcher(field).matches() && !at.toString().startsWith("/perm");
   }
 
   /** Fills all lists with the longest names, and shares the rest of the body between the values. */
@@ -228,7 +246,6 @@ final class BodyVariants {
   }
 
   private static String encode(JsonNode node) {
-    String text = node.toString();
-    return text.contains("b64:") ? TargetVariants.encodeBase64(text) : text;
+    return TargetVariants.encodeBase64(node.toString());
   }
 }

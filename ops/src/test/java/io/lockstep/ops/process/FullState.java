@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.kv.command.ObjectKind;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -32,9 +32,13 @@ final class FullState {
   private static final String QUEUED = ",\"keep\":true,\"queue_ttl\":\"24h\"";
 
   /** The variables of {@code base-requests.txt}. */
-  final Map<String, String> values = new HashMap<>();
+  final Map<String, String> values = new ConcurrentHashMap<>();
 
   final String token;
+
+  /** The token of a user with the most permissions, which cover no existing object. */
+  final String outsiderToken;
+
   private final TestNodeProcess leader;
 
   FullState(TestNodeProcess leader) throws Exception {
@@ -59,11 +63,21 @@ final class FullState {
     values.put("peerAddress", "127.0.0.1:" + leader.peerPort);
     values.put("storageId", "0".repeat(32));
     users();
+    outsiderToken = one(post("/v1/users/outsider:issue", "{}")).text("token");
     keys();
     leases();
     locks();
     otherObjects();
     values.put("oldestRevision", Long.toString(updateRevision() - MOST / 2));
+  }
+
+  /** The same state on a node that has started with a copy of the data. */
+  FullState(FullState original, TestNodeProcess copy) {
+    leader = copy;
+    token = original.token;
+    outsiderToken = original.outsiderToken;
+    values.putAll(original.values);
+    values.put("peerAddress", "127.0.0.1:" + copy.peerPort);
   }
 
   /** Sets the variable {@code revision} to the present revision, and returns it. */
@@ -91,7 +105,20 @@ final class FullState {
     many(MOST - 100, i -> put("/v1/users/user-" + i, "{\"roles\":[\"role-3\"]}"));
     String roles = list(99, i -> "\"role-" + i + '"');
     one(put("/v1/users/tester", "{\"roles\":[\"tester\"," + roles + "]}"));
+    one(put("/v1/users/outsider", "{\"roles\":[" + roles + "]}"));
     many(499, i -> post("/v1/users/tester:issue", "{}"));
+  }
+
+  /** Issues tokens that each have another set of almost a hundred full roles. */
+  List<String> tokensWithDifferentRoles() throws IOException {
+    String roles = "{\"roles\":[" + list(99, i -> "\"role-" + i + '"') + ",\"tester\"]}";
+    one(put("/v1/users/team", roles));
+    List<String> tokens = new ArrayList<>();
+    for (int i = 0; i < 99; i++) {
+      String others = roles.replace("\"role-" + i + "\",", "");
+      tokens.add(one(post("/v1/users/team:issue", others)).text("token"));
+    }
+    return tokens;
   }
 
   private void keys() throws Exception {
@@ -164,7 +191,7 @@ final class FullState {
     return start + "\\u0001".repeat(bytes - start.length());
   }
 
-  private static String list(int count, IntFunction<String> item) {
+  static String list(int count, IntFunction<String> item) {
     return IntStream.range(0, count).mapToObj(item).collect(joining(","));
   }
 
@@ -191,20 +218,20 @@ final class FullState {
     return new Http.Answer(200, answer, null, null);
   }
 
-  private SocketClient.Response send(Variant request) throws IOException {
+  SocketClient.Response send(Variant request) throws IOException {
     try (SocketClient client = new SocketClient(leader, token)) {
       client.send(request);
       return client.receive(ANSWER_MILLIS);
     }
   }
 
-  private Http.Answer one(Variant request) throws IOException {
+  Http.Answer one(Variant request) throws IOException {
     SocketClient.Response response = send(request);
     assertEquals(2, response.status() / 100, () -> request.target() + " " + response);
     return response.fields();
   }
 
-  private void many(int count, IntFunction<Variant> requests) throws Exception {
+  void many(int count, IntFunction<Variant> requests) throws Exception {
     AtomicInteger next = new AtomicInteger();
     List<Callable<Void>> clients = new ArrayList<>();
     for (int i = 0; i < (requests.apply(0).body().length > 8_000 ? 2 : CLIENTS); i++) {

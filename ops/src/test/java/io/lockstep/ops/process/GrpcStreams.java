@@ -10,10 +10,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -26,36 +28,55 @@ final class GrpcStreams implements AutoCloseable {
 
   private final Vertx vertx = Vertx.vertx();
 
-  /** Sends {@code count} copies of a request at once, on one new connection. */
+  /** Sends requests for one method at once, on one new connection. */
   List<Response> send(
-      TestNodeProcess node, String token, Variant request, int count, int timeoutMillis) {
-    HttpClient client =
-        vertx.createHttpClient(
-            new HttpClientOptions()
-                .setProtocolVersion(HttpVersion.HTTP_2)
-                .setHttp2ClearTextUpgrade(false));
-    Buffer body = Buffer.buffer(request.body());
+      TestNodeProcess node, String token, List<Variant> requests, int timeoutMillis) {
+    HttpClient client = newClient();
+    IdentityHashMap<byte[], Buffer> bodies = new IdentityHashMap<>();
     boolean isUnary =
-        Objects.requireNonNull(EtcdMethods.named(request.target())).kind() == EtcdMethod.Kind.UNARY;
+        Objects.requireNonNull(EtcdMethods.named(requests.getFirst().target())).kind()
+            == EtcdMethod.Kind.UNARY;
     List<Future<Response>> responses = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
+    for (Variant request : requests) {
+      Buffer body = bodies.computeIfAbsent(request.body(), Buffer::buffer);
       responses.add(
-          client
-              .request(HttpMethod.POST, node.clientPort, "127.0.0.1", request.target())
-              .compose(
-                  call ->
-                      call.putHeader("content-type", "application/grpc")
-                          .putHeader("token", token)
-                          .putHeader("request-timeout", "60s")
-                          .exceptionHandler(_ -> {})
-                          .send(body)
-                          .compose(response -> read(response, isUnary)))
+          open(client, node, token, request.target())
+              .compose(call -> call.send(body).compose(response -> read(response, isUnary)))
               .timeout(timeoutMillis, TimeUnit.MILLISECONDS)
               .otherwise(NONE));
     }
     Future.all(responses).await();
     client.close().await();
     return responses.stream().map(Future::result).toList();
+  }
+
+  /** Opens a stream and discards its responses, until the caller closes the returned client. */
+  HttpClient keepOpen(TestNodeProcess node, String token, String method, Buffer requests) {
+    HttpClient client = newClient();
+    open(client, node, token, method)
+        .compose(call -> call.send(requests))
+        .onSuccess(response -> response.exceptionHandler(_ -> {}))
+        .await();
+    return client;
+  }
+
+  private HttpClient newClient() {
+    return vertx.createHttpClient(
+        new HttpClientOptions()
+            .setProtocolVersion(HttpVersion.HTTP_2)
+            .setHttp2ClearTextUpgrade(false));
+  }
+
+  private static Future<HttpClientRequest> open(
+      HttpClient client, TestNodeProcess node, String token, String method) {
+    return client
+        .request(HttpMethod.POST, node.clientPort, "127.0.0.1", method)
+        .map(
+            call ->
+                call.putHeader("content-type", "application/grpc")
+                    .putHeader("token", token)
+                    .putHeader("request-timeout", "60s")
+                    .exceptionHandler(_ -> {}));
   }
 
   /** Reads a unary response to its end, and a stream for a moment. */

@@ -23,11 +23,12 @@ final class GrpcVariants {
   static final String METHOD = "gRPC";
 
   private static final int MESSAGE_BYTES_MAX = 2 << 20;
-  private static final int STREAMED_BYTES_MAX = 8 << 10;
+  private static final int STREAMED_BYTES_MAX = 17 << 10;
   private static final int LONG_FIELD_BYTES = 1_500 << 10;
   private static final int MANY_FIELDS = 99_000;
   private static final int MANY_MESSAGES = 1_000;
   private static final int UNKNOWN_FIELD = 1_000;
+  private static final UnknownFieldSet MANY_UNKNOWN = manyUnknownFields();
 
   private final EtcdMethod method;
   private final Message request;
@@ -54,21 +55,25 @@ final class GrpcVariants {
     if (isStreamed) {
       add("many messages", false, request, MANY_MESSAGES);
     } else {
-      UnknownFieldSet.Builder many = UnknownFieldSet.newBuilder();
-      for (int i = 0; i < MANY_FIELDS; i++) {
-        many.addField(UNKNOWN_FIELD + i, Field.newBuilder().addVarint(1).build());
-      }
-      add("many unknown objects", false, with(many), 1);
+      add("many unknown objects", false, with(MANY_UNKNOWN), 1);
     }
+  }
+
+  private static UnknownFieldSet manyUnknownFields() {
+    UnknownFieldSet.Builder many = UnknownFieldSet.newBuilder();
+    for (int i = 0; i < MANY_FIELDS; i++) {
+      many.addField(UNKNOWN_FIELD + i, Field.newBuilder().addVarint(1).build());
+    }
+    return many.build();
   }
 
   private Message padded(int bytes) {
     Field padding = Field.newBuilder().addLengthDelimited(letters(bytes)).build();
-    return with(UnknownFieldSet.newBuilder().addField(UNKNOWN_FIELD, padding));
+    return with(UnknownFieldSet.newBuilder().addField(UNKNOWN_FIELD, padding).build());
   }
 
-  private Message with(UnknownFieldSet.Builder unknown) {
-    return request.toBuilder().setUnknownFields(unknown.build()).build();
+  private Message with(UnknownFieldSet unknown) {
+    return request.toBuilder().setUnknownFields(unknown).build();
   }
 
   private static ByteString letters(int count) {
@@ -90,12 +95,17 @@ final class GrpcVariants {
   }
 
   private void add(String change, boolean pastLimit, Message message, int copies) {
+    byte[] body = frames(message, copies);
+    variants.add(new Variant("gRPC: " + change, pastLimit, METHOD, method.name(), List.of(), body));
+  }
+
+  /** The body of a call that sends a message several times. */
+  static byte[] frames(Message message, int copies) {
     byte[] bytes = message.toByteArray();
     ByteBuffer body = ByteBuffer.allocate(copies * (5 + bytes.length));
     while (body.hasRemaining()) {
       body.put((byte) 0).putInt(bytes.length).put(bytes);
     }
-    variants.add(
-        new Variant("gRPC: " + change, pastLimit, METHOD, method.name(), List.of(), body.array()));
+    return body.array();
   }
 }

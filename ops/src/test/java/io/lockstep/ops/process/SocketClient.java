@@ -1,10 +1,13 @@
 package io.lockstep.ops.process;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -83,6 +86,21 @@ final class SocketClient implements AutoCloseable {
       }
     }
     return chunked ? stream(status) : new Response(status, body(length), length, !closes);
+  }
+
+  /** Waits for the start of a successful response, and reads its rest in the background. */
+  void discardStream(int timeoutMillis) throws IOException {
+    socket.setSoTimeout(timeoutMillis);
+    assertEquals("HTTP/1.1 200 OK", line());
+    socket.setSoTimeout(0);
+    Thread.startVirtualThread(
+        () -> {
+          try {
+            in.transferTo(OutputStream.nullOutputStream());
+          } catch (IOException closed) {
+            // The test closes the connection when it no longer needs the stream.
+          }
+        });
   }
 
   private Response stream(int status) throws IOException {

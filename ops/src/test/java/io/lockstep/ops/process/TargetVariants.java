@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
 
 /** Derives requests in which one parameter of the path, the query or the headers is extreme. */
 final class TargetVariants {
-  /** Leaves room for the rest of the request line or of the headers, which have 16 KiB each. */
+  /** Leaves room for the rest of the headers, which have 16 KiB. */
   private static final int TEXT_BYTES_MAX = 15_000;
 
-  private static final Pattern BASE64 = Pattern.compile("b64:([^&\"]*)");
+  private static final String BASE64 = "b64:";
 
   /** These would only make the request wait, or are set by the test's client. */
   private static final Set<String> LEFT_OUT = Set.of("min_revision", "since", "Request-Timeout");
@@ -49,21 +49,30 @@ final class TargetVariants {
 
   /** Replaces each {@code b64:TEXT} with the base64 of the text. */
   static String encodeBase64(String text) {
-    return BASE64
-        .matcher(text)
-        .replaceAll(
-            found ->
-                Base64.getUrlEncoder()
-                    .withoutPadding()
-                    .encodeToString(found.group(1).getBytes(StandardCharsets.UTF_8)));
+    StringBuilder encoded = new StringBuilder();
+    int end = 0;
+    for (int start = text.indexOf(BASE64); start >= 0; start = text.indexOf(BASE64, end)) {
+      encoded.append(text.substring(end, start));
+      end = indexOrEnd(text, '&', start, indexOrEnd(text, '"', start, text.length()));
+      byte[] plain = text.substring(start + BASE64.length(), end).getBytes(StandardCharsets.UTF_8);
+      encoded.append(Base64.getUrlEncoder().withoutPadding().encodeToString(plain));
+    }
+    return encoded.append(text.substring(end)).toString();
+  }
+
+  private static int indexOrEnd(String text, char wanted, int start, int end) {
+    int index = text.indexOf(wanted, start, end);
+    return index < 0 ? end : index;
   }
 
   private void path(String template, String name) {
     String start = template.substring(0, template.indexOf('{'));
     String end = base.target().substring(start.length()).replaceFirst("^[^:?]*", "");
-    for (int length : List.of(NAME_BYTES_MAX, NAME_BYTES_MAX + 1, TEXT_BYTES_MAX)) {
+    boolean isKey = name.equals("key") || start.equals("/v1/revert/");
+    int max = isKey ? Variant.KEY_BYTES_MAX : NAME_BYTES_MAX;
+    for (int length : List.of(max, max + 1, TEXT_BYTES_MAX)) {
       String target = start + "x".repeat(length) + end;
-      variants.add(base.withTarget(name + " of " + length, length > NAME_BYTES_MAX, target));
+      variants.add(base.withTarget(name + " of " + length, length > max, target));
     }
   }
 
@@ -82,22 +91,26 @@ final class TargetVariants {
     } else {
       String start = name.endsWith("_b64") ? "b64:" : "";
       query(name, "2^53 - 1", start + ((1L << 53) - 1), false);
-      for (int length : List.of(NAME_BYTES_MAX, NAME_BYTES_MAX + 1, TEXT_BYTES_MAX * 3 / 4)) {
-        boolean past = name.equals("key_b64") && length > NAME_BYTES_MAX;
+      int max = start.isEmpty() ? NAME_BYTES_MAX : Variant.KEY_BYTES_MAX;
+      for (int length : List.of(max, max + 1, TEXT_BYTES_MAX * 3 / 4)) {
+        boolean past = name.equals("key_b64") && length > max;
         query(name, length + " bytes", start + "x".repeat(length), past);
       }
     }
   }
 
   private void query(String name, String description, String value, boolean past) {
-    String pair = name + "=" + value;
-    Matcher present =
-        Pattern.compile("(?<=[?&])" + name + "(=[^&]*)?(?=&|$)").matcher(base.target());
-    String target =
-        present.find()
-            ? present.replaceFirst(pair)
-            : base.target() + (base.target().contains("?") ? "&" : "?") + pair;
+    String target = withParameter(base.target(), name, value);
     variants.add(base.withTarget("?" + name + " " + description, past, target));
+  }
+
+  /** Adds a parameter to the query of a target, or replaces its value. */
+  static String withParameter(String target, String name, String value) {
+    String pair = name + "=" + value;
+    Matcher present = Pattern.compile("(?<=[?&])" + name + "(=[^&]*)?(?=&|$)").matcher(target);
+    return present.find()
+        ? present.replaceFirst(pair)
+        : target + (target.contains("?") ? "&" : "?") + pair;
   }
 
   private void header(String name, JsonNode schema) {

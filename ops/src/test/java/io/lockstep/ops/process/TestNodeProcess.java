@@ -33,6 +33,7 @@ final class TestNodeProcess {
   private @Nullable Release release;
   private String address = "127.0.0.1";
   private boolean tls;
+  private boolean turnsJudgedByTest;
   private Process process;
 
   /** Whether the test expects the process to end, or has seen its end. */
@@ -63,6 +64,12 @@ final class TestNodeProcess {
     extraArguments.add(name);
     extraArguments.add(value);
     return this;
+  }
+
+  /** Lowers the stall threshold for a test that judges the {@link LongTurns} itself. */
+  void reportTurnsAbove(String threshold) {
+    turnsJudgedByTest = true;
+    environment(Stalls.VARIABLE, threshold);
   }
 
   TestNodeProcess environment(String name, String value) {
@@ -178,6 +185,9 @@ final class TestNodeProcess {
 
   /** Fails if the node has logged a stall in any of its runs. */
   void assertNoStall() {
+    if (turnsJudgedByTest) {
+      return;
+    }
     try {
       Stalls.assertNone(id, logText());
     } catch (IOException unreadable) {

@@ -19,7 +19,10 @@ record Variant(
   /** The documented limit of a body. */
   static final int BODY_BYTES_MAX = 1_536 << 10;
 
-  /** The documented limit of a key or name. */
+  /** The documented limit of a key. */
+  static final int KEY_BYTES_MAX = 8_192;
+
+  /** The documented limit of a name. */
   static final int NAME_BYTES_MAX = 1_024;
 
   static final String UNCHANGED = "unchanged";
