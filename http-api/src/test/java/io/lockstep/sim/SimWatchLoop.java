@@ -3,6 +3,7 @@ package io.lockstep.sim;
 import io.lockstep.http.watch.WatchLoop;
 import io.lockstep.raft.node.Loop;
 import io.lockstep.raft.node.NodeClock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,11 @@ final class SimWatchLoop implements WatchLoop {
   }
 
   /** In the simulator, each such failure is an error that ends the run. */
+  @Override
+  public BooleanSupplier beginSlice() {
+    return () -> false;
+  }
+
   @Override
   public void failed(RuntimeException cause) {
     throw cause;

@@ -2,10 +2,14 @@ package io.lockstep.http.watch;
 
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.LoopTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /** Runs a watch hub on an event loop of the HTTP server. */
 public final class HttpWatchLoop implements WatchLoop {
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
   private final HttpLoop loop;
   private Runnable hubTurn = () -> {};
   private final LoopTask task =
@@ -38,6 +42,12 @@ public final class HttpWatchLoop implements WatchLoop {
     } else {
       loop.post(task);
     }
+  }
+
+  @Override
+  public BooleanSupplier beginSlice() {
+    long started = System.nanoTime();
+    return () -> System.nanoTime() - started >= SLICE_NANOS;
   }
 
   @Override

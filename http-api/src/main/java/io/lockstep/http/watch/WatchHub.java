@@ -259,8 +259,14 @@ public final class WatchHub {
     }
   }
 
+  /** The first step always runs, so that each turn makes progress. */
+  private static boolean fitsSlice(int step, BooleanSupplier timeIsUp) {
+    return step == 0 || step < TURN_WATCHES && !timeIsUp.getAsBoolean();
+  }
+
   private void runTasks() {
-    for (int i = 0; i < TURN_WATCHES && !tasks.isEmpty(); i++) {
+    BooleanSupplier timeIsUp = loop.beginSlice();
+    for (int i = 0; fitsSlice(i, timeIsUp) && !tasks.isEmpty(); i++) {
       BooleanSupplier task = tasks.remove();
       try {
         if (task.getAsBoolean()) {
@@ -279,7 +285,8 @@ public final class WatchHub {
     inTurn = true;
     boolean dispatched = idle.dispatch(view.events());
     long budget = TURN_BYTES;
-    for (int i = 0; i < TURN_WATCHES && budget > 0 && !ready.isEmpty(); i++) {
+    BooleanSupplier timeIsUp = loop.beginSlice();
+    for (int i = 0; fitsSlice(i, timeIsUp) && budget > 0 && !ready.isEmpty(); i++) {
       Watcher watcher = ready.removeFirst().poll();
       budget -= watcher == null ? 0 : serve(watcher, view);
     }
@@ -363,7 +370,8 @@ public final class WatchHub {
 
   /** Ends some watchers, and schedules a turn for the others. */
   private void endWatchers(Consumer<Watcher> ending) {
-    for (int i = 0; i < TURN_WATCHES && !watchers.isEmpty(); i++) {
+    BooleanSupplier timeIsUp = loop.beginSlice();
+    for (int i = 0; fitsSlice(i, timeIsUp) && !watchers.isEmpty(); i++) {
       Watcher watcher = watchers.getFirst();
       remove(watcher);
       try {

@@ -1,5 +1,6 @@
 package io.lockstep.http.watch;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /** The event loop of a {@link WatchHub} and its watches. */
@@ -18,6 +19,13 @@ public interface WatchLoop {
    * not call it again until that run has begun.
    */
   void wake();
+
+  /**
+   * Begins a slice of work. The result says whether the slice has used up its time. Counting
+   * watches is not enough: after a change of a role, each one may have to compute its client's
+   * rights again.
+   */
+  BooleanSupplier beginSlice();
 
   /** Logs that serving one watch threw {@code cause}. Only that watch is ended. */
   void failed(RuntimeException cause);

@@ -14,6 +14,7 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,6 +36,7 @@ class WatchHubTest {
   private WatchHub hub;
   private WatchQueue queue;
   private int calls;
+  private boolean slow;
 
   @BeforeEach
   void start() {
@@ -49,6 +51,11 @@ class WatchHubTest {
           @Override
           public void wake() {
             awake.set(true);
+          }
+
+          @Override
+          public BooleanSupplier beginSlice() {
+            return () -> slow;
           }
 
           @Override
@@ -131,6 +138,22 @@ class WatchHubTest {
     runTurns();
     calls = 0;
     return BulkWrites.delete(LONE.node(), "k/");
+  }
+
+  @Test
+  void slowStepsGetATurnEach() {
+    List<Counter> all = IntStream.range(0, 10).mapToObj(i -> watch(queue, i, i + 1)).toList();
+    deleteAllUnderIdleWatches();
+    slow = true;
+    assertTrue(runTurns() >= all.size());
+    all.forEach(counter -> assertEquals(1, counter.events));
+
+    AtomicInteger steps = new AtomicInteger();
+    hub.inSlices(() -> steps.incrementAndGet() < 10);
+    assertEquals(10, runTurns());
+
+    hubClosing.run();
+    assertEquals(all.size() - 1, open.get());
   }
 
   @Test
