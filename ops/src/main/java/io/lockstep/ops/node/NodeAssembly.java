@@ -183,8 +183,7 @@ final class NodeAssembly {
     threads.start();
     coordinator.start();
     raft.start(() -> transport.start(new PeerMessageRouter(raft, coordinator)));
-    ServiceMeters.bind(
-        metrics, () -> coordinator.local().view(), transport::stats, coordinator::openRequests);
+    bindServiceMeters(metrics, coordinator, transport);
     bindNodeMeters(metrics, raft, http, machine);
     checks.log(LogQueue.ofProcess());
     checks.limits(transport, machine, config, raftOptions());
@@ -216,6 +215,12 @@ final class NodeAssembly {
     NodeMetrics metrics =
         new NodeMetrics(found -> log.execute(() -> NodeStorage.markDiverged(directory, found)));
     return new Prepared(metrics, keys.join());
+  }
+
+  private static void bindServiceMeters(
+      NodeMetrics metrics, Coordinator coordinator, PeerTransport transport) {
+    ServiceMeters.bind(
+        metrics, () -> coordinator.local().view(), transport::stats, coordinator::openRequests);
   }
 
   private void bindNodeMeters(
