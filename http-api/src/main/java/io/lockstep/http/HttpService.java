@@ -222,8 +222,13 @@ public final class HttpService {
    * so there a request gets less time.
    */
   public Future<Void> close() {
+    return close(ANNOUNCE_MILLIS_MAX);
+  }
+
+  /** As {@link #close()}, with another time in place of {@link #ANNOUNCE_MILLIS_MAX}. */
+  Future<Void> close(long announceMillisMax) {
     return Future.join(verticles.stream().map(HttpServerVerticle::refuseConnections).toList())
-        .transform(refused -> onAllLoops(HttpServerVerticle::announceStop, ANNOUNCE_MILLIS_MAX))
+        .transform(refused -> onAllLoops(HttpServerVerticle::announceStop, announceMillisMax))
         .compose(announced -> drain())
         .compose(drained -> Future.join(deployments.stream().map(vertx::undeploy).toList()))
         .compose(

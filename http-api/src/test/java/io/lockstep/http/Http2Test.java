@@ -207,9 +207,11 @@ class Http2Test {
     try (HttpTestNode stopping = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
         RawHttp2Client http = new RawHttp2Client(stopping.port())) {
       assertEquals(201, http.send("PUT", "/v1/kv/before", "1").status());
-      CompletableFuture<Void> stopped = CompletableFuture.runAsync(stopping::closeHttp);
+      CompletableFuture<Void> stopped =
+          stopping.http.close(60_000).toCompletionStage().toCompletableFuture();
       assertEquals(List.of(Integer.MAX_VALUE), http.awaitGoAways(1));
       assertEquals(201, http.send("PUT", "/v1/kv/crossing", "1").status());
+      http.acknowledgePing();
       assertEquals(List.of(Integer.MAX_VALUE, 3), http.awaitGoAways(2));
       stopped.join();
     }
