@@ -91,7 +91,15 @@ class SharedStateTest {
       teams.quota(QuotaSubject.prefix(b(user)), Map.of(QuotaLimit.BYTES, 10_000L));
       teams.quota(
           QuotaSubject.user(user),
-          Map.of(QuotaLimit.LEASES, 20L, QuotaLimit.LOCKS, 10L, QuotaLimit.OBJECT_BYTES, 10_000L));
+          Map.of(
+              QuotaLimit.LEASES,
+              20L,
+              QuotaLimit.LOCKS,
+              10L,
+              QuotaLimit.OBJECT_BYTES,
+              10_000L,
+              QuotaLimit.HISTORY_BYTES,
+              100_000L));
     }
     for (int i = 0; i < 1_000; i++) {
       creation.create(teams, GREEDY, GREEDY + i + PADDING);
