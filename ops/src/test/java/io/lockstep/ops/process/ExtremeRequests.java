@@ -37,9 +37,6 @@ final class ExtremeRequests {
   /** More than a node with this heap admits, or leaves unread, at one time. */
   private static final long FLOOD_BYTES = 64 << 20;
 
-  /** The statuses of invalid requests. */
-  private static final Set<Integer> INVALID = Set.of(400, 413, 414, 431);
-
   private final CheckedCluster cluster;
   private final TestNodeProcess leader;
   private final TestNodeProcess follower;
@@ -74,9 +71,7 @@ final class ExtremeRequests {
     state.fillQuota();
     for (Accepted accepted : largest) {
       sendManyAtOnce(accepted, follower);
-      if (differsOnLeader(accepted.base(), accepted.request())) {
-        sendManyAtOnce(accepted, leader);
-      }
+      sendManyAtOnce(accepted, leader);
     }
     state.removeFiller();
     for (BaseRequest base : bases.stream().filter(BaseRequest::once).toList()) {
@@ -102,10 +97,7 @@ final class ExtremeRequests {
     return largest;
   }
 
-  /**
-   * Returns the accepted variant with the largest body or response, if that is large. The leader
-   * gets no padded or invalid variants, because all nodes have the same parser.
-   */
+  /** Returns the accepted variant with the largest body or response, if that is large. */
   private Optional<Accepted> sendEach(BaseRequest base, List<Variant> variants) throws IOException {
     List<Accepted> accepted = new ArrayList<>();
     Set<String> unknownFields = new HashSet<>();
@@ -123,21 +115,11 @@ final class ExtremeRequests {
         if (field.startsWith("/") && response.start().contains("there is no field")) {
           unknownFields.add(field);
         }
-        if (!differsOnLeader(base, variant) || isPadded || INVALID.contains(response.status())) {
-          break;
-        }
       }
     }
     return accepted.stream()
         .max(Comparator.comparingLong(Accepted::bytes))
         .filter(one -> one.bytes() > FLOODED_BYTES_MIN);
-  }
-
-  /** All nodes read with the same code. Of a password, the leader sees only the hash. */
-  private static boolean differsOnLeader(BaseRequest base, Variant request) {
-    return !base.isRead()
-        && !base.body().contains("\"password\"")
-        && !request.change().startsWith("/password");
   }
 
   /**
