@@ -216,8 +216,13 @@ final class Witness {
   }
 
   private void checkStamp(Stamp stamp, @Nullable Request request) {
+    // The entry that raises the level first ends what has expired, under the earlier rules.
+    boolean precedesRaise =
+        lastTimeMillis == 0 && request != null && request.command() instanceof Command.RaiseLevel;
     check(
-        stamp.isKnown() == state.level() >= Level.THIRD, "revisions have times", stamp.toString());
+        precedesRaise || stamp.isKnown() == state.level() >= Level.THIRD,
+        "revisions have times",
+        stamp.toString());
     check(stamp.timeMillis() >= lastTimeMillis, "times never go backwards", stamp.toString());
     check(
         stamp.author().isEmpty()
