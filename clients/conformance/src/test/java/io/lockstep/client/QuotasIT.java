@@ -1,11 +1,13 @@
 package io.lockstep.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockstep.junit.LockstepExtension;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -13,6 +15,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(LockstepExtension.class)
 @Timeout(120)
 class QuotasIT {
+  /** The budget for history refills between two reports. */
+  private static Quotas.Usage withoutHistory(Quotas.Usage usage) {
+    Map<Quotas.Limit, Long> used = new TreeMap<>(usage.used());
+    assertNotNull(used.remove(Quotas.Limit.HISTORY_BYTES));
+    return new Quotas.Usage(usage.name(), used, usage.quota());
+  }
+
   @Test
   void quotaOfAPrefixRefusesAPutUntilItIsRemoved(Lockstep ls) {
     Map<Quotas.Limit, Long> oneKey = Map.of(Quotas.Limit.KEYS, 1L);
@@ -26,7 +35,9 @@ class QuotasIT {
     Quotas.Usage usage = ls.quotas().usage("quota/").prefixes().getFirst();
     assertEquals(oneKey, usage.quota());
     assertEquals(1, usage.used().get(Quotas.Limit.KEYS));
-    assertEquals(List.of(usage), ls.quotas().list().prefixes());
+    assertEquals(
+        List.of(withoutHistory(usage)),
+        ls.quotas().list().prefixes().stream().map(QuotasIT::withoutHistory).toList());
 
     ls.quotas().removeForPrefix("quota/team/");
     ls.quotas().removeForUser("nobody");

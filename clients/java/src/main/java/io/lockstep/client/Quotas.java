@@ -22,7 +22,7 @@ public interface Quotas {
     WATCHES,
     /** Each node counts its own requests. A report has no usage for this limit. */
     REQUESTS_PER_SECOND,
-    /** The history that writes may create in ten minutes. It has a default. */
+    /** The history that writes may create in ten minutes. A prefix has a default. */
     HISTORY_BYTES,
     /** The size of sequences, fences, latches, finished periods and pools of worker ids. */
     OBJECT_BYTES,
