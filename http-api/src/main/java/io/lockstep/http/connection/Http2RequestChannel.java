@@ -252,6 +252,8 @@ final class Http2RequestChannel implements RequestChannel, SendQueue {
 
   /** Counts a write as unsent until the returned promise completes. */
   private ChannelPromise count(int length, Runnable sent) {
+    // A stall begins with the first unsent data, not with the sweep before it.
+    progressed |= unsentBytes == 0;
     unsentBytes += length;
     session.socket().addUnsent(length);
     return session
