@@ -252,6 +252,17 @@ class ContractBacklogTest {
   }
 
   @Test
+  void retryGetsItsStoredAnswerBesideALargeBacklogInItsRange() {
+    cluster.apply(put("k/old", "v"));
+    Command delete = new Command.DeletePrefix(b("k/"), 0, List.of());
+    cluster.submit("once", delete);
+    keysThatExpire(25_000);
+    cluster.after(SHORT_MILLIS + 1).tick();
+
+    assertEquals(new Result.KeysDeleted(1, false), cluster.submit("once", delete).result());
+  }
+
+  @Test
   void requestThatDependsOnALargeBacklogIsExecutedOnceAfterSeveralEntries() {
     keysThatExpire(25_000);
     cluster.apply(put("k/kept", "v"));

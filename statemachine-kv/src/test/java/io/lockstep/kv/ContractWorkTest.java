@@ -150,6 +150,45 @@ class ContractWorkTest {
   }
 
   @Test
+  void lateCopyOfARefusedRequestIsRefusedAlthoughItWouldFitNow() {
+    putSimilarValues(20);
+    Command sortAndPut =
+        txn(
+            List.of(),
+            List.of(SORT, new Operation.Put(b("a"), b("1"), "", new LeaseBinding.Detach())));
+    assertEquals(new Failure.TooMuchWork(), cluster.submit("first", sortAndPut).result());
+    cluster.apply(Result.KeysDeleted.class, new Command.DeletePrefix(b("v/"), 0, List.of()));
+
+    assertEquals(new Failure.TooMuchWork(), cluster.submit("first", sortAndPut).result());
+    assertNull(cluster.value("a"));
+    cluster.submit("second", sortAndPut);
+    assertEquals("1", cluster.value("a"));
+  }
+
+  @Test
+  void forceOfSeveralLargeHoldersIsRefusedButNotOfOne() {
+    LockName name = LockName.lock(b("l"));
+    long token = 0;
+    for (int holder = 0; holder < 2; holder++) {
+      Result.LockGranted granted =
+          cluster.apply(
+              Result.LockGranted.class,
+              AcquireRequests.with(
+                  TestMachine.acquireOwn("l", 60_000, 0), LockRequest.of(LockMode.SHARED, "")));
+      token = granted.token();
+      for (int i = 0; i < 2_000; i++) {
+        cluster.apply(Result.KeyPut.class, put(holder + "/" + i, "1", granted.lease()));
+      }
+    }
+
+    cluster.apply(Failure.TooMuchWork.class, new Command.LockForce(name, 0, "hung"));
+    assertEquals(4_000, cluster.view().metrics().keys());
+    cluster.apply(Result.LockForced.class, new Command.LockForce(name, token, "hung"));
+    cluster.apply(Result.LockForced.class, new Command.LockForce(name, 0, "hung"));
+    assertEquals(0, cluster.view().metrics().keys());
+  }
+
+  @Test
   void revokeOfALargeLeaseIsNotRefused() {
     LeaseId lease = cluster.lease(60_000);
     for (int i = 0; i < 2_000; i++) {

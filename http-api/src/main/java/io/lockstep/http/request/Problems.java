@@ -246,7 +246,8 @@ public final class Problems {
     return Problem.of(
         ProblemCode.TOO_MANY_ITEMS,
         "the request takes too much work for one log entry, and nothing was changed: split it into"
-            + " requests with fewer items or smaller ranges, and sort outside of a transaction");
+            + " requests with fewer items or smaller ranges, sort outside of a transaction, and"
+            + " revoke the leases of a lock's holders one by one");
   }
 
   private static Problem ofRange(Failure.TooManyKeysInRange many) {

@@ -10,6 +10,7 @@ import io.lockstep.kv.command.User;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -291,20 +292,23 @@ public final class AccessTable {
         mode, index, users, roles.put(role.name(), role), tokenUsers, weightBytes + growth);
   }
 
-  /** Removes an existing role from the table and from every user who has it. */
-  public AccessTable without(Role role, long index) {
-    AccessTable table =
-        new AccessTable(
-            mode, index, users, roles.remove(role.name()), tokenUsers, weightBytes - weight(role));
+  /** Removes an existing role from the table and from every user who has it. Reads no tokens. */
+  public AccessTable without(Role role, long index, WorkMeter meter) {
+    OrderedMap<String, User> changed = users;
+    long weight = weightBytes - weight(role);
     MapCursor<String, User> all = users.cursor();
     for (User user = all.nextValue(); user != null; user = all.nextValue()) {
+      meter.visit(1L + user.roles().size());
       if (user.roles().contains(role.name())) {
+        meter.change(1);
         List<String> others =
             user.roles().stream().filter(name -> !name.equals(role.name())).toList();
-        table = table.with(new User(user.name(), others, user.password(), user.tokens()), index);
+        changed =
+            changed.put(user.name(), new User(user.name(), others, user.password(), user.tokens()));
+        weight -= length(user.roles()) - length(others);
       }
     }
-    return table;
+    return new AccessTable(mode, index, changed, roles.remove(role.name()), tokenUsers, weight);
   }
 
   /** The size, as the quota counts it. */

@@ -14,17 +14,20 @@ import org.jspecify.annotations.Nullable;
 /** All permissions of one client, prepared for quick checks. Immutable. */
 public final class Rights {
   /** The rights of a client that is not known. */
-  static final Rights NONE = new Rights(new EnumMap<>(ObjectKind.class), false);
+  static final Rights NONE = new Rights(new EnumMap<>(ObjectKind.class), false, 0);
 
   /** All permissions. */
-  static final Rights ALL = new Rights(new EnumMap<>(ObjectKind.class), true);
+  static final Rights ALL = new Rights(new EnumMap<>(ObjectKind.class), true, 0);
 
   private final Map<ObjectKind, Map<Verb, NameRanges>> names;
   private final boolean unlimited;
+  private final int permissionCount;
 
-  private Rights(Map<ObjectKind, Map<Verb, NameRanges>> names, boolean unlimited) {
+  private Rights(
+      Map<ObjectKind, Map<Verb, NameRanges>> names, boolean unlimited, int permissionCount) {
     this.names = names;
     this.unlimited = unlimited;
+    this.permissionCount = permissionCount;
   }
 
   static Rights of(List<Permission> permissions) {
@@ -41,7 +44,7 @@ public final class Rights {
       }
       names.put(kind, byVerb);
     }
-    return new Rights(names, false);
+    return new Rights(names, false, permissions.size());
   }
 
   /**
@@ -60,6 +63,11 @@ public final class Rights {
    */
   public boolean isKnown() {
     return this != NONE;
+  }
+
+  /** The number of permissions from which these rights were computed. */
+  public int permissionCount() {
+    return permissionCount;
   }
 
   /** Whether everything is allowed. */

@@ -41,7 +41,7 @@ final class AccessCommands {
     return switch (command.change()) {
       case PutUser put -> put(draft, put);
       case RemoveUser(String name) -> {
-        User user = table.user(name);
+        User user = userToChange(draft, name);
         draft.access =
             draft.access.with(draft.access.quotas().with(Quota.none(QuotaSubject.user(name))));
         yield user == null
@@ -53,12 +53,19 @@ final class AccessCommands {
         Role role = table.role(name);
         yield role == null
             ? new AccessNameNotFound(name)
-            : changed(draft, table.without(role, draft.index), false);
+            : changed(draft, table.without(role, draft.index, draft.meter), false);
       }
       case AddToken add -> add(draft, add);
       case RemoveToken(String user, String id) -> remove(draft, user, id);
       case SetMode(AuthMode mode) -> changed(draft, table.with(mode, draft.index), false);
     };
+  }
+
+  /** Finds a user, and charges for its tokens, which a change weighs and indexes again. */
+  private static @Nullable User userToChange(Draft draft, String name) {
+    User user = draft.access.table().user(name);
+    draft.meter.change(user == null ? 1 : 1L + user.tokens().size());
+    return user;
   }
 
   private static Result changed(Draft draft, AccessTable table, boolean created) {
@@ -71,7 +78,7 @@ final class AccessCommands {
       return new ReservedName(put.name());
     }
     AccessTable table = draft.access.table();
-    User before = table.user(put.name());
+    User before = userToChange(draft, put.name());
     if (before == null && table.userCount() >= AccessTable.USERS_MAX) {
       return new TooManyAccessNames(AccessTable.USERS_MAX);
     }
@@ -109,6 +116,7 @@ final class AccessCommands {
     }
     AccessTable table = draft.access.table();
     Role before = table.role(role.name());
+    draft.meter.visit(role.permissions().size());
     if (before == null && table.roleCount() >= AccessTable.ROLES_MAX) {
       return new TooManyAccessNames(AccessTable.ROLES_MAX);
     }
@@ -120,7 +128,7 @@ final class AccessCommands {
   }
 
   private static Result add(Draft draft, AddToken add) {
-    User user = draft.access.table().user(add.user());
+    User user = userToChange(draft, add.user());
     if (user == null) {
       return new AccessNameNotFound(add.user());
     }
@@ -155,7 +163,7 @@ final class AccessCommands {
   }
 
   private static Result remove(Draft draft, String name, String id) {
-    User user = draft.access.table().user(name);
+    User user = userToChange(draft, name);
     if (user == null || user.token(id) == null) {
       return new AccessNameNotFound(user == null ? name : id);
     }

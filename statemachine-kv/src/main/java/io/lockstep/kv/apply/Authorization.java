@@ -30,6 +30,8 @@ public final class Authorization {
     this.access = state.access();
     this.rights = access.table().rights(principal, clusterTimeMillis);
     this.meter = meter;
+    // Caches differ between members, so each entry pays for combining the roles.
+    meter.change(rights.permissionCount());
     this.leases = new LeaseAuthorization(state, principal, rights, meter);
   }
 

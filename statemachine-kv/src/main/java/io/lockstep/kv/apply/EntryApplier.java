@@ -112,10 +112,12 @@ public final class EntryApplier {
       return applyRequest(draft, request);
     } catch (WorkMeter.BudgetExceeded e) {
       draft.rollBack(before);
-      return applied(draft, RequestBudget.refusal(draft, request.command()));
     } finally {
       draft.meter.removeLimit();
     }
+    // The stored refusal stops a late copy, which could fit the budget in a smaller state.
+    return IdempotentRequests.applyOnce(
+        draft, request, () -> RequestBudget.refusal(draft, request.command()));
   }
 
   private static AppliedResult applyRequest(Draft draft, Request request) {

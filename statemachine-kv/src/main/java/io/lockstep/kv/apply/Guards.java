@@ -29,6 +29,7 @@ final class Guards {
   }
 
   static boolean holds(Draft draft, LockGuard guard) {
+    draft.meter.search(guard.name());
     LockName name = guard.kind().lockName(guard.name());
     LeaseId lease = guard.lease();
     if (name == null) {

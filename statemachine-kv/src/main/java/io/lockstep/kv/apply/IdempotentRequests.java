@@ -50,7 +50,7 @@ final class IdempotentRequests {
       return answer(draft, applyNew(draft, key, request.command(), execution));
     }
     return stored.key().isSameRequest(key)
-        ? ReplayedAnswer.of(draft.state(), stored, draft.index)
+        ? ReplayedAnswer.of(draft.state(), stored, draft.index, draft.meter)
         : answer(draft, new RequestMismatch());
   }
 

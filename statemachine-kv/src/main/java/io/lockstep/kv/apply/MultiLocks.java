@@ -43,6 +43,7 @@ final class MultiLocks {
 
   static Result acquire(Draft draft, LockAcquire acquire) {
     for (LockName name : acquire.names()) {
+      draft.meter.search(name.text());
       if (KeyCommands.nameLengthInvalid(name.text())) {
         return new KeyLengthInvalid(Limits.NAME_BYTES_MAX);
       }

@@ -68,22 +68,29 @@ final class OverdueDependencies {
   private final Draft draft;
   private final List<Server> silentServers;
   private final SortedSet<LockName> examinedLocks = new TreeSet<>();
+
+  /** False for a retry: its stored answer does not change when keys expire. */
+  private final boolean readsRanges;
+
   private long examined;
 
-  private OverdueDependencies(Draft draft) {
+  private OverdueDependencies(Draft draft, boolean readsRanges) {
     this.draft = draft;
+    this.readsRanges = readsRanges;
     silentServers = Expiry.silentServers(draft);
   }
 
   /** Returns null if the request may depend on anything. */
   static @Nullable OverdueDependencies of(Draft draft, Request request) {
-    OverdueDependencies search = new OverdueDependencies(draft);
+    StoredAnswer first =
+        request.key() == null ? null : IdempotentRequests.firstAnswer(draft, request.key());
+    OverdueDependencies search =
+        new OverdueDependencies(draft, first == null || draft.level < Level.FOURTH);
     search.command(request.command());
     if (request.command() instanceof Guarded guarded) {
       guarded.guards().forEach(search::guard);
     }
-    StoredAnswer first =
-        request.key() == null ? null : IdempotentRequests.firstAnswer(draft, request.key());
+
     if (first != null) {
       search.answer(first);
     }
@@ -145,7 +152,7 @@ final class OverdueDependencies {
   private void revert(Command.Revert revert) {
     if (draft.level < Level.FOURTH) {
       examined = EXAMINED_MAX + 1;
-    } else if (draft.log().contains(revert.toRevision())) {
+    } else if (readsRanges && draft.log().contains(revert.toRevision())) {
       KeyRange range = KeyRange.prefix(revert.prefix());
       range(range);
       range(draft.log().keysAt(revert.toRevision(), draft.meter), range);
@@ -316,7 +323,9 @@ final class OverdueDependencies {
   }
 
   private void range(KeyRange range) {
-    range(draft.keys, range);
+    if (readsRanges) {
+      range(draft.keys, range);
+    }
   }
 
   private void range(KeySpace keys, KeyRange range) {

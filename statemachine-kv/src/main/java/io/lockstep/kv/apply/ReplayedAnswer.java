@@ -31,10 +31,12 @@ import io.lockstep.kv.command.Result.TtlKeyPut;
 import io.lockstep.kv.command.Result.TxnDone;
 import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.lease.HolderSearch;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.primitive.StoredAnswer;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.Invariant;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,11 +48,29 @@ import java.util.List;
  * result has changed, for example because a lease has ended, the revision is the current one.
  */
 public final class ReplayedAnswer {
-  private ReplayedAnswer() {}
+  private final State state;
+  private final WorkMeter meter;
+  private final LockResults locks;
+
+  private ReplayedAnswer(State state, WorkMeter meter) {
+    this.state = state;
+    this.meter = meter;
+    locks =
+        new LockResults(
+            state.leases(),
+            state.tickets(),
+            state.locks(),
+            state.clusterTimeMillis(),
+            new HolderSearch(meter));
+  }
 
   /** The answer to a retry of {@code stored}, in {@code state}. */
   public static AppliedResult of(State state, StoredAnswer stored, long index) {
-    Result result = current(state, stored.result());
+    return of(state, stored, index, new WorkMeter());
+  }
+
+  static AppliedResult of(State state, StoredAnswer stored, long index, WorkMeter meter) {
+    Result result = new ReplayedAnswer(state, meter).current(stored.result());
     boolean sameKind = result.getClass() == stored.result().getClass();
     long revision = sameKind ? stored.revision() : state.revision();
     return new AppliedResult(index, revision, true, firstOutcome(stored, result), result);
@@ -85,7 +105,8 @@ public final class ReplayedAnswer {
     return renewed.results().stream().filter(Refused.class::isInstance).count();
   }
 
-  private static Result ticket(State state, TicketId ticket) {
+  private Result ticket(TicketId ticket) {
+    meter.search(state.tickets().locksOf(ticket).size());
     return ticket(state, ticket, state.clusterTimeMillis());
   }
 
@@ -101,68 +122,65 @@ public final class ReplayedAnswer {
     return LockResults.of(state, now).ofTicket(ticket);
   }
 
-  private static Failure missingLeaseFailure(State state, LeaseId lease) {
-    return results(state).missingLeaseFailure(lease, state.appliedIndex());
-  }
-
-  private static LockResults results(State state) {
-    return LockResults.of(state, state.clusterTimeMillis());
+  private Failure missingLeaseFailure(LeaseId lease) {
+    return locks.missingLeaseFailure(lease, state.appliedIndex());
   }
 
   /**
    * Updates the times and queue positions in a stored result. Returns a different result if the
    * stored one is no longer true, for example a failure if its lease has ended.
    */
-  private static Result current(State state, Result stored) {
+  private Result current(Result stored) {
+    meter.search(1);
     return switch (stored) {
       case LeaseGranted granted -> {
         Lease lease = state.leases().get(granted.lease());
         yield lease == null
-            ? missingLeaseFailure(state, granted.lease())
-            : new LeaseGranted(lease.id(), lease.ttlMillis(), expiresIn(state, lease));
+            ? missingLeaseFailure(granted.lease())
+            : new LeaseGranted(lease.id(), lease.ttlMillis(), expiresIn(lease));
       }
       case TtlKeyPut put -> {
         LeaseId id = Invariant.present(put.meta().lease(), "a key with a time to live has a lease");
         Lease lease = state.leases().get(id);
         yield lease == null
-            ? missingLeaseFailure(state, id)
-            : new TtlKeyPut(put.meta(), put.created(), put.ttlMillis(), expiresIn(state, lease));
+            ? missingLeaseFailure(id)
+            : new TtlKeyPut(put.meta(), put.created(), put.ttlMillis(), expiresIn(lease));
       }
       case PeriodClaimed claimed -> {
         Lease lease = state.leases().get(claimed.lease());
         yield lease == null
-            ? missingLeaseFailure(state, claimed.lease())
-            : claimed.expiringIn(expiresIn(state, lease));
+            ? missingLeaseFailure(claimed.lease())
+            : claimed.expiringIn(expiresIn(lease));
       }
       case WorkerLeased worker -> {
         Lease lease = state.leases().get(worker.lease());
         yield lease == null
-            ? missingLeaseFailure(state, worker.lease())
-            : worker.expiringIn(expiresIn(state, lease));
+            ? missingLeaseFailure(worker.lease())
+            : worker.expiringIn(expiresIn(lease));
       }
       case TxnDone done -> {
         List<Result.Success> steps = new ArrayList<>(done.results().size());
         for (Result.Success one : done.results()) {
-          steps.add(step(state, one));
+          steps.add(step(one));
         }
         yield new TxnDone(done.then(), steps);
       }
-      case Renewed renewed -> renewed(state, renewed);
+      case Renewed renewed -> renewed(renewed);
       case Proclaimed(LockName name, long token) -> {
         Lock lock = state.locks().get(name);
         boolean stillHeld = lock != null && lock.grants().firstByToken(token) != null;
-        yield stillHeld ? stored : results(state).missingGrantFailure(name, new ByToken(token));
+        yield stillHeld ? stored : locks.missingGrantFailure(name, new ByToken(token));
       }
-      case LockGranted granted -> granted(state, granted);
-      case LockQueued queued -> ticket(state, queued.ticket());
-      case LockHeld held -> held(state, held);
-      case LastBusyLock(LockName name, LockHeld held) -> new LastBusyLock(name, held(state, held));
+      case LockGranted granted -> granted(granted);
+      case LockQueued queued -> ticket(queued.ticket());
+      case LockHeld held -> held(held);
+      case LastBusyLock(LockName name, LockHeld held) -> new LastBusyLock(name, held(held));
       case NotHolder refused -> {
         HolderInfo holder = refused.holder();
-        yield holder == null ? refused : new NotHolder(withCurrentTime(state, holder));
+        yield holder == null ? refused : new NotHolder(withCurrentTime(holder));
       }
       case GrantForgotten(HolderInfo holder) ->
-          new GrantForgotten(holder == null ? null : withCurrentTime(state, holder));
+          new GrantForgotten(holder == null ? null : withCurrentTime(holder));
       case Result.Success unchanged -> unchanged;
       case Failure unchanged -> unchanged;
       case Result.OutcomeOnly unchanged -> unchanged;
@@ -173,8 +191,8 @@ public final class ReplayedAnswer {
    * The current result of a transaction's step. It stays a success, even if the step's key has
    * expired since.
    */
-  private static Result.Success step(State state, Result.Success first) {
-    if (current(state, first) instanceof Result.Success success) {
+  private Result.Success step(Result.Success first) {
+    if (current(first) instanceof Result.Success success) {
       return success;
     }
     return first instanceof TtlKeyPut put
@@ -182,62 +200,60 @@ public final class ReplayedAnswer {
         : first;
   }
 
-  private static RenewalResult held(State state, LockGranted first) {
+  private RenewalResult held(LockGranted first) {
     Lock lock = state.locks().get(first.name());
     Grant grant = lock == null ? null : lock.grants().get(first.ticket());
     return lock == null || grant == null
-        ? new Refused(results(state).missingGrantFailure(first.name(), new ByLease(first.lease())))
-        : new Held(results(state).granted(lock, grant));
+        ? new Refused(locks.missingGrantFailure(first.name(), new ByLease(first.lease())))
+        : new Held(locks.granted(lock, grant));
   }
 
-  private static Result renewed(State state, Renewed renewed) {
+  private Result renewed(Renewed renewed) {
     GrantReports reports = new GrantReports(state.latchesAndPeriods());
     List<RenewalResult> results = new ArrayList<>(renewed.results().size());
     for (RenewalResult result : renewed.results()) {
+      meter.search(2);
       results.add(
           switch (result) {
             case Alive(LeaseId id, long ttlMillis, long _, GrantReport first) -> {
               Lease lease = state.leases().get(id);
               yield lease == null
-                  ? new Refused(missingLeaseFailure(state, id))
+                  ? new Refused(missingLeaseFailure(id))
                   : new Alive(
-                      id,
-                      ttlMillis,
-                      expiresIn(state, lease),
-                      first == null ? null : reports.of(lease));
+                      id, ttlMillis, expiresIn(lease), first == null ? null : reports.of(lease));
             }
-            case Held(LockGranted granted) -> held(state, granted);
-            case Polled(Result.Success status) -> polled(state, status);
+            case Held(LockGranted granted) -> held(granted);
+            case Polled(Result.Success status) -> polled(status);
             case Refused refused -> refused;
           });
     }
     return new Renewed(results);
   }
 
-  private static RenewalResult polled(State state, Result.Success first) {
-    Result result = current(state, first);
+  private RenewalResult polled(Result.Success first) {
+    Result result = current(first);
     return result instanceof Result.Success success
         ? new Polled(success)
         : new Refused((Failure) result);
   }
 
-  private static Result granted(State state, LockGranted granted) {
+  private Result granted(LockGranted granted) {
     Lock lock = state.locks().get(granted.name());
     Grant grant = lock == null ? null : lock.grants().get(granted.ticket());
     if (grant != null) {
-      return ticket(state, granted.ticket());
+      return ticket(granted.ticket());
     }
     return state.leases().get(granted.lease()) == null
-        ? missingLeaseFailure(state, granted.lease())
+        ? missingLeaseFailure(granted.lease())
         : new TicketEnded(granted.ticket());
   }
 
-  private static LockHeld held(State state, LockHeld held) {
+  private LockHeld held(LockHeld held) {
     HolderInfo first = held.holder();
     if (first == null) {
       return held;
     }
-    HolderInfo holder = withCurrentTime(state, first);
+    HolderInfo holder = withCurrentTime(first);
     long afterExpiry = held.retryAfterMillis() - first.expiresInMillis();
     long retryAfter = holder.expiresInMillis() == 0 ? 0 : holder.expiresInMillis() + afterExpiry;
     return new LockHeld(held.reason(), holder, retryAfter, held.queueLength());
@@ -247,17 +263,17 @@ public final class ReplayedAnswer {
    * Returns {@code holder} with the current remaining time of its lease, or with 0 if the lease has
    * ended.
    */
-  private static HolderInfo withCurrentTime(State state, HolderInfo holder) {
+  private HolderInfo withCurrentTime(HolderInfo holder) {
     Lease lease = state.leases().get(holder.lease());
     return new HolderInfo(
         holder.owner(),
         holder.token(),
         holder.lease(),
         holder.sinceRevision(),
-        lease == null ? 0 : expiresIn(state, lease));
+        lease == null ? 0 : expiresIn(lease));
   }
 
-  private static long expiresIn(State state, Lease lease) {
+  private long expiresIn(Lease lease) {
     return lease.expiresInMillis(state.clusterTimeMillis());
   }
 }

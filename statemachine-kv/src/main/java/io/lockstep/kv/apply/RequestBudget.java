@@ -6,6 +6,7 @@ import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
+import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.primitive.StoredAnswer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,7 @@ final class RequestBudget {
 
   static boolean appliesTo(Draft draft, Request request) {
     return draft.level >= Level.FOURTH
-        && !endsOneObject(request.command())
+        && !endsOneObject(draft, request.command())
         && !isRetry(draft, request.key());
   }
 
@@ -28,15 +29,24 @@ final class RequestBudget {
   }
 
   /** A client cannot split these commands, and an expiry would do the same work later. */
-  private static boolean endsOneObject(Command command) {
+  private static boolean endsOneObject(Draft draft, Command command) {
     return command instanceof Command.LeaseRevoke
         || command instanceof Command.LockRelease
         || command instanceof Command.ReleaseAfter
-        || command instanceof Command.LockForce
+        || command instanceof Command.LockForce force && !endsSeveralGrants(draft, force)
         || command instanceof Command.Transfer
         || command instanceof Command.CancelWait
         || command instanceof Command.FinishOnce
         || command instanceof Command.ServerGone;
+  }
+
+  private static boolean endsSeveralGrants(Draft draft, Command.LockForce force) {
+    Lock lock = draft.locks.get(force.name());
+    return lock != null
+        && (force.token() == 0
+                ? lock.grants().size()
+                : lock.grants().allByToken(force.token()).size())
+            > 1;
   }
 
   /** A retry is not executed, and its refusal would deny the effect of the first attempt. */
