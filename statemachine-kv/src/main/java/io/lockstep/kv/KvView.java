@@ -1,7 +1,6 @@
 package io.lockstep.kv;
 
 import io.lockstep.kv.access.AccessTable;
-import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.apply.InitialStateReader;
 import io.lockstep.kv.apply.LockResults;
@@ -11,33 +10,23 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.apply.Usage;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
-import io.lockstep.kv.command.HolderInfo;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Label;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;
-import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.LockName;
-import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.command.TicketId;
-import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.key.KeyListing;
 import io.lockstep.kv.key.RangePage;
-import io.lockstep.kv.lease.Lease;
-import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.lease.LeaseListing;
 import io.lockstep.kv.lease.LeaseView;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.GrantView;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.LockView;
-import io.lockstep.kv.lock.LockView.WaiterView;
 import io.lockstep.kv.lock.SemaphoreView;
-import io.lockstep.kv.lock.Waiter;
-import io.lockstep.kv.map.MapCursor;
-import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.member.MemberTable;
 import io.lockstep.kv.primitive.Latch;
 import io.lockstep.kv.primitive.OncePeriods;
@@ -49,7 +38,6 @@ import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.kv.watch.Topic;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -220,25 +208,7 @@ public final class KvView {
    * @param reader null for a client that may see all
    */
   public @Nullable LeaseView lease(LeaseId id, int keysMax, @Nullable Authorization reader) {
-    Lease lease = state.leases().get(id);
-    if (lease == null) {
-      return null;
-    }
-    if (keysMax == 0) {
-      return view(lease, reader, List.of(), List.of(), List.of());
-    }
-    Rights rights = reader == null || reader.seesAllOf(lease) ? null : reader.rights();
-    Predicate<LockName> readable =
-        name -> rights == null || rights.allows(ObjectKind.of(name.kind()), Verb.READ, name.text());
-    return view(
-        lease,
-        reader,
-        names(
-            lease.keys(),
-            keysMax,
-            key -> rights == null || rights.allows(ObjectKind.KEY, Verb.READ, key)),
-        names(lease.locks(), Integer.MAX_VALUE, readable),
-        names(lease.waitingFor(), Integer.MAX_VALUE, readable));
+    return new LeaseViews(state, latestMillis).lease(id, keysMax, reader);
   }
 
   /**
@@ -256,41 +226,7 @@ public final class KvView {
       int limit,
       int scannedMax,
       @Nullable Authorization reader) {
-    List<LeaseView> items = new ArrayList<>();
-    MapCursor<LeaseId, Lease> cursor = state.leases().live(after);
-    Lease lease = cursor.nextValue();
-    LeaseId last = after;
-    for (int scanned = 0; lease != null; scanned++) {
-      if (items.size() == limit || scanned == scannedMax) {
-        return new LeaseListing(items, last);
-      }
-      if (labels.test(lease.labels())) {
-        items.add(view(lease, reader, List.of(), List.of(), List.of()));
-      }
-      last = lease.id();
-      lease = cursor.nextValue();
-    }
-    return new LeaseListing(items, null);
-  }
-
-  private LeaseView view(
-      Lease lease,
-      @Nullable Authorization reader,
-      List<Bytes> keys,
-      List<LockName> locks,
-      List<LockName> waitingFor) {
-    return new LeaseView(
-        lease.id(),
-        lease.ttlMillis(),
-        lease.expiresInMillis(latestMillis),
-        lease.kind() == LeaseKind.OF_KEY,
-        lease.labels(),
-        reader == null || reader.seesAllOf(lease)
-            ? lease.keys().size()
-            : reader.rights().countAllowed(ObjectKind.KEY, Verb.READ, lease.keys()),
-        keys,
-        locks,
-        waitingFor);
+    return new LeaseViews(state, latestMillis).leases(after, labels, limit, scannedMax, reader);
   }
 
   /**
@@ -306,30 +242,7 @@ public final class KvView {
    * Returns null if the lock is free and has no history.
    */
   public @Nullable LockView lock(LockName name, int shownMax) {
-    Lock lock = state.locks().get(name);
-    if (lock == null) {
-      return null;
-    }
-    List<WaiterView> waiters = new ArrayList<>();
-    for (Waiter waiter : lock.queue().first(shownMax)) {
-      waiters.add(waiterView(waiter));
-    }
-    LockResults results = LockResults.of(state, latestMillis);
-    HolderInfo holder = results.holder(lock);
-    Grant latest = lock.grants().latest();
-    Grant shown = holder == null ? null : lock.grants().firstByToken(holder.token());
-    return new LockView(
-        name,
-        latest == null ? LockMode.EXCLUSIVE : latest.request().mode(),
-        holder,
-        shown == null ? 0 : clusterTimeMillis() - shown.sinceMillis(),
-        latest == null ? Bytes.EMPTY : latest.request().value(),
-        lock.grants().size(),
-        results.holders(lock, shownMax),
-        lock.queue().size(),
-        waiters,
-        lock.past(),
-        LockResults.of(state, knownMillis()).remainingDelayMillis(lock));
+    return lockViews().lock(name, shownMax);
   }
 
   /** As {@link #lock(LockName, int)}, for the lock with this name. */
@@ -342,44 +255,11 @@ public final class KvView {
    * if all permits are free and it has no history.
    */
   public @Nullable SemaphoreView semaphore(Bytes name, int shownMax) {
-    Lock lock = state.locks().get(LockName.semaphore(name));
-    if (lock == null) {
-      return null;
-    }
-    List<SemaphoreView.PermitWaiter> waiters = new ArrayList<>();
-    for (Waiter waiter : lock.queue().first(shownMax)) {
-      waiters.add(
-          new SemaphoreView.PermitWaiter(waiterView(waiter), waiter.request().permits().count()));
-    }
-    LockResults results = LockResults.of(state, latestMillis);
-    List<SemaphoreView.PermitHolder> holders = new ArrayList<>();
-    for (Grant grant : lock.grants().first(shownMax)) {
-      holders.add(
-          new SemaphoreView.PermitHolder(
-              results.holder(grant),
-              grant.request().permits().count(),
-              clusterTimeMillis() - grant.sinceMillis()));
-    }
-    return new SemaphoreView(
-        lock.limit(),
-        lock.grants().permits(),
-        lock.grants().size(),
-        holders,
-        lock.queue().size(),
-        waiters);
+    return lockViews().semaphore(name, shownMax);
   }
 
-  private WaiterView waiterView(Waiter waiter) {
-    return new WaiterView(
-        waiter.ticket(),
-        waiter.request().mode(),
-        waiter.request().owner(),
-        waiter.lease(),
-        clusterTimeMillis() - waiter.sinceMillis(),
-        waiter.request().priority(),
-        waiter.remainingWaitMillis(latestMillis),
-        waiter.nonces(),
-        waiter.isDisconnected());
+  private LockViews lockViews() {
+    return new LockViews(state, latestMillis, knownMillis());
   }
 
   /** The queries that a node needs to serve its waiting clients. */
@@ -396,20 +276,7 @@ public final class KvView {
 
   /** A lease's grant for a lock, election or semaphore; null if the lease does not hold it. */
   public @Nullable GrantView grant(LockName name, LeaseId id) {
-    Lease lease = state.leases().get(id);
-    TicketId ticket = lease == null ? null : lease.locks().get(name);
-    if (lease == null || ticket == null) {
-      return null;
-    }
-    Grant grant = state.locks().require(name).grants().require(ticket);
-    return new GrantView(
-        name,
-        grant.request().mode(),
-        grant.request().owner(),
-        grant.token(),
-        id,
-        lease.expiresInMillis(latestMillis),
-        grant.request().permits());
+    return lockViews().grant(name, id);
   }
 
   /**
@@ -516,19 +383,6 @@ public final class KvView {
    */
   public long stateHash() {
     return state.digest();
-  }
-
-  private static <K> List<K> names(OrderedMap<K, ?> map, int max, Predicate<K> readable) {
-    List<K> names = new ArrayList<>();
-    MapCursor<K, ?> cursor = map.cursor();
-    K name = cursor.nextKey();
-    while (name != null && names.size() < max) {
-      if (readable.test(name)) {
-        names.add(name);
-      }
-      name = cursor.nextKey();
-    }
-    return names;
   }
 
   /**

@@ -1,0 +1,105 @@
+package io.lockstep.kv;
+
+import io.lockstep.kv.access.Rights;
+import io.lockstep.kv.apply.Authorization;
+import io.lockstep.kv.apply.State;
+import io.lockstep.kv.command.Label;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.lease.Lease;
+import io.lockstep.kv.lease.LeaseKind;
+import io.lockstep.kv.lease.LeaseListing;
+import io.lockstep.kv.lease.LeaseView;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the views of leases for {@link KvView}, with the times that remain at {@code
+ * latestMillis}.
+ */
+record LeaseViews(State state, long latestMillis) {
+  @Nullable LeaseView lease(LeaseId id, int keysMax, @Nullable Authorization reader) {
+    Lease lease = state.leases().get(id);
+    if (lease == null) {
+      return null;
+    }
+    if (keysMax == 0) {
+      return view(lease, reader, List.of(), List.of(), List.of());
+    }
+    Rights rights = reader == null || reader.seesAllOf(lease) ? null : reader.rights();
+    Predicate<LockName> readable =
+        name -> rights == null || rights.allows(ObjectKind.of(name.kind()), Verb.READ, name.text());
+    return view(
+        lease,
+        reader,
+        names(
+            lease.keys(),
+            keysMax,
+            key -> rights == null || rights.allows(ObjectKind.KEY, Verb.READ, key)),
+        names(lease.locks(), Integer.MAX_VALUE, readable),
+        names(lease.waitingFor(), Integer.MAX_VALUE, readable));
+  }
+
+  LeaseListing leases(
+      @Nullable LeaseId after,
+      Predicate<List<Label>> labels,
+      int limit,
+      int scannedMax,
+      @Nullable Authorization reader) {
+    List<LeaseView> items = new ArrayList<>();
+    MapCursor<LeaseId, Lease> cursor = state.leases().live(after);
+    Lease lease = cursor.nextValue();
+    LeaseId last = after;
+    for (int scanned = 0; lease != null; scanned++) {
+      if (items.size() == limit || scanned == scannedMax) {
+        return new LeaseListing(items, last);
+      }
+      if (labels.test(lease.labels())) {
+        items.add(view(lease, reader, List.of(), List.of(), List.of()));
+      }
+      last = lease.id();
+      lease = cursor.nextValue();
+    }
+    return new LeaseListing(items, null);
+  }
+
+  private LeaseView view(
+      Lease lease,
+      @Nullable Authorization reader,
+      List<Bytes> keys,
+      List<LockName> locks,
+      List<LockName> waitingFor) {
+    return new LeaseView(
+        lease.id(),
+        lease.ttlMillis(),
+        lease.expiresInMillis(latestMillis),
+        lease.kind() == LeaseKind.OF_KEY,
+        lease.labels(),
+        reader == null || reader.seesAllOf(lease)
+            ? lease.keys().size()
+            : reader.rights().countAllowed(ObjectKind.KEY, Verb.READ, lease.keys()),
+        keys,
+        locks,
+        waitingFor);
+  }
+
+  private static <K> List<K> names(OrderedMap<K, ?> map, int max, Predicate<K> readable) {
+    List<K> names = new ArrayList<>();
+    MapCursor<K, ?> cursor = map.cursor();
+    K name = cursor.nextKey();
+    while (name != null && names.size() < max) {
+      if (readable.test(name)) {
+        names.add(name);
+      }
+      name = cursor.nextKey();
+    }
+    return names;
+  }
+}
