@@ -1,5 +1,6 @@
 package io.lockstep.kv.command;
 
+import io.lockstep.kv.map.Digestible;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param index the log index of the entry that created the lease; 0 for a name that a client chose
  * @param nonce a random number from the command, or the name that the client chose
  */
-public record LeaseId(long index, long nonce) implements Comparable<LeaseId> {
+public record LeaseId(long index, long nonce) implements Comparable<LeaseId>, Digestible {
   /** The length of a client-chosen id as text: 16 digits for the nonce and one for the index 0. */
   private static final int NAMED_LENGTH = 17;
 
@@ -39,6 +40,11 @@ public record LeaseId(long index, long nonce) implements Comparable<LeaseId> {
   /** Clients must not interpret this text. */
   @Override
   public String toString() {
+    return GeneratedId.print(index, nonce);
+  }
+
+  @Override
+  public String digestText() {
     return GeneratedId.print(index, nonce);
   }
 }

@@ -1,20 +1,17 @@
 package io.lockstep.kv.command;
 
-/**
- * The lease that holds a lock once the lock is granted.
- *
- * <p>The state digest includes the {@code toString} output of these records. Never change that
- * output, because all members must compute the same digest.
- */
-public sealed interface LeaseSource {
+import io.lockstep.kv.map.Digestible;
+
+/** The lease that holds a lock once the lock is granted. */
+public sealed interface LeaseSource extends Digestible {
   /**
    * An existing lease. If it already holds the lock or waits for it, it keeps its grant or its
    * position in the queue.
    */
   record ExistingLease(LeaseId lease) implements LeaseSource {
     @Override
-    public String toString() {
-      return "ExistingLease[lease=" + lease + "]";
+    public String digestText() {
+      return "ExistingLease[lease=" + lease.digestText() + "]";
     }
   }
 
@@ -24,7 +21,7 @@ public sealed interface LeaseSource {
    */
   record OwnLease(long ttlMillis) implements LeaseSource {
     @Override
-    public String toString() {
+    public String digestText() {
       return "OwnLease[ttlMillis=" + ttlMillis + "]";
     }
   }

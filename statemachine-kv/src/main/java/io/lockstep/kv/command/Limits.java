@@ -1,5 +1,6 @@
 package io.lockstep.kv.command;
 
+import io.lockstep.kv.map.Digestible;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,8 @@ public record Limits(
     long storedAnswerMillisMax,
     long storedAnswerMillisMin,
     long storedAnswerBytesMax,
-    long endedLeasesMax) {
+    long endedLeasesMax)
+    implements Digestible {
   /**
    * The maximum length in bytes of the name of a lock or another object, of the prefix of a quota,
    * and of a key below {@link Level#FOURTH}. Part of the format.
@@ -204,12 +206,8 @@ public record Limits(
     return storedAnswerMillisMin > storedAnswerMillisMax ? Limit.STORED_ANSWER_AGE_MIN : null;
   }
 
-  /**
-   * The state digest includes this text. Never change it, or members would compute different
-   * digests.
-   */
   @Override
-  public String toString() {
+  public String digestText() {
     return "Limits[valueBytesMax="
         + valueBytesMax
         + ", historyRevisionsMin="

@@ -1,5 +1,6 @@
 package io.lockstep.kv.command;
 
+import io.lockstep.kv.map.Digestible;
 import io.lockstep.raft.NodeId;
 
 /**
@@ -7,19 +8,15 @@ import io.lockstep.raft.NodeId;
  *
  * @param startNumber how many times the node has started; increases with each restart
  */
-public record Server(NodeId node, long startNumber) implements Comparable<Server> {
+public record Server(NodeId node, long startNumber) implements Comparable<Server>, Digestible {
   @Override
   public int compareTo(Server other) {
     int byNode = node.compareTo(other.node);
     return byNode != 0 ? byNode : Long.compare(startNumber, other.startNumber);
   }
 
-  /**
-   * The state digest includes this text. Never change it, or members would compute different
-   * digests.
-   */
   @Override
-  public String toString() {
-    return "Server[node=" + node + ", startNumber=" + startNumber + "]";
+  public String digestText() {
+    return "Server[node=" + node.text() + ", startNumber=" + startNumber + "]";
   }
 }

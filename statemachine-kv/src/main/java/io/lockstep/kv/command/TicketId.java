@@ -1,5 +1,6 @@
 package io.lockstep.kv.command;
 
+import io.lockstep.kv.map.Digestible;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param index the log index of the entry that created the ticket; positive
  * @param nonce a random number from the command
  */
-public record TicketId(long index, long nonce) implements Comparable<TicketId> {
+public record TicketId(long index, long nonce) implements Comparable<TicketId>, Digestible {
   /** Returns the id whose {@link #toString} is {@code text}; null if there is none. */
   public static @Nullable TicketId parse(String text) {
     GeneratedId.Parts parts = text.startsWith("t-") ? GeneratedId.parse(text.substring(2)) : null;
@@ -24,6 +25,11 @@ public record TicketId(long index, long nonce) implements Comparable<TicketId> {
   /** Clients must not interpret this text. */
   @Override
   public String toString() {
+    return "t-" + GeneratedId.print(index, nonce);
+  }
+
+  @Override
+  public String digestText() {
     return "t-" + GeneratedId.print(index, nonce);
   }
 }

@@ -47,9 +47,9 @@ public final class Digest {
     return this;
   }
 
-  /** Adds {@code value.toString()}. Null hashes differently from every string. */
-  public Digest addNullable(@Nullable Object value) {
-    return value == null ? add(false) : add(true).add(value.toString());
+  /** Null hashes differently from every value. */
+  public Digest addNullable(@Nullable Digestible value) {
+    return value == null ? add(false) : add(true).add(value.digestText());
   }
 
   public long value() {
