@@ -7,7 +7,9 @@ public final class Stalls {
   public static final String VARIABLE = "LOCKSTEP_STALL_THRESHOLD";
 
   /** Far above the default, because test nodes run without the optimizing compiler. */
-  public static final String THRESHOLD = "5s";
+  static final long THRESHOLD_MILLIS = 5_000;
+
+  public static final String THRESHOLD = THRESHOLD_MILLIS + "ms";
 
   /** The text that begins the report of a stall. */
   public static final String LINE = "thread stalled for ";

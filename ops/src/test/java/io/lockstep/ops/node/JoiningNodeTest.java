@@ -9,6 +9,7 @@ import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.NodeConfig.Join;
 import io.lockstep.ops.config.TlsFolders;
+import io.lockstep.ops.hosts.FailOnStall;
 import io.lockstep.ops.process.Curl;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.peer.PeerAddress;
@@ -36,12 +37,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Whole nodes, in this process, that join a cluster. */
 @Isolated("a joining node lowers the priority of its whole process")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@ExtendWith(FailOnStall.class)
 class JoiningNodeTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final NodeId N2 = new NodeId("n2");

@@ -3,6 +3,7 @@ package io.lockstep.ops.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.ops.hosts.FailOnStall;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,9 +13,11 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the Prometheus alert rules against a running node and the runbook. */
+@ExtendWith(FailOnStall.class)
 class AlertRulesTest {
   private static final Path RULES = Path.of("src", "main", "prometheus", "lockstep.rules.yml");
   private static final Path RUNBOOK = Path.of("..", "docs", "how-to", "respond-to-alerts.md");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.internal.Json;
+import io.lockstep.ops.hosts.FailOnStall;
 import io.lockstep.raft.peer.Ports;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
@@ -19,9 +20,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends the queries of the Grafana dashboard to a Prometheus that scrapes a node. */
+@ExtendWith(FailOnStall.class)
 class DashboardTest {
   private static final Path DASHBOARD = Path.of("src", "main", "grafana", "lockstep.json");
   private static final Pattern LEGEND_LABEL = Pattern.compile("\\{\\{(\\w+)}}");

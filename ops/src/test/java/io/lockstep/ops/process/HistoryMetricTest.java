@@ -2,14 +2,17 @@ package io.lockstep.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockstep.ops.hosts.FailOnStall;
 import io.vertx.core.http.HttpMethod;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+@ExtendWith(FailOnStall.class)
 class HistoryMetricTest {
   private static final String METRIC = "lockstep_history_shortfall_seconds ";
 

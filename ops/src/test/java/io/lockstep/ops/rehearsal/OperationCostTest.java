@@ -3,6 +3,7 @@ package io.lockstep.ops.rehearsal;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.lockstep.ops.hosts.FailOnStall;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * The test subtracts a fixed allowance per second for that work.
  */
 @Isolated("counts the allocations of all threads")
+@ExtendWith(FailOnStall.class)
 class OperationCostTest {
   private static final int OPERATIONS = 300;
   private static final String VALUE = "x".repeat(256);

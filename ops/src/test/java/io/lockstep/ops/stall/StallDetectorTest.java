@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.ops.hosts.FailOnStall;
 import io.lockstep.ops.hosts.Stalls;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
@@ -29,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /** The watched thread takes the samples itself, so that the tests do not depend on a scheduler. */
 @Timeout(120)
@@ -55,6 +57,20 @@ class StallDetectorTest {
     assertTrue(lines.getLast().matches("stall ended after \\d+" + work), lines::toString);
     assertEquals(1, detector.stats(ThreadKind.APPLY).stalls());
     assertThrows(AssertionError.class, () -> Stalls.assertNone("n1", lines.getFirst()));
+  }
+
+  @Test
+  void aStallInTheProcessOfATestFailsItFromTheGivenLength() {
+    FailOnStall extension = new FailOnStall();
+    extension.beforeAll(null);
+    try {
+      machineThatTakes(LONG_MILLIS).apply(entry());
+      lines.forEach(LoggerFactory.getLogger(StallDetector.class)::warn);
+
+      assertThrows(AssertionError.class, () -> extension.assertNoneReaches(THRESHOLD_MILLIS));
+    } finally {
+      extension.afterAll(null);
+    }
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.ops.cli.RestoreCommand;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.NodeConfig.Journal;
+import io.lockstep.ops.hosts.FailOnStall;
 import io.lockstep.ops.node.BackupReader;
 import io.lockstep.ops.node.NewCluster;
 import io.lockstep.ops.node.NodeProcess;
@@ -14,10 +15,12 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** A cluster of the first release, which has no users, gets its first users. */
+@ExtendWith(FailOnStall.class)
 class FirstUsersTest {
   @TempDir private Path directory;
 

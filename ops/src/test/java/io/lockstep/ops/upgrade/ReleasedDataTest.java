@@ -9,6 +9,7 @@ import io.lockstep.ops.config.ClientRules;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.NodeConfig.Journal;
 import io.lockstep.ops.config.NodeConfig.Timing;
+import io.lockstep.ops.hosts.FailOnStall;
 import io.lockstep.ops.node.BackupReader;
 import io.lockstep.ops.node.NewCluster;
 import io.lockstep.ops.node.NodeProcess;
@@ -28,6 +29,7 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -39,6 +41,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * raised. {@link ReleasedDataMain} created the files; the README next to them describes how.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@ExtendWith(FailOnStall.class)
 class ReleasedDataTest {
   static final NodeId N1 = new NodeId("n1");
   private static final Duration PATIENCE = Duration.ofMinutes(1);
