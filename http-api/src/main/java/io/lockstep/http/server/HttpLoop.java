@@ -4,6 +4,7 @@ import io.lockstep.http.connection.SendQueue;
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.request.DateText;
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.service.SlicedWalk;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.internal.ContextInternal;
@@ -47,6 +48,11 @@ public final class HttpLoop {
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final Set<BodyReader> bodies = new LinkedHashSet<>();
   private final Set<ResponseStream> streams = new LinkedHashSet<>();
+  private final SlicedWalk<Connection> connectionWalk =
+      new SlicedWalk<>(() -> connections, one -> Math.max(1, one.openExchanges()), this::later);
+  private final SlicedWalk<BodyReader> bodyWalk = new SlicedWalk<>(() -> bodies, this::later);
+  private final SlicedWalk<ResponseStream> streamWalk =
+      new SlicedWalk<>(() -> streams, this::later);
   private final List<LongConsumer> sweeps = new ArrayList<>();
   private final List<Runnable> closings = new ArrayList<>();
   private final UnsentLimit unsent;
@@ -190,13 +196,27 @@ public final class HttpLoop {
   public void sweep(long nowNanos) {
     sweptNanos = nowNanos;
     fairSteps.sweep();
-    removeFinished(bodies, body -> body.expireAt(nowNanos));
-    removeFinished(streams, ResponseStream::sweep);
+    // A walk can outlast this sweep, so its slices use the time of the latest one.
+    bodyWalk.start(body -> removeIfFinished(bodies, body, one -> one.expireAt(sweptNanos)));
+    streamWalk.start(stream -> removeIfFinished(streams, stream, ResponseStream::sweep));
     sweeps.forEach(each -> attempt("a periodic check", () -> each.accept(nowNanos)));
-    for (Connection connection : List.copyOf(connections)) {
-      attempt("the check of a connection", () -> connection.sweep(nowNanos));
+    List<SendQueue> stalled = new ArrayList<>();
+    connectionWalk.start(
+        connection -> attempt("the check of a connection", () -> check(connection, stalled)),
+        () -> attempt("disconnecting stalled clients", () -> disconnectStalled(stalled)));
+  }
+
+  /** Enforces the timeouts of a connection. Collects its stalled queues if memory is short. */
+  private void check(Connection connection, List<SendQueue> stalled) {
+    if (connections.contains(connection)) {
+      connection.sweep(sweptNanos);
+      if (unsent.excess() > 0) {
+        connection
+            .sendQueues()
+            .filter(queue -> queue.stalledNanos() > STALLED_NANOS_MIN)
+            .forEach(stalled::add);
+      }
     }
-    attempt("disconnecting stalled clients", this::disconnectStalled);
   }
 
   /**
@@ -204,36 +224,24 @@ public final class HttpLoop {
    * whose clients have not read for the longest time. Each loop removes an equal share of the
    * excess.
    */
-  private void disconnectStalled() {
+  private void disconnectStalled(List<SendQueue> stalled) {
     long excess = unsent.excess() / options.loops();
-    if (excess > 0) {
-      List<SendQueue> stalled =
-          connections.stream()
-              .flatMap(Connection::sendQueues)
-              .filter(queue -> queue.stalledNanos() > STALLED_NANOS_MIN)
-              .sorted(Comparator.comparingLong(queue -> -queue.stalledNanos()))
-              .toList();
-      for (int i = 0; i < stalled.size() && excess > 0; i++) {
-        excess -= stalled.get(i).unsentBytes();
-        stalled.get(i).reset();
-      }
+    stalled.sort(Comparator.comparingLong(queue -> -queue.stalledNanos()));
+    for (int i = 0; i < stalled.size() && excess > 0; i++) {
+      excess -= stalled.get(i).unsentBytes();
+      stalled.get(i).reset();
     }
   }
 
-  /**
-   * Removes the finished elements. An element whose check fails stays in the set, and the other
-   * elements are still checked.
-   */
-  private <T> void removeFinished(Set<T> all, Predicate<T> isFinished) {
-    for (T one : List.copyOf(all)) {
-      attempt(
-          "the check of a request",
-          () -> {
-            if (isFinished.test(one)) {
-              all.remove(one);
-            }
-          });
-    }
+  /** Removes an element if it is finished. An element whose check fails stays in the set. */
+  private <T> void removeIfFinished(Set<T> all, T one, Predicate<T> isFinished) {
+    attempt(
+        "the check of a request",
+        () -> {
+          if (isFinished.test(one)) {
+            all.remove(one);
+          }
+        });
   }
 
   /**

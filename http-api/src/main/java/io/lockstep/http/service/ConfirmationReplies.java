@@ -53,6 +53,7 @@ final class ConfirmationReplies {
   /** The waits whose clients have disconnected. The log may not record that yet. */
   private final Map<LockWait, TicketId> disconnected = new LinkedHashMap<>();
 
+  private final SlicedWalk<LockWait> walk;
   private final int inFlightMax;
   private int inFlight;
 
@@ -71,6 +72,7 @@ final class ConfirmationReplies {
       BiConsumer<LockWait, AppliedResult> onConfirmed) {
     this.parts = parts;
     this.inFlightMax = options.outstandingMax() / SHARE;
+    this.walk = new SlicedWalk<>(disconnected::keySet, parts.service()::execute);
     this.router = router;
     this.principal = principal;
     this.waiting = waiting;
@@ -168,13 +170,17 @@ final class ConfirmationReplies {
 
   /** Repeats the reports about disconnected clients that are not in the log yet. */
   void sweep(long nowNanos) {
-    for (Map.Entry<LockWait, TicketId> entry : List.copyOf(disconnected.entrySet())) {
-      LockWait wait = entry.getKey();
+    walk.start(wait -> sweep(wait, nowNanos));
+  }
+
+  private void sweep(LockWait wait, long nowNanos) {
+    TicketId ticket = disconnected.get(wait);
+    if (ticket != null) {
       if (nowNanos - wait.answerDeadlineNanos >= 0) {
         // The request has left the queue at the end of its wait.
         disconnected.remove(wait);
       } else if (!wait.reportInFlight && wait.takeDueCheck(nowNanos)) {
-        reportDisconnectedIfNeeded(wait, entry.getValue());
+        reportDisconnectedIfNeeded(wait, ticket);
       }
     }
   }

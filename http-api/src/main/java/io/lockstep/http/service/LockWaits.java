@@ -13,7 +13,6 @@ import io.lockstep.kv.command.Server;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.raft.node.Timing;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +53,13 @@ final class LockWaits implements Sweeper.Task {
   private final ConfirmationReplies replies;
   private final Map<LockWait, TicketId> cancelling = new LinkedHashMap<>();
   private final OrphanedAcquires orphans;
+  private final SlicedWalk<LockWait> waitingWalk;
+  private final SlicedWalk<LockWait> cancellingWalk;
+
+  /** The timeouts and the repeated cancellations since the last sweep began. */
+  private int timeouts;
+
+  private int retries;
   private boolean stopping;
   private long reportedAliveNanos;
   private long checkedAllNanos;
@@ -73,6 +79,8 @@ final class LockWaits implements Sweeper.Task {
     this.replies =
         new ConfirmationReplies(parts, options, router, principal, waiting, this::confirmed);
     this.orphans = new OrphanedAcquires(parts.views());
+    this.waitingWalk = new SlicedWalk<>(waiting::all, parts.service()::execute);
+    this.cancellingWalk = new SlicedWalk<>(cancelling::keySet, parts.service()::execute);
     this.reportedAliveNanos = parts.clock().nanoTime();
     this.checkedAllNanos = reportedAliveNanos;
   }
@@ -400,35 +408,45 @@ final class LockWaits implements Sweeper.Task {
     if (!waiting.mayServe()) {
       endAll(RequestRefusal.DIVERGED);
     }
-    int timeouts = 0;
-    for (LockWait wait : waiting.all()) {
-      if (nowNanos - wait.waitDeadlineNanos >= 0 && timeouts < GrantWaits.SLICE_WAITS) {
-        timeouts++;
-        timeOut(wait);
-      } else if (wait.takeDueCheck(nowNanos)) {
-        check(wait, parts.views().get());
-      }
-    }
-    int retries = 0;
-    for (Map.Entry<LockWait, TicketId> entry : List.copyOf(cancelling.entrySet())) {
-      LockWait wait = entry.getKey();
-      if (nowNanos - wait.answerDeadlineNanos >= 0) {
-        wait.answer(new SubmissionResult.Unknown());
-      }
-      if (wait.cancelledIndex > 0) {
-        answerCancelled(wait, parts.views().get());
-      } else if (!wait.cancelInFlight
-          && nowNanos - wait.cancelAgainNanos >= 0
-          && retries < GrantWaits.SLICE_WAITS) {
-        retries++;
-        cancel(wait, entry.getValue());
-      }
-    }
+    timeouts = 0;
+    retries = 0;
+    waitingWalk.start(wait -> sweepWaiting(wait, nowNanos));
+    cancellingWalk.start(wait -> sweepCancelling(wait, nowNanos));
     replies.sweep(nowNanos);
     sweepSlowly(nowNanos);
     swept.set(
         !waiting.isEmpty() || !cancelling.isEmpty() || !replies.isEmpty() || !orphans.isEmpty());
     return !swept.get();
+  }
+
+  private void sweepWaiting(LockWait wait, long nowNanos) {
+    if (wait.phase != LockWait.Phase.WAITING) {
+      return;
+    }
+    if (nowNanos - wait.waitDeadlineNanos >= 0 && timeouts < GrantWaits.SLICE_WAITS) {
+      timeouts++;
+      timeOut(wait);
+    } else if (wait.takeDueCheck(nowNanos)) {
+      check(wait, parts.views().get());
+    }
+  }
+
+  private void sweepCancelling(LockWait wait, long nowNanos) {
+    TicketId ticket = cancelling.get(wait);
+    if (ticket == null) {
+      return;
+    }
+    if (nowNanos - wait.answerDeadlineNanos >= 0) {
+      wait.answer(new SubmissionResult.Unknown());
+    }
+    if (wait.cancelledIndex > 0) {
+      answerCancelled(wait, parts.views().get());
+    } else if (!wait.cancelInFlight
+        && nowNanos - wait.cancelAgainNanos >= 0
+        && retries < GrantWaits.SLICE_WAITS) {
+      retries++;
+      cancel(wait, ticket);
+    }
   }
 
   /**

@@ -41,6 +41,9 @@ public final class TicketWait {
    */
   boolean confirming;
 
+  /** Whether {@link TicketWaits} has removed this wait. */
+  boolean removed;
+
   TicketWait(
       TicketWaits waits,
       LockName name,

@@ -46,6 +46,11 @@ final class TicketWaits implements Sweeper.Task {
   private final AtomicBoolean swept = new AtomicBoolean();
 
   private final GrantWaits<TicketWait> waiting;
+  private final SlicedWalk<TicketWait> walk;
+
+  /** The timeouts since the last sweep began. */
+  private int timeouts;
+
   private boolean stopping;
   private long checkedAllNanos;
 
@@ -62,6 +67,7 @@ final class TicketWaits implements Sweeper.Task {
     this.sweeper = sweeper;
     this.principal = principal;
     this.waiting = new GrantWaits<>(parts, options, this::check);
+    this.walk = new SlicedWalk<>(waiting::all, parts.service()::execute);
     this.checkedAllNanos = parts.clock().nanoTime();
   }
 
@@ -202,6 +208,7 @@ final class TicketWaits implements Sweeper.Task {
   private void remove(TicketWait wait) {
     LockQueued queued = wait.queued;
     if (queued != null && waiting.remove(wait.futureLease(queued), wait)) {
+      wait.removed = true;
       waiting.dismiss();
     }
   }
@@ -211,25 +218,29 @@ final class TicketWaits implements Sweeper.Task {
     if (!waiting.mayServe()) {
       endAll(RequestRefusal.DIVERGED);
     }
-    KvView view = parts.views().get();
     if (nowNanos - checkedAllNanos >= CHECK_ALL_NANOS) {
       checkedAllNanos = nowNanos;
       waiting.checkAll();
     }
-    int timeouts = 0;
-    for (TicketWait wait : waiting.all()) {
-      if (nowNanos - wait.waitDeadlineNanos < 0) {
-        // Polls are renewals, so they never wait for a later sweep.
-        if (!wait.pollInFlight && nowNanos - wait.pollAgainNanos >= 0) {
-          pollAgain(wait, nowNanos);
-        }
-      } else if (!wait.confirming && timeouts < GrantWaits.SLICE_WAITS) {
-        timeouts++;
-        timeOut(wait, view);
-      }
-    }
+    timeouts = 0;
+    walk.start(wait -> sweep(wait, nowNanos));
     swept.set(!waiting.isEmpty());
     return !swept.get();
+  }
+
+  private void sweep(TicketWait wait, long nowNanos) {
+    if (wait.removed) {
+      return;
+    }
+    if (nowNanos - wait.waitDeadlineNanos < 0) {
+      // Polls are renewals, so they never wait for a later sweep.
+      if (!wait.pollInFlight && nowNanos - wait.pollAgainNanos >= 0) {
+        pollAgain(wait, nowNanos);
+      }
+    } else if (!wait.confirming && timeouts < GrantWaits.SLICE_WAITS) {
+      timeouts++;
+      timeOut(wait, parts.views().get());
+    }
   }
 
   /** Begins a linearizable read. The client is answered when the read has confirmed the state. */

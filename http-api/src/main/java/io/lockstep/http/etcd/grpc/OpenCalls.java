@@ -5,6 +5,7 @@ import io.lockstep.http.etcd.EtcdException;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.service.RequestRefusal;
+import io.lockstep.http.service.SlicedWalk;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +27,13 @@ final class OpenCalls {
 
   private final Coordinator coordinator;
   private final Map<GrpcCall, Entry> entries = new HashMap<>();
+  private final SlicedWalk<Entry> walk;
   private long leaderSeenNanos;
 
   OpenCalls(HttpLoop loop, Coordinator coordinator) {
     this.coordinator = coordinator;
     this.leaderSeenNanos = coordinator.clock().nanoTime();
+    this.walk = new SlicedWalk<>(entries::values, loop::later);
     loop.onSweep(this::sweep);
     loop.onClosing(() -> abort(entry -> entry.call().isStream(), STOPPED));
   }
@@ -67,10 +70,21 @@ final class OpenCalls {
   }
 
   private void sweep(long nowNanos) {
-    entries.keySet().removeIf(call -> call.exchange().isOver());
-    abort(entry -> nowNanos - entry.deadlineNanos() >= 0, GrpcErrors.DEADLINE);
-    if (hasLostLeader(nowNanos)) {
-      abort(Entry::endsWithoutLeader, NO_LEADER);
+    boolean leaderless = hasLostLeader(nowNanos);
+    walk.start(entry -> check(entry, nowNanos, leaderless));
+  }
+
+  private void check(Entry entry, long nowNanos, boolean leaderless) {
+    GrpcCall call = entry.call();
+    if (!entries.containsKey(call)) {
+      return;
+    }
+    if (call.exchange().isOver()) {
+      remove(call);
+    } else if (nowNanos - entry.deadlineNanos() >= 0) {
+      call.abort(GrpcErrors.DEADLINE);
+    } else if (leaderless && entry.endsWithoutLeader()) {
+      call.abort(NO_LEADER);
     }
   }
 
