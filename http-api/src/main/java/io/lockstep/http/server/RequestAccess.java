@@ -11,7 +11,6 @@ import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
-import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -21,9 +20,7 @@ import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.Invariant;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,17 +33,8 @@ public final class RequestAccess {
   private final @Nullable AccessControl control;
   private final List<AccessCheck> checks = new ArrayList<>(1);
 
-  /**
-   * The checks of the open parts of a stream, each with its number of parts. Null until there is
-   * one. A stream may have 100,000 parts, so {@link #checks} would be too slow for them.
-   */
-  private @Nullable Map<AccessCheck, Integer> parts;
-
-  /**
-   * The readable keys with which all {@link #parts} last passed; null if unknown. While they stay
-   * the same, a change of users, roles or tokens does not repeat the checks of the parts.
-   */
-  private @Nullable List<KeyRange> partsPassedWith;
+  /** The checks of the open parts of a stream; null until there is one. */
+  private @Nullable PartChecks parts;
 
   private @Nullable Caller caller;
   private @Nullable RequestQuota quota;
@@ -196,14 +184,32 @@ public final class RequestAccess {
     boolean admitted = control().admitsPart(exchange, view, check);
     if (admitted) {
       allowed = true;
-      parts = parts == null ? new LinkedHashMap<>() : parts;
-      parts.merge(check, 1, Integer::sum);
-      partsPassedWith = view.access() == checkedWith ? partsPassedWith : null;
+      parts = parts == null ? new PartChecks(this::recheckLater) : parts;
+      parts.add(check);
+      if (view.access() != checkedWith) {
+        parts.setReadable(null);
+      }
     } else {
       lacking = need;
       partRefused = true;
     }
     return admitted;
+  }
+
+  private void recheckLater(Runnable before) {
+    exchange.later(
+        () -> {
+          before.run();
+          recheck();
+        });
+  }
+
+  /**
+   * Declares that the next writes have the data of the part that was admitted with {@code need}.
+   */
+  public void sendsPart(Need need) {
+    Invariant.present(parts, "a part is admitted before it sends")
+        .setSending(new AccessCheck.ForNeed(need));
   }
 
   /** Whether {@link #admitsPart} has returned false. */
@@ -286,8 +292,7 @@ public final class RequestAccess {
   /** Undoes one successful {@link #admitsPart}, because that part of a stream has ended. */
   public void noLongerNeeds(Need need) {
     if (parts != null) {
-      parts.computeIfPresent(
-          new AccessCheck.ForNeed(need), (_, count) -> count == 1 ? null : count - 1);
+      parts.remove(new AccessCheck.ForNeed(need));
     }
   }
 
@@ -303,16 +308,14 @@ public final class RequestAccess {
    */
   void refused(AccessCheck check, @Nullable Need missing) {
     lacking = missing;
-    if (!checks().contains(check)) {
+    if (!checks.contains(check) && (parts == null || !parts.all().contains(check))) {
       checks.add(check);
     }
   }
 
   /** The checks that the request has passed or failed so far. */
   List<AccessCheck> checks() {
-    return parts == null
-        ? checks
-        : Stream.concat(checks.stream(), parts.keySet().stream()).toList();
+    return parts == null ? checks : Stream.concat(checks.stream(), parts.all().stream()).toList();
   }
 
   /** The permission for which the request was refused; null for none. */
@@ -378,7 +381,7 @@ public final class RequestAccess {
       return null;
     }
     if (view.access() == checkedWith && control().tokenRefusal(exchange, view) == null) {
-      return null;
+      return partRefusal(view);
     }
     if (caller != null && !caller.isAuthenticated()) {
       identifyAgain();
@@ -387,21 +390,23 @@ public final class RequestAccess {
       return control().unauthenticated(exchange, view);
     }
     boolean needsLease = false;
-    List<KeyRange> readable =
-        parts != null && view.access().mode() == AuthMode.ENFORCE
-            ? rights(view).allowedRanges(ObjectKind.KEY, Verb.READ)
-            : null;
-    boolean partsPass = readable != null && readable.equals(partsPassedWith);
-    for (AccessCheck check : partsPass ? checks : checks()) {
+    for (AccessCheck check : checks) {
       Problem refusal = control().refusal(exchange, view, check);
       if (refusal != null) {
         return refusal;
       }
       needsLease |= check instanceof AccessCheck.ForNeed(Need.OnLease _);
     }
-    partsPassedWith = readable;
+    if (parts != null) {
+      boolean isEnforced = view.access().mode() == AuthMode.ENFORCE;
+      parts.setReadable(isEnforced ? rights(view).allowedRanges(ObjectKind.KEY, Verb.READ) : null);
+    }
     // The right to watch a lease also depends on the lease, so the next call must check it again.
     checkedWith = needsLease ? null : view.access();
-    return null;
+    return partRefusal(view);
+  }
+
+  private @Nullable Problem partRefusal(KvView view) {
+    return parts == null ? null : parts.refusal(check -> control().refusal(exchange, view, check));
   }
 }

@@ -1,0 +1,111 @@
+package io.lockstep.http.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.http.auth.AccessCheck;
+import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Counts the permission checks of a stream with many parts. */
+class PartChecksTest {
+  private static final int SLICE = PartChecks.SLICE_CHECKS;
+  private static final int PARTS = 2 * SLICE + 10;
+  private static final Problem REFUSAL = Problem.of(ProblemCode.FORBIDDEN, "revoked");
+  private final Queue<Runnable> turns = new ArrayDeque<>();
+  private final PartChecks parts = new PartChecks(turns::add);
+  private final List<AccessCheck> checked = new ArrayList<>();
+  private final Set<AccessCheck> revoked = new HashSet<>();
+
+  @BeforeEach
+  void addParts() {
+    IntStream.range(0, PARTS).forEach(i -> parts.add(part(i)));
+    mayRead("a");
+  }
+
+  private static AccessCheck part(int number) {
+    return new AccessCheck.ForNeed(
+        new Need.OnName(ObjectKind.KEY, Verb.READ, Bytes.utf8("k" + number)));
+  }
+
+  private void mayRead(String prefix) {
+    parts.setReadable(List.of(KeyRange.prefix(Bytes.utf8(prefix))));
+  }
+
+  private @Nullable Problem refusal() {
+    return parts.refusal(
+        check -> {
+          checked.add(check);
+          return revoked.contains(check) ? REFUSAL : null;
+        });
+  }
+
+  /** The number of checks in each turn, if each turn has two writes. */
+  private List<Integer> checksPerTurn() {
+    List<Integer> counts = new ArrayList<>();
+    for (Runnable turn = () -> {}; turn != null; turn = turns.poll()) {
+      turn.run();
+      int before = checked.size();
+      assertNull(refusal());
+      assertNull(refusal());
+      counts.add(checked.size() - before);
+    }
+    return counts;
+  }
+
+  @Test
+  void onlyChangedReadableKeysRepeatTheChecksOneSliceInATurn() {
+    assertEquals(List.of(SLICE, SLICE, 10), checksPerTurn());
+    assertEquals(parts.all(), Set.copyOf(checked));
+    mayRead("a");
+    assertEquals(List.of(0), checksPerTurn());
+    mayRead("b");
+    assertEquals(List.of(SLICE, SLICE, 10), checksPerTurn());
+  }
+
+  @Test
+  void sendingPartIsCheckedBeforeItsSliceUntilItIsRemoved() {
+    revoked.add(part(PARTS - 1));
+    assertNull(refusal());
+    parts.setSending(part(PARTS - 1));
+    assertEquals(REFUSAL, refusal());
+    parts.remove(part(PARTS - 1));
+    assertNull(refusal());
+  }
+
+  @Test
+  void changeInEachTurnDoesNotDelayTheLastCheck() {
+    revoked.add(part(PARTS - 1));
+    for (String prefix : List.of("b", "c")) {
+      assertNull(refusal());
+      turns.remove().run();
+      mayRead(prefix);
+    }
+    assertEquals(REFUSAL, refusal());
+  }
+
+  @Test
+  void partsThatOpenAndEndBetweenSlicesHideNoOtherPart() {
+    assertNull(refusal());
+    parts.remove(part(0));
+    parts.add(part(PARTS));
+    checksPerTurn();
+    IntStream.range(0, PARTS).forEach(i -> assertTrue(checked.contains(part(i))));
+  }
+}
