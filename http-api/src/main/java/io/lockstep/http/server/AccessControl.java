@@ -5,6 +5,7 @@ import io.lockstep.http.auth.BearerToken;
 import io.lockstep.http.auth.Caller;
 import io.lockstep.http.auth.LoginTokens;
 import io.lockstep.http.auth.LongKeys;
+import io.lockstep.http.auth.Permissions;
 import io.lockstep.http.auth.RefusedRequests;
 import io.lockstep.http.auth.TokenUsers;
 import io.lockstep.http.auth.TokenVerifier;
@@ -25,7 +26,6 @@ import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.KnownRequest;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
-import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Level;
@@ -36,11 +36,11 @@ import io.lockstep.kv.command.User;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.bytes.Bytes;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the clients of requests, and refuses requests without permission. All loops share it.
+ * Identifies the clients of requests, and answers those that {@link Permissions} refuses. All loops
+ * share it.
  *
  * <p>The state machine checks each command again when it applies it, and each read is checked
  * against the state that it reads. So the check of a command here only keeps refused commands out
@@ -55,6 +55,7 @@ public final class AccessControl {
   private final @Nullable TokenVerifier otherTokens;
   private final PasswordWorkers passwordWorkers;
   private final TokenUsers tokenUsers;
+  private final Permissions permissions;
   private final RefusedRequests refused = new RefusedRequests();
   private final NodeQuotas quotas = new NodeQuotas();
 
@@ -69,8 +70,13 @@ public final class AccessControl {
       PasswordWorkers passwordWorkers) {
     this.coordinator = coordinator;
     this.otherTokens = otherTokens;
+    this.permissions = new Permissions(coordinator);
     this.passwordWorkers = passwordWorkers;
     this.tokenUsers = new TokenUsers(new LoginTokens(coordinator));
+  }
+
+  Permissions permissions() {
+    return permissions;
   }
 
   PasswordWorkers passwordWorkers() {
@@ -142,9 +148,10 @@ public final class AccessControl {
    */
   void whenAllowed(Exchange exchange, AccessCheck check, Runnable then) {
     KvView present = coordinator.view();
-    Need missing = missing(exchange, present, check);
+    Need missing = permissions.missing(exchange.access()::caller, present, check);
     boolean isAllowed =
-        !isEnforced(present, check) || missing == null && isKnown(exchange, present);
+        !permissions.isEnforced(present, check)
+            || missing == null && permissions.isKnown(exchange.access()::caller, present);
     // The log entry of a command names the client, so this node must identify the client first.
     boolean isNamed = !(check instanceof AccessCheck.ForCommand) || isIdentified(exchange);
     if (isAllowed && isNamed && levelRefusal(present.level(), check) == null) {
@@ -230,7 +237,7 @@ public final class AccessControl {
           @Override
           protected void answered(@Nullable RequestRefusal ignored) {
             KvView view = coordinator.view();
-            if (tokenRefusal(exchange, view) != null) {
+            if (permissions.tokenRefusal(exchange.access()::caller, view) != null) {
               throw new ProblemException(unauthenticated(exchange, view));
             }
             then.run();
@@ -249,7 +256,7 @@ public final class AccessControl {
 
   /** As {@link #require}, but does not record that the request has passed the check. */
   private void verify(Exchange exchange, KvView view, AccessCheck check) {
-    Need missing = missing(exchange, view, check);
+    Need missing = permissions.missing(exchange.access()::caller, view, check);
     Problem refusal = refusal(exchange, view, check, missing);
     if (missing != null) {
       count(exchange, missing);
@@ -264,11 +271,11 @@ public final class AccessControl {
    * credentials lacks the permission, so that the other parts can continue.
    */
   boolean admitsPart(Exchange exchange, KvView view, AccessCheck check) {
-    Need missing = missing(exchange, view, check);
+    Need missing = permissions.missing(exchange.access()::caller, view, check);
     if (missing != null
-        && isEnforced(view, check)
+        && permissions.isEnforced(view, check)
         && exchange.access().caller().isAuthenticated()
-        && tokenRefusal(exchange, view) == null) {
+        && permissions.tokenRefusal(exchange.access()::caller, view) == null) {
       count(exchange, missing);
       return false;
     }
@@ -299,23 +306,6 @@ public final class AccessControl {
     exchange.access().allowed(check);
   }
 
-  /** Whether {@link #require} would throw. */
-  boolean isRefused(Exchange exchange, KvView view, AccessCheck check) {
-    return isEnforced(view, check)
-        && (missing(exchange, view, check) != null || !isKnown(exchange, view));
-  }
-
-  private static boolean isEnforced(KvView view, AccessCheck check) {
-    return view.access().mode() == AuthMode.ENFORCE || check.isAlwaysEnforced();
-  }
-
-  /** The first permission that the client lacks; null if it lacks none or checks are off. */
-  private static @Nullable Need missing(Exchange exchange, KvView view, AccessCheck check) {
-    return view.access().mode() == AuthMode.OFF && !check.isAlwaysEnforced()
-        ? null
-        : check.missing(authorization(exchange, view));
-  }
-
   private void count(Exchange exchange, Need missing) {
     refused.add(
         new RefusedRequests.Kind(
@@ -331,70 +321,16 @@ public final class AccessControl {
     return coordinator.view();
   }
 
-  /** Whether the client's user exists, and its token is valid if it sent one. */
-  boolean isKnown(Exchange exchange, KvView view) {
-    return tokenRefusal(exchange, view) == null && authorization(exchange, view).isKnown();
-  }
-
-  /** Why the client's token is not valid at this moment; null if it is valid or there is none. */
-  @Nullable String tokenRefusal(Exchange exchange, KvView view) {
-    Caller caller = exchange.access().caller();
-    if (caller.hasUnknownToken()) {
-      return caller.tokenRefusal();
-    }
-    if (caller.untilMillis() != Long.MAX_VALUE && caller.isExpiredAt(coordinator.wallMillis())) {
-      return "the token has expired: get a new one from its issuer";
-    }
-    Principal principal = caller.principal();
-    return principal.token().isEmpty() || isValidNow(view, principal.text())
-        ? null
-        : Caller.UNKNOWN.tokenRefusal();
-  }
-
-  /**
-   * Whether a token of the cluster exists and has not expired. The time of {@code view} is not
-   * enough to decide this, because it stands still while the log gets no entries.
-   */
-  private boolean isValidNow(KvView view, String principal) {
-    if (view.access().rights(principal, AccessToken.FOREVER).isKnown()) {
-      return true;
-    }
-    RaftStatus status = coordinator.status();
-    long now = view.clusterTimeMillis();
-    if (status.confirmedAtNanos() != RaftStatus.NEVER) {
-      long ageNanos = coordinator.clock().nanoTime() - status.confirmedAtNanos();
-      now =
-          Math.max(
-              now, status.confirmedClusterTimeMillis() + TimeUnit.NANOSECONDS.toMillis(ageNanos));
-    } else {
-      // The token may have expired after the last entry and before this start.
-      now = view.clusterTimeAt(coordinator.wallMillis());
-    }
-    return view.access().rights(principal, now).isKnown();
-  }
-
   /**
    * Whether the cluster ignores the idempotency key of a request. It stores no answers for a client
    * that may change nothing, because they would take the room of the answers of other users.
    */
   boolean ignoresKey(Exchange exchange, RequestKey key) {
     KvView view = coordinator.view();
-    Authorization client = reader(exchange, view);
+    Authorization client = permissions.reader(exchange.access()::caller, view);
     return client != null
         && client.rights().isReadOnly()
         && view.request(key.scope(), key.text()) == null;
-  }
-
-  /**
-   * Returns the client's permissions, for filtering a response. Returns null if permissions are not
-   * enforced, so that the client may see everything.
-   */
-  @Nullable Authorization reader(Exchange exchange, KvView view) {
-    return view.access().mode() == AuthMode.ENFORCE ? authorization(exchange, view) : null;
-  }
-
-  private static Authorization authorization(Exchange exchange, KvView view) {
-    return view.authorization(exchange.access().caller().principal().text());
   }
 
   /** Whether permissions are enforced in the current state of this node. */
@@ -404,25 +340,27 @@ public final class AccessControl {
 
   /** The error if {@code view} refuses the client at this moment; null if it does not. */
   @Nullable Problem refusal(Exchange exchange, KvView view, AccessCheck check) {
-    return refusal(exchange, view, check, missing(exchange, view, check));
+    return refusal(
+        exchange, view, check, permissions.missing(exchange.access()::caller, view, check));
   }
 
   private @Nullable Problem refusal(
       Exchange exchange, KvView view, AccessCheck check, @Nullable Need missing) {
-    if (!isEnforced(view, check) || missing == null && isKnown(exchange, view)) {
+    if (!permissions.isEnforced(view, check)
+        || missing == null && permissions.isKnown(exchange.access()::caller, view)) {
       return null;
     }
     exchange.access().refused(check, missing);
     return missing != null
             && exchange.access().caller().isAuthenticated()
-            && tokenRefusal(exchange, view) == null
+            && permissions.tokenRefusal(exchange.access()::caller, view) == null
         ? AccessProblems.forbidden(check.reported(missing))
         : unauthenticated(exchange, view);
   }
 
   /** The error for a client without valid credentials. */
   Problem unauthenticated(Exchange exchange, KvView view) {
-    String refusal = tokenRefusal(exchange, view);
+    String refusal = permissions.tokenRefusal(exchange.access()::caller, view);
     Problem problem =
         Problem.of(ProblemCode.UNAUTHENTICATED, refusal != null ? refusal : whyUnknown(exchange));
     // The token may have been valid at the first attempt, and this node does not know its user.

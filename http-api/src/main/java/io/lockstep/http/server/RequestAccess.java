@@ -219,7 +219,7 @@ public final class RequestAccess {
 
   /** Whether {@link #require} would throw. */
   public boolean isRefused(KvView view, Need need) {
-    return control().isRefused(exchange, view, new AccessCheck.ForNeed(need));
+    return control().permissions().isRefused(this::caller, view, new AccessCheck.ForNeed(need));
   }
 
   /** Records for the audit log that the client tries to log in with a password. */
@@ -248,7 +248,9 @@ public final class RequestAccess {
    */
   public boolean replacesCertificate() {
     needsToken =
-        control != null && caller().isAuthenticated() && control.isKnown(exchange, control.view());
+        control != null
+            && caller().isAuthenticated()
+            && control.permissions().isKnown(this::caller, control.view());
     return needsToken;
   }
 
@@ -280,7 +282,7 @@ public final class RequestAccess {
    * enforced, so that the client may see everything.
    */
   public @Nullable Authorization reader(KvView view) {
-    return control().reader(exchange, view);
+    return control().permissions().reader(this::caller, view);
   }
 
   /** Records that the client has the permissions of {@code check} at the moment. */
@@ -380,13 +382,14 @@ public final class RequestAccess {
     if (view.access().mode() != AuthMode.ENFORCE && !needsToken) {
       return null;
     }
-    if (view.access() == checkedWith && control().tokenRefusal(exchange, view) == null) {
+    if (view.access() == checkedWith
+        && control().permissions().tokenRefusal(this::caller, view) == null) {
       return partRefusal(view);
     }
     if (caller != null && !caller.isAuthenticated()) {
       identifyAgain();
     }
-    if (needsToken && !control().isKnown(exchange, view)) {
+    if (needsToken && !control().permissions().isKnown(this::caller, view)) {
       return control().unauthenticated(exchange, view);
     }
     boolean needsLease = false;

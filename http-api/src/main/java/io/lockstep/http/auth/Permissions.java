@@ -1,0 +1,96 @@
+package io.lockstep.http.auth;
+
+import io.lockstep.http.service.Coordinator;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.apply.Authorization;
+import io.lockstep.kv.command.AccessToken;
+import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.Principal;
+import io.lockstep.raft.RaftStatus;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a client's token is valid, and whether the client has a permission. Identifies
+ * the client only if the decision needs it. Thread-safe.
+ */
+public final class Permissions {
+  private final Coordinator coordinator;
+
+  public Permissions(Coordinator coordinator) {
+    this.coordinator = coordinator;
+  }
+
+  /** Whether {@code check} is enforced, and the client is unknown or lacks a permission. */
+  public boolean isRefused(Supplier<Caller> client, KvView view, AccessCheck check) {
+    return isEnforced(view, check)
+        && (missing(client, view, check) != null || !isKnown(client, view));
+  }
+
+  public boolean isEnforced(KvView view, AccessCheck check) {
+    return view.access().mode() == AuthMode.ENFORCE || check.isAlwaysEnforced();
+  }
+
+  /** The first permission that the client lacks; null if it lacks none or checks are off. */
+  public @Nullable Need missing(Supplier<Caller> client, KvView view, AccessCheck check) {
+    return view.access().mode() == AuthMode.OFF && !check.isAlwaysEnforced()
+        ? null
+        : check.missing(authorization(client, view));
+  }
+
+  /** Whether the client's user exists, and its token is valid if it sent one. */
+  public boolean isKnown(Supplier<Caller> client, KvView view) {
+    return tokenRefusal(client, view) == null && authorization(client, view).isKnown();
+  }
+
+  /** Why the client's token is not valid at this moment; null if it is valid or there is none. */
+  public @Nullable String tokenRefusal(Supplier<Caller> client, KvView view) {
+    Caller caller = client.get();
+    if (caller.hasUnknownToken()) {
+      return caller.tokenRefusal();
+    }
+    if (caller.untilMillis() != Long.MAX_VALUE && caller.isExpiredAt(coordinator.wallMillis())) {
+      return "the token has expired: get a new one from its issuer";
+    }
+    Principal principal = caller.principal();
+    return principal.token().isEmpty() || isValidNow(view, principal.text())
+        ? null
+        : Caller.UNKNOWN.tokenRefusal();
+  }
+
+  /**
+   * Whether a token of the cluster exists and has not expired. The time of {@code view} is not
+   * enough to decide this, because it stands still while the log gets no entries.
+   */
+  private boolean isValidNow(KvView view, String principal) {
+    if (view.access().rights(principal, AccessToken.FOREVER).isKnown()) {
+      return true;
+    }
+    RaftStatus status = coordinator.status();
+    long now = view.clusterTimeMillis();
+    if (status.confirmedAtNanos() != RaftStatus.NEVER) {
+      long ageNanos = coordinator.clock().nanoTime() - status.confirmedAtNanos();
+      now =
+          Math.max(
+              now, status.confirmedClusterTimeMillis() + TimeUnit.NANOSECONDS.toMillis(ageNanos));
+    } else {
+      // The token may have expired after the last entry and before this start.
+      now = view.clusterTimeAt(coordinator.wallMillis());
+    }
+    return view.access().rights(principal, now).isKnown();
+  }
+
+  /**
+   * Returns the client's permissions, for filtering a response. Returns null if permissions are not
+   * enforced, so that the client may see everything.
+   */
+  public @Nullable Authorization reader(Supplier<Caller> client, KvView view) {
+    return view.access().mode() == AuthMode.ENFORCE ? authorization(client, view) : null;
+  }
+
+  private static Authorization authorization(Supplier<Caller> client, KvView view) {
+    return view.authorization(client.get().principal().text());
+  }
+}
