@@ -28,6 +28,8 @@ class ThreeMachinesIT {
   private static final String RESTORE = "back-up-and-restore.md";
   private static final String OWN = "own";
   private static final String EXPECTED = "#=> ";
+  private static final String CURL =
+      "curl -sf --cacert alice/ca.crt --cert alice/tls.crt --key alice/tls.key ";
 
   /** The first line of a block names the machine. */
   private static final String PLACE = "# on ";
@@ -81,8 +83,7 @@ class ThreeMachinesIT {
       install("n4");
       paste(REPLACE, "### Another name");
       assertEquals(
-          "green",
-          machines.get(OWN).run("curl -sK alice.curl https://n4.example:8400/v1/kv/color?raw"));
+          "green", machines.get(OWN).run(CURL + "https://n4.example:8400/v1/kv/color?raw"));
       String log = machines.get("n4").run("cat " + NODE + ".log");
       assertTrue(log.contains("is ready"), log);
       assertFalse(log.contains("Public DNS"), "only the system's resolver may be used:\n" + log);
@@ -101,7 +102,7 @@ class ThreeMachinesIT {
   private void restore(Path directory, Path programs) throws IOException {
     Machine own = machines.get(OWN);
     paste(RESTORE, "## Take a backup");
-    own.run("curl -sfK alice.curl -X PUT https://n2.example:8400/v1/kv/color -d lost");
+    own.run(CURL + "-X PUT https://n2.example:8400/v1/kv/color -d lost");
     machines.get("n4").run("poweroff");
     start(machines.get("n1").host, directory, programs);
     install("n1");
@@ -109,7 +110,7 @@ class ThreeMachinesIT {
     String configure = blocks(RUN, "## 3. Start the nodes").getFirst().script();
     machines.get("n1").run(configure.substring(0, configure.indexOf("sudo systemctl")));
     paste(RESTORE, "## Restore");
-    assertEquals("green", own.run("curl -sK alice.curl https://n3.example:8400/v1/kv/color?raw"));
+    assertEquals("green", own.run(CURL + "https://n3.example:8400/v1/kv/color?raw"));
   }
 
   /** Installs the package on a new machine. */
