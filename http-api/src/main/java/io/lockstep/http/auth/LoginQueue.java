@@ -21,6 +21,7 @@ public final class LoginQueue {
   /** Limits the memory of waiting logins, in units of {@link #weight}. */
   private static final int WEIGHT_MAX = 16_384;
 
+  private static final int WEIGHT_PER_ADDRESS_MAX = WEIGHT_MAX / 2;
   private static final int WEIGHT_PER_ORIGIN_MAX = 2_048;
   private static final int PASSWORD_CHARS_PER_WEIGHT = 1_024;
   private static final int KNOWN_ORIGINS_MAX = 10_000;
@@ -48,6 +49,7 @@ public final class LoginQueue {
   private final Threads threads;
   private final PasswordCheck passwords;
   private final Map<Origin, Waiting> waiting = new HashMap<>();
+  private final Map<String, Integer> weightByAddress = new HashMap<>();
   private final LoginFailures failures = new LoginFailures();
 
   /** Separate, so that invented names cannot displace the counts of real users. */
@@ -96,8 +98,7 @@ public final class LoginQueue {
     Waiting others = waiting.get(login.origin());
     boolean isFull =
         others != null && others.weight + weight(login) > WEIGHT_PER_ORIGIN_MAX
-            || weight + weight(login) > WEIGHT_MAX
-                && (others != null || !knownOrigins.contains(login.origin()));
+            || !hasRoomFor(login) && (others != null || !knownOrigins.contains(login.origin()));
     if (isFull) {
       login.callback().accept(Verdict.TOO_MANY);
       return;
@@ -106,9 +107,17 @@ public final class LoginQueue {
     queue.logins.add(login);
     queue.weight += weight(login);
     weight += weight(login);
+    weightByAddress.merge(login.origin().address(), weight(login), Integer::sum);
     if (others == null) {
       advance(login.origin(), queue);
     }
+  }
+
+  /** Whether a login fits into the queue, and into the share of its address. */
+  private boolean hasRoomFor(Login login) {
+    int ofAddress = weightByAddress.getOrDefault(login.origin().address(), 0);
+    return weight + weight(login) <= WEIGHT_MAX
+        && ofAddress + weight(login) <= WEIGHT_PER_ADDRESS_MAX;
   }
 
   private static int weight(Login login) {
@@ -173,6 +182,8 @@ public final class LoginQueue {
     Login login = queue.logins.remove();
     queue.weight -= weight(login);
     weight -= weight(login);
+    weightByAddress.computeIfPresent(
+        login.origin().address(), (_, sum) -> sum == weight(login) ? null : sum - weight(login));
     login.callback().accept(verdict);
   }
 

@@ -164,12 +164,24 @@ class LoginQueueTest {
   }
 
   @Test
+  void addressThatSendsMoreThanTheQueueHoldsLeavesRoomForAnother() {
+    assertEquals(CORRECT, logIn("known", HOST, RIGHT));
+    for (int i = 0; i < 10; i++) {
+      start(2_000, "user" + i, HOST, "guess");
+    }
+    assertEquals(List.of(TOO_MANY), start(1, "late", HOST, RIGHT));
+    assertEquals(List.of(CORRECT), start(1, "known", HOST, RIGHT));
+    assertEquals(CORRECT, logIn("modest", "10.0.0.2", RIGHT));
+    assertEquals(CORRECT, logIn("late", HOST, RIGHT), "the address has its share again");
+  }
+
+  @Test
   void fullQueueRefusesNewOriginsButNotKnownOnes() {
     assertEquals(CORRECT, logIn("app", HOST, RIGHT));
     String large = "x".repeat((1 << 20) - 1);
     assertEquals(List.of(TOO_MANY), start(3, "user", HOST, large));
     for (int i = 0; i < 14; i++) {
-      assertEquals(List.of(), start(1, "user" + i, HOST, large));
+      assertEquals(List.of(), start(1, "user" + i, "10.0.1." + i, large));
     }
     assertEquals(List.of(TOO_MANY), start(1, "late", HOST, RIGHT));
     assertEquals(List.of(CORRECT), start(1, "app", HOST, RIGHT));
