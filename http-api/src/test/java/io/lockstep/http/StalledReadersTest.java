@@ -9,8 +9,10 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Stream;
 import io.lockstep.http.fixture.TestCertificates;
+import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.raft.tls.TlsSource;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -168,6 +170,42 @@ class StalledReadersTest {
       stream.close();
     }
     assertEquals(1, interrupted);
+  }
+
+  @Test
+  void slowDownloadsOfAUserWithAQuotaLeaveACompactedStateForAnother() throws Exception {
+    start(60_000, 60_000, 64 << 20);
+    TestUsers users = new TestUsers(node);
+    String[] greedy = {LINES, users.user("greedy")};
+    String[] modest = {LINES, users.user("modest")};
+    String boss = users.administrator();
+    users.mode(AuthMode.OBSERVE);
+    assertEquals(200, http.put("/v1/quotas/users/greedy", "{\"leases\":1}", boss).status());
+    List<Stream> downloads = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      downloads.add(new Stream(http.connect(), "/v1/kv/big/?prefix", greedy));
+    }
+    Waiting.until("the downloads are behind", () -> unsent() > downloads.size() * (200L << 10));
+    compactState();
+
+    Stream other = new Stream(http.connect(), "/v1/kv/big/?prefix", modest);
+    compactState();
+    assertTrue(readsToTheEnd(other));
+    int complete = 0;
+    for (Stream download : downloads) {
+      complete += readsToTheEnd(download) ? 1 : 0;
+    }
+    assertEquals(1, complete);
+  }
+
+  private static boolean readsToTheEnd(Stream download) throws Exception {
+    try (download) {
+      String last = "";
+      while (!last.startsWith("{\"end\"")) {
+        last = download.next();
+      }
+      return last.startsWith("{\"end\":true,\"sent\":" + VALUES);
+    }
   }
 
   @Test
