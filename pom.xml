@@ -26,6 +26,7 @@
     <module>ops</module>
     <module>clients/junit</module>
     <module>clients/conformance</module>
+    <module>system-tests</module>
     <module>benchmarks</module>
   </modules>
 
@@ -695,7 +696,6 @@
         <module>clients/spring-integration</module>
         <module>clients/spring-boot</module>
         <module>examples/spring-boot</module>
-        <module>clients/spring-tests</module>
       </modules>
     </profile>
     <!-- mvn -Pcoverage verify: a report a module in target/site/jacoco. -->

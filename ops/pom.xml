@@ -53,7 +53,7 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- The packages contain the command line, and process tests use it and the client. A node uses neither. -->
+    <!-- The packages contain the command line. A node does not use it. -->
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-cli</artifactId>
@@ -80,6 +80,13 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
+          <!-- The system tests share a few helpers with this module's tests. -->
+          <execution>
+            <id>test-jar</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
           <execution>
             <id>default-jar</id>
             <configuration>
@@ -308,25 +315,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- The tests wait for other processes, which need the time of the optimizing compiler more. -->
-          <argLine>@{jvm.agent} ${jvm.access} -Xmx1500m -ea -XX:TieredStopAtLevel=1</argLine>
-          <properties>
-            <!-- One class at a time on each core. Those that take much of the disk or the processor follow on each other; those that time things have all to themselves. -->
-            <configurationParameters>
-              junit.jupiter.execution.parallel.enabled = true
-              junit.jupiter.execution.parallel.mode.default = same_thread
-              junit.jupiter.execution.parallel.mode.classes.default = concurrent
-              junit.jupiter.execution.parallel.config.strategy = custom
-              junit.jupiter.execution.parallel.config.custom.class = io.lockstep.ops.process.OneClassPerCore
-              junit.jupiter.testclass.order.default = io.lockstep.ops.process.SharedCluster$Order
-            </configurationParameters>
-          </properties>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -13,7 +13,7 @@
 
   <artifactId>lockstep-conformance</artifactId>
   <name>Lockstep client conformance</name>
-  <description>The scenarios that every client must pass, and all other tests of clients that need real nodes.</description>
+  <description>The scenarios that every client must pass, their runner and the fault proxy.</description>
 
   <dependencies>
     <dependency>
@@ -23,22 +23,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.lockstep</groupId>
-      <artifactId>lockstep-cli</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- The tests start the program that ops builds. -->
-    <dependency>
-      <groupId>io.lockstep</groupId>
-      <artifactId>ops</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>
@@ -65,18 +49,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- The tests wait for other processes, which need the time of the optimizing compiler more. -->
-          <argLine>@{jvm.agent} -Xmx1500m -ea -XX:TieredStopAtLevel=1</argLine>
-          <systemPropertyVariables>
-            <lockstep.home>${project.basedir}/../..</lockstep.home>
-            <lockstep.stallThreshold>5s</lockstep.stallThreshold>
-          </systemPropertyVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -19,7 +19,7 @@ public final class Await {
     until(expectation, BOUND, condition);
   }
 
-  static void until(String expectation, Duration bound, Condition condition)
+  public static void until(String expectation, Duration bound, Condition condition)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (!condition.holds()) {

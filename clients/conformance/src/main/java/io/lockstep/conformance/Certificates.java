@@ -27,7 +27,7 @@ import javax.net.ssl.TrustManagerFactory;
  * @param member has the certificate of a node, which may do everything
  */
 public record Certificates(Path launcher, Path folder, SSLContext member) {
-  static Certificates create(Path launcher, Path folder, int nodes)
+  public static Certificates create(Path launcher, Path folder, int nodes)
       throws IOException, InterruptedException {
     run(launcher, folder, "ca", "--cluster=conformance");
     for (int node = 0; node < nodes; node++) {

@@ -96,7 +96,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /** The certificates, if the cluster has TLS. */
-  Optional<Certificates> certificates() {
+  public Optional<Certificates> certificates() {
     return Optional.ofNullable(certificates);
   }
 

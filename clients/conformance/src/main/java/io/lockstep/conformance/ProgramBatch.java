@@ -12,7 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs the random programs of several clients concurrently on one cluster. */
-final class ProgramBatch {
+public final class ProgramBatch {
   private static final int CONCURRENT_PROGRAMS_MAX = 24;
   private static final long START_INTERVAL_MS = 400;
   private static final long START_DELAY_MAX_MS = 4_000;
@@ -29,7 +29,7 @@ final class ProgramBatch {
     this.cluster = cluster;
   }
 
-  static String name(String prefix, long seed) {
+  public static String name(String prefix, long seed) {
     return prefix + "program-" + seed;
   }
 

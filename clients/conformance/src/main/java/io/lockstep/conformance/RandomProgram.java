@@ -12,8 +12,8 @@ import java.util.stream.LongStream;
  *
  * @param takenKind the kind of the name "taken", which the runner holds during the whole program
  */
-record RandomProgram(long seed, String takenKind, List<Part> parts) {
-  static final List<Long> EVERYDAY_SEEDS = seeds("1..12");
+public record RandomProgram(long seed, String takenKind, List<Part> parts) {
+  public static final List<Long> EVERYDAY_SEEDS = seeds("1..12");
 
   /** No program lasts so long, so only the client can end such a lease or wait. */
   static final long LONG_MS = 4_000_000;
@@ -26,7 +26,7 @@ record RandomProgram(long seed, String takenKind, List<Part> parts) {
   record Part(ObjectNode options, List<ObjectNode> tasks, List<ObjectNode> faults) {}
 
   /** Parses "7" or "1..200". */
-  static List<Long> seeds(String range) {
+  public static List<Long> seeds(String range) {
     String[] ends = range.strip().split("\\.\\.", 2);
     long last = Long.parseLong(ends[ends.length - 1]);
     return LongStream.rangeClosed(Long.parseLong(ends[0]), last).boxed().toList();

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** A scenario file, with its variables replaced. The README describes the format. */
-record Scenario(String name, Content content) {
+public record Scenario(String name, Content content) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** The cluster on which a scenario runs. */
@@ -29,9 +29,9 @@ record Scenario(String name, Content content) {
   }
 
   /** The fields of a file. Jackson refuses all others. */
-  static final class Content {
+  public static final class Content {
     @JsonProperty String requires = "";
-    @JsonProperty boolean slow;
+    @JsonProperty public boolean slow;
     @JsonProperty boolean timed;
     @JsonProperty ClusterType cluster = ClusterType.SHARED;
     @JsonProperty List<String> kinds = List.of();
@@ -44,7 +44,7 @@ record Scenario(String name, Content content) {
    *
    * @param prefix begins each name, so that several clients can share a cluster
    */
-  static List<Scenario> readAll(Path folder, String prefix) throws IOException {
+  public static List<Scenario> readAll(Path folder, String prefix) throws IOException {
     List<Scenario> scenarios = new ArrayList<>();
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.filter(f -> f.toString().endsWith(".json")).sorted().toList()) {

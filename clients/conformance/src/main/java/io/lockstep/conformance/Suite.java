@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Runs scenarios against drivers, concurrently. The timed ones run last, because the others and the
  * starts of nodes would take the processors from their short leases. The random programs follow.
  */
-final class Suite {
+public final class Suite {
   /**
    * One client under test.
    *
@@ -23,7 +23,8 @@ final class Suite {
    * @param driver the command of its driver
    * @param seeds the seeds of its random programs
    */
-  record Client(String prefix, List<String> driver, List<Scenario> scenarios, List<Long> seeds) {}
+  public record Client(
+      String prefix, List<String> driver, List<Scenario> scenarios, List<Long> seeds) {}
 
   private record Driver(List<String> command, DriverProcess process) {}
 
@@ -43,13 +44,14 @@ final class Suite {
    * @param launcher the path of {@code bin/lockstep}
    * @param folder an empty folder for the data and logs of nodes
    */
-  Suite(Path launcher, Path folder) {
+  public Suite(Path launcher, Path folder) {
     this.launcher = launcher;
     this.folder = folder;
   }
 
   /** Returns the name of each scenario and program with its failure, if it has one. */
-  Map<String, Optional<String>> run(List<Client> clients) throws IOException, InterruptedException {
+  public Map<String, Optional<String>> run(List<Client> clients)
+      throws IOException, InterruptedException {
     List<Scenario> all = clients.stream().flatMap(client -> client.scenarios.stream()).toList();
     Map<Client, DriverProcess> processes = new LinkedHashMap<>();
     try {

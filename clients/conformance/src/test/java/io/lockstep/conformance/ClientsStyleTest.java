@@ -17,7 +17,6 @@ class ClientsStyleTest {
         "shedlock",
         "spring-integration",
         "spring-boot",
-        "spring-tests",
         "../examples/spring-boot"
       })
   void sourcesKeepTheRules(String module) {

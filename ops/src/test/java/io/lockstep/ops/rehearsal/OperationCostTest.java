@@ -3,7 +3,7 @@ package io.lockstep.ops.rehearsal;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import io.lockstep.ops.hosts.FailOnStall;
+import io.lockstep.ops.stall.FailOnStall;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
-import io.lockstep.ops.hosts.FailOnStall;
-import io.lockstep.ops.hosts.Stalls;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.node.Loop;

@@ -1,2 +1,0 @@
-/** Several hosts on one machine, for tests of clusters whose members are on different hosts. */
-package io.lockstep.ops.hosts;

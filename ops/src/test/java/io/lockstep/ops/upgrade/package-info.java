@@ -1,2 +1,0 @@
-/** Tests this version with the data and the members of an earlier release. */
-package io.lockstep.ops.upgrade;

@@ -1,0 +1,84 @@
+package io.lockstep.system.clients;
+
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import io.lockstep.conformance.ProgramBatch;
+import io.lockstep.conformance.RandomProgram;
+import io.lockstep.conformance.Scenario;
+import io.lockstep.conformance.Suite;
+import io.lockstep.system.clients.python.Python;
+import io.lockstep.system.harness.LongRun;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the scenarios and random programs against the Java and the Python client. {@code
+ * -Dscenarios=REGEX} selects some, by names such as {@code python-failover} or {@code program-7}.
+ * {@code -Dseeds=FROM..TO} sets the seeds of the programs.
+ */
+@Tag("clients")
+class ConformanceIT {
+  private static final Path HOME = Path.of(System.getProperty("lockstep.home"));
+  private static final boolean LONG = Boolean.getBoolean("tests.long");
+
+  @TestFactory
+  Stream<DynamicTest> clientsPassEachScenarioAndProgram(@TempDir Path folder) throws Exception {
+    List<Long> seeds = seeds(LONG ? RandomProgram.seeds("1..24") : RandomProgram.EVERYDAY_SEEDS);
+    List<Suite.Client> clients = new ArrayList<>();
+    clients.add(client("java-", JavaDrivers.onThisJava(), seeds));
+    Stream<DynamicTest> skipped = Stream.empty();
+    if (Python.isInstalled()) {
+      clients.add(client("python-", Python.driver(Python.interpreter()), seeds));
+    } else {
+      skipped = Stream.of(dynamicTest("python", Python::interpreter));
+    }
+    return Stream.concat(skipped, run(folder, clients));
+  }
+
+  @LongRun
+  @TestFactory
+  Stream<DynamicTest> clientsPassOnJava17AndTheNewestPython(
+      @TempDir Path folder, @TempDir Path classes) throws Exception {
+    List<Long> seeds = seeds(RandomProgram.seeds("25..36"));
+    return run(
+        folder,
+        List.of(
+            client("java-", JavaDrivers.onJava17(classes), seeds),
+            client("python-", Python.driver(Python.newest()), seeds)));
+  }
+
+  private static Stream<DynamicTest> run(Path folder, List<Suite.Client> all) throws Exception {
+    List<Suite.Client> clients =
+        all.stream().filter(c -> !c.scenarios().isEmpty() || !c.seeds().isEmpty()).toList();
+    Assertions.assertFalse(clients.isEmpty(), "no scenario or program matches");
+    return new Suite(HOME.resolve("bin/lockstep"), folder)
+        .run(clients).entrySet().stream()
+            .map(r -> dynamicTest(r.getKey(), () -> r.getValue().ifPresent(Assertions::fail)));
+  }
+
+  private static List<Long> seeds(List<Long> usual) {
+    String given = System.getProperty("seeds");
+    return given == null ? usual : RandomProgram.seeds(given);
+  }
+
+  private static Suite.Client client(String prefix, List<String> driver, List<Long> seeds)
+      throws IOException {
+    String selected = "(" + prefix + ")?(" + System.getProperty("scenarios", ".*") + ")";
+    return new Suite.Client(
+        prefix,
+        driver,
+        Scenario.readAll(HOME.resolve("clients/conformance/scenarios"), prefix).stream()
+            .filter(scenario -> !scenario.content().slow || LONG)
+            .filter(scenario -> scenario.name().matches(selected))
+            .toList(),
+        seeds.stream().filter(seed -> ProgramBatch.name(prefix, seed).matches(selected)).toList());
+  }
+}

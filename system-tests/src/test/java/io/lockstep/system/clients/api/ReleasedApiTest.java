@@ -1,0 +1,104 @@
+package io.lockstep.system.clients.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.spring.boot.LockstepProperties;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The clients keep every line of the lists in {@code clients/api}, which describe the last release.
+ * The test is in this module because only this one has all artifacts on its class path.
+ */
+class ReleasedApiTest {
+  private static final Path RELEASED = Path.of("..", "clients", "api");
+  private static final Path CURRENT = Path.of("target", "api");
+
+  /** The place where {@code .ci/run} installs Python. */
+  private static final Path INSTALLED_PYTHON =
+      Path.of("/opt/lockstep-tests/python-3.10/bin/python3");
+
+  @ParameterizedTest
+  @CsvSource({
+    "java-client, io.lockstep.client.Lockstep",
+    "junit, io.lockstep.junit.LockstepExtension",
+    "shedlock, io.lockstep.shedlock.LockstepLockProvider",
+    "spring-integration, io.lockstep.spring.integration.LockstepLockRegistry",
+    "spring-boot, io.lockstep.spring.boot.LockstepProperties"
+  })
+  void artifactKeepsItsReleasedSignatures(String list, Class<?> member) throws Exception {
+    assertKeepsReleasedLines(list, JavaApi.ofArtifactWith(member));
+  }
+
+  @Test
+  void starterKeepsItsReleasedProperties() throws IOException {
+    URL[] starter = {LockstepProperties.class.getProtectionDomain().getCodeSource().getLocation()};
+    SortedSet<String> lines = new TreeSet<>();
+    // Spring's own jars have a file of the same name.
+    try (URLClassLoader onlyStarter = new URLClassLoader(starter, null)) {
+      JsonNode metadata =
+          new ObjectMapper()
+              .readTree(
+                  onlyStarter.getResourceAsStream("META-INF/spring-configuration-metadata.json"));
+      metadata.get("properties").forEach(property -> lines.add(describe(property)));
+    }
+    assertKeepsReleasedLines("spring-properties", lines);
+  }
+
+  private static String describe(JsonNode property) {
+    String line = property.get("name").asText() + ": " + property.get("type").asText();
+    return property.has("defaultValue") ? line + " = " + property.get("defaultValue") : line;
+  }
+
+  @Test
+  void pythonClientKeepsItsReleasedNames() throws Exception {
+    String python = Files.isExecutable(INSTALLED_PYTHON) ? INSTALLED_PYTHON.toString() : "python3";
+    Assumptions.assumeTrue(isSupported(python), "Python 3.10 or newer is missing");
+    ProcessBuilder builder =
+        new ProcessBuilder(python, "-B", "../clients/python/tests/list_api.py");
+    builder.environment().put("PYTHONPATH", "../clients/python/src");
+    Process process = builder.redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, process.waitFor(), output);
+    assertKeepsReleasedLines("python-client", new TreeSet<>(output.lines().toList()));
+  }
+
+  private static boolean isSupported(String python) throws InterruptedException {
+    String check = "import sys; sys.exit(sys.version_info < (3, 10))";
+    try {
+      return new ProcessBuilder(python, "-c", check).start().waitFor() == 0;
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+
+  /** Also writes the current list, which the next release copies. */
+  private static void assertKeepsReleasedLines(String list, SortedSet<String> current)
+      throws IOException {
+    Path written = Files.write(Files.createDirectories(CURRENT).resolve(list + ".txt"), current);
+    List<String> missing = new ArrayList<>(Files.readAllLines(RELEASED.resolve(list + ".txt")));
+    assertFalse(missing.isEmpty(), "the released list is empty");
+    missing.removeAll(current);
+    assertTrue(
+        missing.isEmpty(),
+        "These released parts of the API were removed or changed. Restore them, and add new forms"
+            + " beside them. The current API is in %s.\n%s\n"
+                .formatted(written.toAbsolutePath(), String.join("\n", missing)));
+  }
+}

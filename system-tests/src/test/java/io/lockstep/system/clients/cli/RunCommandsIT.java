@@ -1,0 +1,216 @@
+package io.lockstep.system.clients.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.client.Grant;
+import io.lockstep.client.Lockstep;
+import io.lockstep.conformance.FaultProxy;
+import io.lockstep.junit.LockstepExtension;
+import io.lockstep.junit.LockstepNode;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests {@code lock}, {@code elect}, {@code semaphore} and {@code once}. */
+@ExtendWith(LockstepExtension.class)
+@SuppressWarnings("try") // grants are held for the time of a block
+@Tag("clients")
+class RunCommandsIT {
+  private static final String BLOCK = "echo started; cat <&8";
+
+  @TempDir private Path folder;
+  private String endpoint;
+  private Lockstep lockstep;
+
+  @BeforeEach
+  void connect(LockstepNode node, Lockstep client) {
+    endpoint = node.endpoint();
+    lockstep = client;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lock", "elect --wait=0", "semaphore --limit=1", "once --period=p"})
+  void commandGetsNameAndTokenAndExcludesOthers(String kind) throws Exception {
+    String script = "echo \"$LOCKSTEP_LOCK_NAME $LOCKSTEP_LOCK_TOKEN\"; " + BLOCK + "; exit 7";
+    try (Job job = job(script, kind + " run/each").awaitOutput("started")) {
+      assertTrue(job.output().matches("(?s).*run/each [1-9][0-9]*\nstarted\n"), job.output());
+      assertTrue(run(kind + " run/each -- false").failed(75).contains("is busy"));
+      assertEquals("", run(kind + " run/each --conflict-exit-code=0 -- false").failed(0));
+      job.finish();
+      job.assertStatus(7);
+    }
+    run(kind + " run/each -- false").failed(1);
+  }
+
+  @Test
+  void sharedHoldersAndPermitsAdmitOthers() throws Exception {
+    try (Grant reader = lockstep.lock("run/shared").shared().acquire(Duration.ZERO);
+        Grant permit = lockstep.semaphore("run/permits", 2).acquire(Duration.ZERO)) {
+      run("lock run/shared --shared -- true").ok();
+      run("lock run/shared --wait=100ms -- true").failed(75);
+      run("semaphore run/permits --limit=2 -- true").ok();
+      run("semaphore run/permits --limit=2 --permits=2 -- true").failed(75);
+    }
+  }
+
+  @Test
+  void onlySuccessWithoutSignalCompletesThePeriod() throws Exception {
+    String once = "once run/once --every=36500d";
+    run(once + " -- false").failed(1);
+    try (Job job = job("trap 'exit 0' TERM; " + BLOCK, once).awaitOutput("started")) {
+      job.signal("TERM");
+      job.assertStatus(0);
+    }
+    run(once + " -- touch " + folder.resolve("first")).ok();
+    run(once + " -- touch " + folder.resolve("second")).ok();
+    assertTrue(Files.exists(folder.resolve("first")));
+    assertFalse(Files.exists(folder.resolve("second")));
+  }
+
+  @Test
+  void argumentsInputAndLocaleReachTheCommandUnchanged() throws Exception {
+    String script =
+        """
+        echo input | LC_ALL=C "$0" lock $'run/\\xc3\\xa4' -- sh -c \
+          'cat; echo "$LC_ALL"; printf "%s|" "$LOCKSTEP_LOCK_NAME" "$@" | od -An -tx1 -w99' \
+          sh '' '$a *' '\\n' $'\\xff\\n' -- -h @x
+        """;
+    List<String> command = List.of("bash", "-c", script, Job.HOME + "/bin/lockstep-cli");
+    try (Job job = new Job(folder, Map.of("LOCKSTEP_ENDPOINTS", endpoint), command)) {
+      job.assertStatus(0);
+      String bytes = "72 75 6e 2f c3 a4 7c 7c 24 61 20 2a 7c 5c 6e 7c ff 0a 7c 2d 2d 7c 2d 68 7c";
+      assertTrue(job.output().endsWith("input\nC\n " + bytes + " 40 78 7c\n"), job.output());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HUP,129", "INT,130", "TERM,143"})
+  void signalEndsTheCommandAndItsChildrenBeforeTheRelease(String signal, int status)
+      throws Exception {
+    String script = "setsid cat <&8 & echo started; exec cat <&8";
+    try (Job job = job(script, "lock run/signal").awaitOutput("started")) {
+      job.signal(signal);
+      job.assertStatus(status);
+      assertFalse(job.hasProcesses());
+    }
+    run("lock run/signal -- true").ok();
+  }
+
+  @Test
+  void signalWhileWaitingLeavesTheQueue() throws Exception {
+    try (Grant holder = lockstep.election("run/queue").campaign(Duration.ZERO);
+        Job job = job("echo started", "elect run/queue --ttl=1h")) {
+      Job.until("a waiter", () -> send("GET", "/v1/elections?waiting").contains("run/queue"));
+      job.awaitOutput("waiting for the leadership of 'run/queue'");
+      job.signal("TERM");
+      job.assertStatus(143);
+      assertFalse(job.output().contains("started"));
+    }
+    run("elect run/queue --wait=1m -- true").ok();
+  }
+
+  @Test
+  void lockStaysHeldWhileADaemonOutlivesTheCommand() throws Exception {
+    try (Job job = job("(setsid cat <&8 &)", "lock run/daemon")) {
+      job.awaitOutput("keeping the lock 'run/daemon'");
+      run("lock run/daemon -- true").failed(75);
+      job.finish();
+      job.assertStatus(0);
+    }
+    run("lock run/daemon -- true").ok();
+  }
+
+  @Test
+  void forcedReleaseKillsTheCommand() throws Exception {
+    try (Job job =
+        job("trap '' TERM; " + BLOCK, "lock run/force --ttl=6s").awaitOutput("started")) {
+      send("DELETE", "/v1/locks/run/force?force&reason=test");
+      job.assertStatus(76);
+      assertFalse(job.hasProcesses());
+    }
+  }
+
+  @Test
+  void commandGetsSigtermInDoubtAndItsSuccessDoesNotCount() throws Exception {
+    String script = "trap 'echo cleaned; exit 0' TERM; " + BLOCK;
+    try (FaultProxy proxy = FaultProxy.start(List.of(URI.create(endpoint)));
+        Job job =
+            new Job(
+                folder,
+                proxy.endpoints().getFirst().toString(),
+                script,
+                "once",
+                "run/doubt",
+                "--period=p",
+                "--ttl=8s")) {
+      job.awaitOutput("started");
+      proxy.silence();
+      job.awaitOutput("cleaned");
+      proxy.heal();
+      job.assertStatus(76);
+    }
+    Job.until("a new claim", () -> run("once run/doubt --period=p -- false").status() == 1);
+  }
+
+  @Test
+  void ownerNamesTheProcessThatTheUserStarted() throws Exception {
+    try (Job job = job(BLOCK, "lock run/owner").awaitOutput("started")) {
+      String error = run("lock run/owner -- true").failed(75);
+      assertTrue(error.contains("held by " + job.client().pid() + "@"), error);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "lock run/bad true, 2, then --",
+    "lock run/bad other -- true, 2, one name",
+    "lock -- echo x, 2, one name",
+    "lock run/bad --, 2, COMMAND",
+    "lock run/bad --ttl=1s -- true, 2, 2s to 24h",
+    "lock run/bad -E 256 -- true, 2, 0 to 255",
+    "once run/bad -- true, 2, --every",
+    "lock run/bad -- ./no-such-program, 127, not found",
+    "lock run/bad -- /, 126, not an executable"
+  })
+  void wrongArgumentsGiveOneLine(String arguments, int status, String remedy) {
+    String error = CliRun.of(System.getenv(), "", arguments.split(" ")).failed(status);
+    assertTrue(error.contains(remedy), error);
+    assertEquals(1, error.lines().count(), error);
+  }
+
+  private Job job(String script, String arguments) throws Exception {
+    return new Job(folder, endpoint, script, arguments.split(" "));
+  }
+
+  private CliRun run(String arguments) {
+    return CliRun.ofProcess(endpoint, arguments.split(" "));
+  }
+
+  private String send(String method, String target) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(endpoint + target))
+            .method(method, HttpRequest.BodyPublishers.noBody())
+            .build();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+      assertEquals(200, response.statusCode(), response.body());
+      return response.body();
+    }
+  }
+}

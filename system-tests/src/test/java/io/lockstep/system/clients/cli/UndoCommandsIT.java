@@ -1,0 +1,144 @@
+package io.lockstep.system.clients.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.cli.Main;
+import io.lockstep.cli.common.Invocation;
+import io.lockstep.client.KeyValues;
+import io.lockstep.client.Lockstep;
+import io.lockstep.client.PutOption;
+import io.lockstep.client.internal.Json;
+import io.lockstep.junit.LockstepExtension;
+import io.lockstep.junit.LockstepNode;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Tests {@code kv history}, {@code changes}, {@code --at} and {@code kv revert}. */
+@ExtendWith(LockstepExtension.class)
+@Tag("clients")
+class UndoCommandsIT {
+  private static final String STAMP = "\\d+ +2\\S+\\+05:30 +anonymous +";
+
+  private final Map<String, String> environment;
+  private final KeyValues kv;
+
+  UndoCommandsIT(LockstepNode node, Lockstep client) {
+    environment = Map.of("LOCKSTEP_ENDPOINTS", node.endpoint(), "TZ", "Asia/Kolkata");
+    kv = client.kv();
+  }
+
+  private CliRun run(String... arguments) {
+    return CliRun.of(environment, "", arguments);
+  }
+
+  @Test
+  void historyAndChangesShowTimesAuthorsAndTheDifferingPart() {
+    String same = "x".repeat(100);
+    long first = kv.put("uh/a", same + "1");
+    kv.put("uh/a", same + "2");
+    kv.put("uh/b", "b");
+    kv.delete("uh/b");
+
+    assertLinesMatch(
+        List.of(
+            "REVISION +TIME +AUTHOR +EVENT +PREVIOUS +VALUE",
+            STAMP + "delete +b +-",
+            STAMP + "put +- +b"),
+        run("kv", "history", "uh/b").ok().lines().toList());
+    assertLinesMatch(
+        List.of(">> 3 >>", STAMP + "put +uh/a +\\.{3}x{20}1 +\\.{3}x{20}2"),
+        run("changes", "--prefix", "uh/", "--since", "" + first).ok().lines().toList());
+    Json cut = run("changes", "--prefix=uh/", "--since=1h ago", "--limit=3", "-o=json").json();
+    assertEquals(3, cut.list("changes").size());
+    assertTrue(cut.flag("more"));
+    assertTrue(run("kv", "history", "uh/none").failed(1).contains("has no changes"));
+    assertTrue(run("changes", "--since", "yesterday").failed(2).contains("such as 15m"));
+    assertTrue(run("changes", "--since", "2999-01-01").failed(2).contains("Asia/Kolkata"));
+  }
+
+  @Test
+  void timeOfAKeyNamesAStateThatHasIt() {
+    kv.put("ut/a", "1");
+    String time = run("kv", "get", "ut/a", "-o=json").json().text("time");
+
+    CliRun read = run("kv", "get", "ut/a", "--at", time);
+    assertEquals("1", read.ok());
+    assertTrue(read.err().contains("+05:30 (time zone Asia/Kolkata)"), read.err());
+    assertTrue(run("kv", "revert", "ut/", "--to", time).ok().contains("Nothing to revert"));
+    assertTrue(run("kv", "revert", "ut/", "--to", "300d").failed(1).contains("backup extract"));
+  }
+
+  @Test
+  void revertShowsTheDifferenceAndNeedsAYes() {
+    kv.put("ur/a", "host: a\nretries: 3\nport: 1");
+    kv.put("ur/b", "b");
+    String good = "" + kv.put("ur/d", "d", PutOption.ttl(Duration.ofHours(1)));
+    kv.put("ur/a", "host: a\nretries: 30\nport: 1");
+    kv.delete("ur/b");
+    kv.delete("ur/d");
+    long bad = kv.put("ur/c", "\033[2J");
+
+    assertLinesMatch(
+        List.of(
+            "Revert to revision " + good + ":",
+            "update ur/a \\(revision \\d+, .*\\+05:30, by anonymous\\)",
+            "  - retries: 30",
+            "  + retries: 3",
+            "create ur/b",
+            "  + b",
+            "delete ur/c .*",
+            "  - \\u001b[2J",
+            "skip ur/d: its lease has ended, so it cannot be restored",
+            "1 to create, 1 to update, 1 to delete, 1 to skip.",
+            "Nothing was changed."),
+        run("kv", "revert", "ur/", "--to", good, "--dry-run", "--yes").ok().lines().toList());
+    run("kv", "revert", "ur/", "--to", good).failed(1);
+    CliRun.of(environment, "n\n", "kv", "revert", "ur/", "--to", good).failed(1);
+    run("kv", "revert", "", "--to", good, "--yes").failed(2);
+    assertEquals(bad, kv.get("ur/c").orElseThrow().modRevision());
+
+    CliRun.of(environment, " Yes\r\n", "kv", "revert", "ur/", "--to", good).ok();
+    assertEquals("ur/a\nur/b\n", run("kv", "list", "ur/", "--keys-only").ok());
+  }
+
+  @Test
+  void writeDuringTheQuestionFailsTheRevert() {
+    String good = "" + kv.put("uq/a", "1");
+    kv.put("uq/a", "2");
+    InputStream answer =
+        new InputStream() {
+          private final InputStream yes = new ByteArrayInputStream("y\n".getBytes(UTF_8));
+
+          @Override
+          public int read() throws IOException {
+            kv.put("uq/new", "x");
+            return yes.read();
+          }
+
+          @Override
+          public int read(byte[] into, int offset, int length) throws IOException {
+            kv.put("uq/new", "x");
+            return yes.read(into, offset, length);
+          }
+        };
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    Invocation invocation =
+        new Invocation(environment, answer, OutputStream.nullOutputStream(), err, false, false);
+
+    assertEquals(1, Main.run(invocation, "kv", "revert", "uq/", "--to", good));
+    assertTrue(err.toString(UTF_8).contains("'uq/new' changed after the preview"));
+    assertEquals("2", kv.get("uq/a").orElseThrow().text());
+  }
+}

@@ -1,0 +1,114 @@
+package io.lockstep.system.clients.java;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import io.lockstep.client.Lockstep;
+import io.lockstep.junit.LockstepExtension;
+import io.lockstep.junit.LockstepNode;
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the Java examples of all pages under docs as one Java 17 program. */
+@ExtendWith(LockstepExtension.class)
+@Tag("clients")
+class ReferenceExamplesIT {
+  private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+  private static final String PROGRAM =
+      """
+      import io.lockstep.client.*;
+      import java.time.*;
+      import java.util.*;
+      import java.util.concurrent.*;
+
+      public class Examples {
+        public static void main(String[] args) throws Exception {
+          try (Lockstep ls = Lockstep.connect()) {
+            EXAMPLES
+          }
+        }
+      }
+      """;
+
+  @Test
+  void examplesRunWithOnlyTheClientAndJackson(LockstepNode node, @TempDir Path folder)
+      throws Exception {
+    String examples = examples(Path.of(System.getProperty("lockstep.home"), "docs"));
+    Path source =
+        Files.writeString(folder.resolve("Examples.java"), PROGRAM.replace("EXAMPLES", examples));
+    Path output = folder.resolve("output");
+    Path errors = folder.resolve("errors");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                locationOf(Lockstep.class) + File.pathSeparator + locationOf(JsonFactory.class),
+                "--source",
+                "17",
+                source.toString())
+            .redirectOutput(output.toFile())
+            .redirectError(errors.toFile());
+    builder.environment().keySet().removeIf(name -> name.startsWith("LOCKSTEP_"));
+    builder.environment().put("LOCKSTEP_ENDPOINTS", node.endpoint());
+
+    Process program = builder.start();
+    try {
+      assertTrue(program.waitFor(3, TimeUnit.MINUTES), "the program ends");
+    } finally {
+      program.destroyForcibly();
+    }
+
+    assertEquals(0, program.exitValue(), Files.readString(errors));
+    List<String> ofReferencePage =
+        List.of(
+            "sending the mail of .+",
+            "PUT flags/search",
+            "off",
+            "worker 0",
+            "leader (?!unknown).+");
+    List<String> lines = Files.readAllLines(output);
+    assertLinesMatch(
+        ofReferencePage,
+        lines.stream().skip(Math.max(0, lines.size() - ofReferencePage.size())).toList());
+  }
+
+  /** Returns each example as a block, those of the reference page last. */
+  private static String examples(Path docs) throws IOException {
+    List<Path> pages;
+    try (Stream<Path> files = Files.walk(docs)) {
+      pages =
+          files
+              .filter(file -> file.toString().endsWith(".md"))
+              .sorted()
+              .sorted(Comparator.comparing(page -> page.endsWith("java-client.md")))
+              .toList();
+    }
+    StringBuilder blocks = new StringBuilder();
+    for (Path page : pages) {
+      EXAMPLE
+          .matcher(Files.readString(page))
+          .results()
+          .forEach(example -> blocks.append("{\n").append(example.group(1)).append("}\n"));
+    }
+    return blocks.toString();
+  }
+
+  private static Path locationOf(Class<?> type) throws URISyntaxException {
+    return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+  }
+}

@@ -1,0 +1,255 @@
+package io.lockstep.system.clients.spring;
+
+import static io.lockstep.system.clients.spring.Nodes.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.client.Condition;
+import io.lockstep.client.Grant;
+import io.lockstep.client.Lockstep;
+import io.lockstep.client.LockstepException;
+import io.lockstep.conformance.FaultProxy;
+import io.lockstep.junit.LockstepExtension;
+import io.lockstep.junit.LockstepNode;
+import io.lockstep.spring.integration.LockstepLockRegistry;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.ConcurrentModificationException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.integration.support.locks.DistributedLock;
+
+@ExtendWith(LockstepExtension.class)
+@Timeout(300)
+@SuppressWarnings("LockNotBeforeTry") // The tests check each unlock, and the node ends with them.
+@Tag("clients")
+class LockRegistryIT {
+  private static final Duration LONG = Duration.ofMinutes(10);
+
+  private final LockstepNode node;
+  private final Lockstep client;
+  private final LockstepLockRegistry registry;
+
+  LockRegistryIT(LockstepNode node, Lockstep client) {
+    this.node = node;
+    this.client = client;
+    this.registry = new LockstepLockRegistry(client, "si/", LONG);
+  }
+
+  private static boolean isTrueOnAnotherThread(Callable<Boolean> task) throws Exception {
+    try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      return thread.submit(task).get();
+    }
+  }
+
+  private boolean isHeld(String key) throws Exception {
+    return Nodes.lock(node, "si/" + key).has("token");
+  }
+
+  private void awaitWaiters(String key, int count) {
+    until("the waiters", () -> Nodes.lock(node, "si/" + key).path("queue").size() == count);
+  }
+
+  @Test
+  void lockIsReentrantAndBelongsToItsThread() throws Exception {
+    Lock lock = registry.obtain("reentrant");
+    lock.lock();
+    assertTrue(registry.obtain("reentrant").tryLock());
+
+    assertFalse(isTrueOnAnotherThread(lock::tryLock));
+    assertFalse(isTrueOnAnotherThread(() -> lock.tryLock(-1, TimeUnit.SECONDS)));
+    assertFalse(isTrueOnAnotherThread(() -> lock.tryLock(50, TimeUnit.MILLISECONDS)));
+    CompletableFuture.runAsync(
+            () -> assertThrows(IllegalMonitorStateException.class, lock::unlock),
+            Thread::startVirtualThread)
+        .get();
+    registry.expireUnusedOlderThan(0);
+    lock.unlock();
+    assertTrue(isHeld("reentrant"));
+    lock.unlock();
+    assertFalse(isHeld("reentrant"));
+    assertThrows(IllegalMonitorStateException.class, lock::unlock);
+  }
+
+  @Test
+  void eightThreadsLoseNoUpdateAndGetIncreasingTokens() throws Exception {
+    List<Long> tokens = new CopyOnWriteArrayList<>();
+    client.kv().put("si/count", "0");
+    Callable<Long> increment =
+        () ->
+            registry.executeLocked(
+                "count",
+                () -> {
+                  tokens.add(registry.grant("count").token());
+                  int count = Integer.parseInt(client.kv().get("si/count").orElseThrow().text());
+                  return client.kv().put("si/count", String.valueOf(count + 1));
+                });
+
+    try (ExecutorService threads = Executors.newFixedThreadPool(8)) {
+      for (Future<Long> result : threads.invokeAll(Collections.nCopies(40, increment))) {
+        result.get();
+      }
+    }
+
+    assertEquals("40", client.kv().get("si/count").orElseThrow().text());
+    assertEquals(tokens.stream().sorted().distinct().toList(), tokens);
+  }
+
+  @Test
+  void interruptEndsOnlyAnInterruptibleWait() throws Exception {
+    Lock lock = registry.obtain("interrupt");
+    lock.lock();
+    FutureTask<?> givesUp =
+        new FutureTask<>(() -> assertThrows(InterruptedException.class, lock::lockInterruptibly));
+    Thread first = Thread.ofPlatform().start(givesUp);
+    awaitWaiters("interrupt", 1);
+    first.interrupt();
+    givesUp.get();
+    awaitWaiters("interrupt", 0);
+
+    FutureTask<Boolean> keepsWaiting =
+        new FutureTask<>(
+            () -> {
+              lock.lock();
+              lock.unlock();
+              return Thread.interrupted();
+            });
+    Thread second = Thread.ofPlatform().start(keepsWaiting);
+    awaitWaiters("interrupt", 1);
+    second.interrupt();
+    lock.unlock();
+
+    assertTrue(keepsWaiting.get(), "the interrupt stays set");
+    until("the release", () -> !isHeld("interrupt"));
+  }
+
+  @Test
+  void lostLockRefusesWritesReentryAndUnlockAndCanBeLockedAgain() throws Exception {
+    DistributedLock lock = registry.obtain("lost");
+    lock.lock(Duration.ofSeconds(6));
+    Grant grant = registry.grant("lost");
+    Nodes.forceRelease(node, "si/lost");
+
+    assertEquals(
+        "stale-token",
+        assertThrows(
+                LockstepException.class,
+                () -> client.kv().put("si/lost", "x", Condition.ifHeld(grant)))
+            .code());
+    until("the loss", () -> grant.state() == Grant.State.LOST);
+    assertEquals("grant-lost", assertThrows(LockstepException.class, lock::tryLock).code());
+    assertThrows(LockstepException.class, () -> registry.renewLock("lost"));
+    assertThrows(ConcurrentModificationException.class, lock::unlock);
+    until("the count of the loss", () -> client.statistics().lostGrants() == 1);
+
+    assertTrue(lock.tryLock());
+    assertTrue(registry.grant("lost").token() > grant.token());
+    Nodes.forceRelease(node, "si/lost");
+    assertThrows(ConcurrentModificationException.class, lock::unlock, "before the next renewal");
+  }
+
+  @Test
+  void timesAndKeysThatLockstepCannotKeepAreRefused() throws Exception {
+    DistributedLock lock = registry.obtain("ttl");
+    assertThrows(IllegalArgumentException.class, () -> lock.lock(Duration.ofHours(25)));
+    assertThrows(IllegalArgumentException.class, () -> registry.obtain(new Object()));
+    assertThrows(IllegalArgumentException.class, () -> registry.obtain(""));
+
+    assertTrue(lock.tryLock(Duration.ZERO, Duration.ofHours(1)));
+    assertEquals(Duration.ofHours(1), registry.grant("ttl").ttl());
+    registry.renewLock("ttl", Duration.ofHours(1));
+    assertThrows(
+        IllegalArgumentException.class, () -> registry.renewLock("ttl", Duration.ofHours(2)));
+    lock.unlock();
+  }
+
+  @Test
+  void unreachableClusterIsAnExceptionThatNamesTheEndpoint() {
+    String endpoint = Nodes.unreachable();
+    try (Lockstep alone =
+        Lockstep.builder().endpoints(endpoint).timeout(Duration.ofMillis(100)).build()) {
+      Lock lock = new LockstepLockRegistry(alone).obtain("a");
+
+      String message = assertThrows(LockstepException.class, lock::tryLock).getMessage();
+
+      assertTrue(message.contains(endpoint), message);
+    }
+  }
+
+  /** The client's timeout is an hour, so an unlock that waited for the cluster would never end. */
+  @Test
+  void leaderThatIsCutOffIsRevokedAndLeadsAgainAfterItsSuccessorStops() throws Exception {
+    try (FaultProxy proxy = FaultProxy.start(List.of(URI.create(node.endpoint())));
+        Lockstep cutOff =
+            Lockstep.builder()
+                .endpoints(proxy.endpoints().getFirst().toString())
+                .timeout(Duration.ofHours(1))
+                .build();
+        Contender first =
+            new Contender(new LockstepLockRegistry(cutOff, "si/", Duration.ofSeconds(4)))) {
+      until("the first leader", first::leads);
+      proxy.silence();
+      try (Contender second = new Contender(registry)) {
+        until("the revocation", () -> !first.leads());
+        until("the successor", second::leads);
+        assertTrue(second.token > first.token);
+        proxy.heal();
+      }
+      until("the first leader again", first::leads);
+    }
+  }
+
+  private static final class Contender extends DefaultCandidate implements AutoCloseable {
+    private final LockstepLockRegistry registry;
+    private final LockRegistryLeaderInitiator initiator;
+    private volatile long token;
+    private volatile boolean granted;
+
+    Contender(LockstepLockRegistry registry) {
+      super("contender", "leader");
+      this.registry = registry;
+      initiator = new LockRegistryLeaderInitiator(registry, this);
+      initiator.setApplicationEventPublisher(_ -> {});
+      initiator.start();
+    }
+
+    boolean leads() {
+      return granted;
+    }
+
+    @Override
+    public void onGranted(Context context) {
+      token = registry.grant("leader").token();
+      granted = true;
+    }
+
+    @Override
+    public void onRevoked(Context context) {
+      granted = false;
+    }
+
+    @Override
+    public void close() {
+      initiator.stop();
+      until("the end of the leadership", () -> !granted);
+    }
+  }
+}

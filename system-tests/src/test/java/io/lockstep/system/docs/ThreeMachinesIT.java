@@ -1,0 +1,210 @@
+package io.lockstep.system.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.ops.stall.Stalls;
+import io.lockstep.system.harness.hosts.Network;
+import io.lockstep.system.harness.hosts.NetworkHost;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the commands of the pages "Run a cluster on three machines", "Add, remove and replace
+ * members" and "Back up and restore" verbatim. The first line of each block names the machine that
+ * runs it. {@code -Dpages.all=true} also runs the section "Same name" of the second page, which the
+ * build skips.
+ */
+class ThreeMachinesIT {
+  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final String RUN = "run-on-three-machines.md";
+  private static final String REPLACE = "change-members.md";
+  private static final String RESTORE = "back-up-and-restore.md";
+  private static final String OWN = "own";
+  private static final String EXPECTED = "#=> ";
+  private static final String CURL =
+      "curl -sf --cacert alice/ca.crt --cert alice/tls.crt --key alice/tls.key ";
+
+  /** The first line of a block names the machine. */
+  private static final String PLACE = "# on ";
+
+  /** The path prefix of the node's log file and pid file on each host. */
+  private static final String NODE = "/var/lockstep";
+
+  private static final List<String> HOSTS = List.of("n1", "n2", "n3");
+
+  private final Map<String, Machine> machines = new TreeMap<>();
+
+  /**
+   * A block of commands.
+   *
+   * @param places the machines on which a user pastes the commands
+   * @param answers fragments that the output must contain
+   */
+  private record Block(List<String> places, String script, List<String> answers) {
+    static Block of(List<String> lines) {
+      List<String> places =
+          switch (lines.getFirst()) {
+            case "each host" -> HOSTS;
+            case "your own machine" -> List.of(OWN);
+            default -> List.of(lines.getFirst().split(" and "));
+          };
+      List<String> answers =
+          lines.stream()
+              .filter(line -> line.startsWith(EXPECTED))
+              .map(line -> line.substring(EXPECTED.length()))
+              .toList();
+      return new Block(places, String.join("\n", lines.subList(1, lines.size())), answers);
+    }
+  }
+
+  @Test
+  void commandsOfThePagesWorkWhenPasted(@TempDir Path directory) throws Exception {
+    Path programs = Files.createDirectory(directory.resolve("programs"));
+    replacePrograms(programs, directory);
+    try (Network network = Network.create()) {
+      for (String name : List.of(OWN, "n1", "n2", "n3")) {
+        start(network.add(name), directory, programs);
+      }
+      paste(RUN, "");
+      if (Boolean.getBoolean("pages.all")) {
+        start(machines.get("n1").host, directory, programs);
+        install("n1");
+        paste(REPLACE, "### Same name");
+        machines.get("n1").run("poweroff");
+      }
+      start(network.add("n4"), directory, programs);
+      install("n4");
+      paste(REPLACE, "### Another name");
+      assertEquals(
+          "green", machines.get(OWN).run(CURL + "https://n4.example:8400/v1/kv/color?raw"));
+      String log = machines.get("n4").run("cat " + NODE + ".log");
+      assertTrue(log.contains("is ready"), log);
+      assertFalse(log.contains("Public DNS"), "only the system's resolver may be used:\n" + log);
+      assertNoStalls();
+      restore(directory, programs);
+      assertNoStalls();
+    }
+  }
+
+  private void assertNoStalls() {
+    String printLog = "[ ! -f NODE.log ] || cat NODE.log".replace("NODE", NODE);
+    machines.forEach((name, machine) -> Stalls.assertNone(name, machine.run(printLog)));
+  }
+
+  /** Restores a backup on a new machine n1, and on n2 and n3, which still have their old data. */
+  private void restore(Path directory, Path programs) throws IOException {
+    Machine own = machines.get(OWN);
+    paste(RESTORE, "## Take a backup");
+    own.run(CURL + "-X PUT https://n2.example:8400/v1/kv/color -d lost");
+    machines.get("n4").run("poweroff");
+    start(machines.get("n1").host, directory, programs);
+    install("n1");
+    own.run("scp -r n1 root@n1.example:/etc/lockstep/tls");
+    String configure = blocks(RUN, "## 3. Start the nodes").getFirst().script();
+    machines.get("n1").run(configure.substring(0, configure.indexOf("sudo systemctl")));
+    paste(RESTORE, "## Restore");
+    assertEquals("green", own.run(CURL + "https://n3.example:8400/v1/kv/color?raw"));
+  }
+
+  /** Installs the package on a new machine. */
+  private void install(String name) throws IOException {
+    machines.get(name).run(blocks(RUN, "## 1. Install").getFirst().script());
+  }
+
+  /** Runs the commands of a page or a section, and compares their output. */
+  private void paste(String page, String heading) throws IOException {
+    for (Block block : blocks(page, heading)) {
+      for (String place : block.places()) {
+        String said = machines.get(place).run(block.script());
+        for (String expected : block.answers()) {
+          assertTrue(said.contains(expected), block.script() + "\nanswered\n" + said);
+        }
+      }
+    }
+  }
+
+  private void start(NetworkHost host, Path directory, Path programs) throws IOException {
+    Path files = Files.createTempDirectory(directory, host.name());
+    Machine machine = new Machine(host, files, programs);
+    machines.put(host.name(), machine);
+    Files.writeString(directory.resolve(host.name() + ".pid"), "" + machine.pid());
+    machine.run("cp " + archive() + " .");
+  }
+
+  /** Replaces programs that cannot run in a namespace: systemctl, ssh and poweroff. */
+  private static void replacePrograms(Path programs, Path directory) {
+    Machine.program(programs, "sudo", "exec \"$@\"\n");
+    Machine.program(
+        programs,
+        "scp",
+        """
+        target=${!#}
+        host=${target%%.example:*}
+        pid=$(cat "DIRECTORY/${host#root@}.pid")
+        exec cp -r "${@:1:$#-1}" "/proc/$pid/root/${target#*:}"
+        """
+            .replace("DIRECTORY", directory.toString()));
+    Machine.program(
+        programs,
+        "systemctl",
+        """
+        if [ "$1" = stop ]; then
+          [ -f NODE.pid ] || exit 0
+          pid=$(cat NODE.pid)
+          kill "$pid"
+          while grep -qs '^State:.[^Z]' "/proc/$pid/status"; do sleep 0.1; done
+          exit 0
+        fi
+        node=${!#}
+        node=${node#lockstep@}
+        unit=/etc/systemd/system/lockstep@.service
+        read -r -a command <<< "$(sed -n 's/^ExecStart=//p' $unit | sed "s/%i/$node/g")"
+        install -d -o lockstep "/var/lib/$(sed -n 's/^StateDirectory=//p' $unit)"
+        setsid setpriv --reuid=lockstep --regid=lockstep --clear-groups "${command[@]}" \
+          > NODE.log 2>&1 < /dev/null &
+        echo $! > NODE.pid
+        """
+            .replace("NODE", NODE));
+    Machine.program(
+        programs,
+        "poweroff",
+        "ip link set eth0 down\nkill -9 \"$(cat NODE.pid)\"\n".replace("NODE", NODE));
+  }
+
+  private static Path archive() throws IOException {
+    try (DirectoryStream<Path> found =
+        Files.newDirectoryStream(ROOT.resolve("ops/target"), "lockstep-*.tar.gz")) {
+      List<Path> archives = new ArrayList<>();
+      found.forEach(archives::add);
+      assertEquals(1, archives.size(), "run mvn package first: " + archives);
+      return archives.getFirst();
+    }
+  }
+
+  /** Returns the blocks below {@code heading}, or all blocks of the page if it is empty. */
+  private static List<Block> blocks(String page, String heading) throws IOException {
+    String text = Files.readString(ROOT.resolve("docs/how-to").resolve(page));
+    if (!heading.isEmpty()) {
+      String below = text.split(heading + "\n", 2)[1];
+      String level = heading.substring(0, heading.indexOf(' '));
+      text = below.split("\n" + level + " ", 2)[0];
+    }
+    String[] parts = text.split("```\n" + PLACE, -1);
+    List<Block> blocks = new ArrayList<>();
+    for (int i = 1; i < parts.length; i++) {
+      blocks.add(Block.of(parts[i].split("```", 2)[0].lines().toList()));
+    }
+    assertTrue(!blocks.isEmpty(), page + " has commands below '" + heading + "'");
+    return blocks;
+  }
+}

@@ -1,0 +1,181 @@
+package io.lockstep.system.etcd;
+
+import static io.lockstep.system.etcd.ControlPlane.CORE;
+import static io.lockstep.system.etcd.ControlPlane.version;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.client.internal.Api;
+import io.lockstep.client.internal.Json;
+import io.lockstep.client.internal.Request;
+import io.lockstep.client.internal.Settings;
+import io.lockstep.conformance.Cluster;
+import io.lockstep.system.harness.LongRun;
+import io.lockstep.system.harness.Program;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An unchanged Kubernetes control plane on three nodes with TLS and permissions. */
+@LongRun
+@Timeout(300)
+@Tag("clients")
+class KubernetesIT {
+  private static final String MAPS = CORE + "configmaps";
+  private static final String WATCH = MAPS + "?watch=true&fieldSelector=metadata.name%3Dwatched";
+
+  @TempDir static Path folder;
+  private static Cluster cluster;
+  private static Etcdctl etcdctl;
+  private static ControlPlane kubernetes;
+
+  @BeforeAll
+  static void start() throws Exception {
+    ControlPlane.assumeInstalled();
+    Program.assumeInstalled(Etcdctl.PROGRAM);
+    kubernetes = new ControlPlane(folder);
+    cluster = Cluster.startWithTls(Program.LOCKSTEP, folder, 3);
+    etcdctl = new Etcdctl(folder, cluster.endpoints()).withCertificate(folder.resolve("n1"));
+    enforcePermissions();
+    kubernetes.start(
+        cluster.endpoints(),
+        "--etcd-cafile=alice/ca.crt",
+        "--etcd-certfile=alice/tls.crt",
+        "--etcd-keyfile=alice/tls.key",
+        "--etcd-compaction-interval=3s",
+        "--event-ttl=5s");
+  }
+
+  /** Gives the API server only the role from the documentation. */
+  private static void enforcePermissions() throws Exception {
+    String page = Files.readString(Path.of("../docs/how-to/run-kubernetes.md"));
+    Matcher role = Pattern.compile("/v1/roles/kubernetes -d '(.*)'").matcher(page);
+    assertTrue(role.find());
+    Settings.Builder settings =
+        Settings.builder()
+            .endpoints(cluster.endpoints().stream().map(URI::toString).toList())
+            .certificates(folder.resolve("n1"))
+            .timeout(Program.BOUND);
+    try (Api admin = new Api(settings.build(Map.of()))) {
+      change(admin, Request.put("/v1/roles/kubernetes"), role.group(1));
+      change(admin, Request.put("/v1/users/alice"), "{\"roles\":[\"kubernetes\"]}");
+      change(admin, Request.post("/v1/auth"), "{\"mode\":\"enforce\"}");
+    }
+  }
+
+  private static void change(Api admin, Request request, String body) {
+    admin.call(request.body(Json.parse(body)).retry(Request.Retry.REPEATABLE));
+  }
+
+  @AfterAll
+  static void stop() {
+    if (cluster != null) {
+      kubernetes.close();
+      cluster.close();
+    }
+  }
+
+  @Test
+  void controllersAndWatchesContinueWhenTheLeaderIsKilled() throws Exception {
+    kubernetes.deploy("web", 3);
+    kubernetes.createConfigMap("watched", "before");
+    try (Stream<String> watch = kubernetes.watch(WATCH)) {
+      Iterator<String> events = watch.iterator();
+      assertEquals("before", value(events.next()));
+
+      etcdctl.killLeader(cluster);
+      Program.until("a ready API server", kubernetes::isReady);
+      kubernetes.call("PATCH", MAPS + "/watched", "{'data':{'value':'after'}}");
+
+      assertEquals("after", nextValue(events));
+      kubernetes.scale("web", 5);
+      kubernetes.call("DELETE", ControlPlane.DEPLOYMENTS + "/web", "");
+      kubernetes.awaitPods("web", 0);
+      kubernetes.assertRunning();
+    } finally {
+      cluster.restartKilled();
+    }
+  }
+
+  @Test
+  void updateOfAnOldVersionConflicts() throws Exception {
+    long created = version(kubernetes.createConfigMap("contended", "1"));
+    String patch = "{'metadata':{'resourceVersion':'" + created + "'},'data':{'value':'%d'}}";
+
+    assertEquals(
+        200, kubernetes.send("PATCH", MAPS + "/contended", patch.formatted(2)).statusCode());
+    assertEquals(
+        409, kubernetes.send("PATCH", MAPS + "/contended", patch.formatted(3)).statusCode());
+  }
+
+  @Test
+  void largestConfigMapIsStoredUpdatedAndDeleted() throws Exception {
+    String value = "v".repeat(1 << 20);
+    kubernetes.createConfigMap("large", value);
+    kubernetes.call("PATCH", MAPS + "/large", "{'metadata':{'labels':{'size':'large'}}}");
+
+    JsonNode listed = kubernetes.get(MAPS + "?labelSelector=size").path("items").path(0);
+    assertTrue(value.equals(listed.path("data").path("value").asText()));
+    kubernetes.call("DELETE", MAPS + "/large", "");
+  }
+
+  /** The cache of secrets has no event of its own, so it needs the answer to a progress request. */
+  @Test
+  void consistentListHasTheRevisionOfAWriteToAnotherResource() throws Exception {
+    long written = version(kubernetes.createConfigMap("other", "1"));
+
+    assertTrue(version(kubernetes.get(CORE + "secrets")) >= written);
+    String fromCache =
+        "apiserver_watch_cache_consistent_read_total"
+            + "{fallback=\"false\",group=\"\",resource=\"secrets\",success=\"true\"}";
+    Program.until(
+        "a list from the cache",
+        () -> {
+          kubernetes.get(CORE + "secrets");
+          return kubernetes.send("GET", "/metrics", "").body().contains(fromCache);
+        });
+  }
+
+  @Test
+  void eventExpiresAndOldVersionIsCompacted() throws Exception {
+    long old = version(kubernetes.createConfigMap("old", "1"));
+    kubernetes.createEvent("brief");
+
+    Program.until("the expiry", () -> status(CORE + "events/brief") == 404);
+    String list = CORE + "events?resourceVersionMatch=Exact&resourceVersion=" + old;
+    Program.until("the compaction", () -> status(list) == 410);
+  }
+
+  private static int status(String path) throws Exception {
+    return kubernetes.send("GET", path, "").statusCode();
+  }
+
+  /** The API server ends its watches after a slow election. A client then opens a new one. */
+  private static String nextValue(Iterator<String> events) throws Exception {
+    if (events.hasNext()) {
+      return value(events.next());
+    }
+    try (Stream<String> watch = kubernetes.watch(WATCH)) {
+      return value(watch.findFirst().orElseThrow());
+    }
+  }
+
+  private static String value(String event) throws Exception {
+    JsonNode value = new ObjectMapper().readTree(event).at("/object/data/value");
+    assertTrue(value.isTextual(), event);
+    return value.asText();
+  }
+}

@@ -1,0 +1,192 @@
+package io.lockstep.system.faults;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.system.faults.FaultKind.Fault;
+import io.lockstep.system.harness.FaultyCluster;
+import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.LongRun;
+import io.lockstep.system.harness.SharedCluster;
+import io.lockstep.system.harness.TestNodeProcess;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * Contract (Durability and availability): if one link of five nodes is bad, writes continue, and
+ * the leader changes at most once in a phase. {@code -Dtests.long -Dstories.seconds=300
+ * -Dstories.rate=500} runs phases of full length, and also checks the times of writes.
+ */
+@ExtendWith(SharedCluster.class)
+@SharedCluster.Nodes(5)
+class BadLinkIT {
+  private static final Duration PHASE = Duration.ofSeconds(Long.getLong("stories.seconds", 4));
+  private static final int WRITES_PER_SECOND = Integer.getInteger("stories.rate", 100);
+
+  /** In a shorter phase, one pause of a busy machine can delay 1 % of the writes. */
+  private static final Duration LONG_ENOUGH = Duration.ofSeconds(60);
+
+  /**
+   * The contract's two election timeouts, plus 50 % for a busy machine. This is shorter than a
+   * phase, so that a phase without any write is detected.
+   */
+  private static final Duration FAILOVER = Duration.ofSeconds(3);
+
+  private final CountDownLatch never = new CountDownLatch(1);
+
+  @Test
+  void theLinkToOneFollowerIsCut(FaultyCluster cluster) throws Exception {
+    TestNodeProcess leader = cluster.leader();
+    TestNodeProcess follower = anotherThan(cluster, leader);
+    phase(
+        cluster,
+        "leader and follower cut",
+        List.of(follower),
+        () -> {
+          cluster.cut(leader, follower);
+          return cluster::healLinks;
+        });
+  }
+
+  @Test
+  @LongRun
+  void theLinkToOneFollowerFlaps(FaultyCluster cluster) throws Exception {
+    phase(cluster, "flapping link", List.of(), () -> LinkFaults.flappingLink(cluster));
+  }
+
+  @Test
+  @LongRun
+  void theLinkToOneFollowerFailsInOneDirection(FaultyCluster cluster) throws Exception {
+    TestNodeProcess leader = cluster.leader();
+    TestNodeProcess follower = anotherThan(cluster, leader);
+    phase(
+        cluster,
+        "follower to leader",
+        List.of(follower),
+        () -> {
+          cluster.silence(follower, leader);
+          return cluster::healLinks;
+        });
+    phase(
+        cluster,
+        "leader to follower",
+        List.of(follower),
+        () -> {
+          cluster.silence(leader, follower);
+          return cluster::healLinks;
+        });
+  }
+
+  @Test
+  void twoFollowersCannotReachEachOther(FaultyCluster cluster) throws Exception {
+    List<TestNodeProcess> followers = cluster.some(2, cluster.local.except(cluster.leader()));
+    phase(
+        cluster,
+        "two followers cut",
+        List.of(),
+        () -> {
+          cluster.cut(followers.getFirst(), followers.getLast());
+          return cluster::healLinks;
+        });
+  }
+
+  @Test
+  void aPartitionedNodeReturnsWithoutDisturbingTheLeader(FaultyCluster cluster) throws Exception {
+    TestNodeProcess alone = anotherThan(cluster, cluster.leader());
+    cluster.split(List.of(alone), cluster.local.except(alone));
+    TestNodeProcess other = cluster.local.except(alone).getFirst();
+    long term = term(other);
+    pass(PHASE);
+    cluster.healLinks();
+    alone.awaitReady(Duration.ofSeconds(30));
+    assertEquals(term, term(other), "neither its absence nor its return was an election");
+    assertEquals(term, term(alone));
+  }
+
+  private interface Bad {
+    Fault begin() throws Exception;
+  }
+
+  /**
+   * Runs one phase. Clients of the {@code excused} nodes may get errors, because those cannot reach
+   * the leader.
+   */
+  private void phase(FaultyCluster cluster, String name, List<TestNodeProcess> excused, Bad bad)
+      throws Exception {
+    List<TestNodeProcess> asked =
+        cluster.nodes.stream().filter(node -> !excused.contains(node)).toList();
+    long before = term(cluster.nodes.getFirst());
+    SortedMap<Long, String> leaders = new TreeMap<>();
+    try (SteadyWrites writes = new SteadyWrites(WRITES_PER_SECOND, () -> asked)) {
+      await(writes, 50);
+      long begin = System.nanoTime();
+      pass(PHASE.dividedBy(4));
+      long from = System.nanoTime();
+      Duration baseline = writes.acknowledged().p99(begin, from);
+      Fault fault = bad.begin();
+      try {
+        passAndNoteLeaders(asked, leaders);
+      } finally {
+        fault.heal();
+      }
+      long to = System.nanoTime();
+      await(writes, 50);
+      Duration gap = writes.acknowledged().longestGap(from, to);
+      Duration p99 = writes.acknowledged().p99(from, to);
+      cluster.awaitReady();
+      long after = term(cluster.nodes.getFirst());
+      System.out.printf(
+          "one bad cable, %s: longest gap %d ms, terms %d, p99 %d ms, before %d ms%n",
+          name, gap.toMillis(), after - before, p99.toMillis(), baseline.toMillis());
+      assertTrue(after - before <= 2, name + ": from term " + before + " to " + after);
+      assertTrue(leaders.size() <= 2, () -> name + ": more than one change of leader: " + leaders);
+      assertTrue(gap.compareTo(FAILOVER) < 0, name + ": " + gap);
+      assertTrue(
+          PHASE.compareTo(LONG_ENOUGH) < 0 || p99.compareTo(baseline.multipliedBy(2)) < 0,
+          name + ": p99 " + p99 + ", without the fault " + baseline);
+    }
+  }
+
+  /** Waits for the end of a phase, and records the leader of each term. */
+  private void passAndNoteLeaders(List<TestNodeProcess> asked, SortedMap<Long, String> leaders)
+      throws InterruptedException {
+    long end = System.nanoTime() + PHASE.toNanos();
+    for (int look = 0; System.nanoTime() - end < 0; look++) {
+      TestNodeProcess node = asked.get(look % asked.size());
+      Http.Answer answer = Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(1));
+      if (!answer.text("leader").isEmpty()) {
+        leaders.put(answer.number("term"), answer.text("leader"));
+      }
+      pass(Duration.ofMillis(50));
+    }
+  }
+
+  private void pass(Duration time) throws InterruptedException {
+    if (never.await(time.toMillis(), TimeUnit.MILLISECONDS)) {
+      throw new IllegalStateException("nobody ends a phase early");
+    }
+  }
+
+  private static void await(SteadyWrites writes, long more) {
+    long goal = writes.count() + more;
+    Awaitility.await("writes go on")
+        .atMost(Duration.ofSeconds(30))
+        .pollInterval(Duration.ofMillis(10))
+        .until(() -> writes.count() >= goal);
+  }
+
+  private static TestNodeProcess anotherThan(FaultyCluster cluster, TestNodeProcess leader) {
+    return cluster.some(1, cluster.local.except(leader)).getFirst();
+  }
+
+  private static long term(TestNodeProcess node) {
+    return Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(5)).number("term");
+  }
+}

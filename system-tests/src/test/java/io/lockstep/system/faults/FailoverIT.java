@@ -1,0 +1,177 @@
+package io.lockstep.system.faults;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.system.harness.FaultyCluster;
+import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.system.harness.links.HostLinks;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/**
+ * Measures how long writers wait for a new leader, at a steady 200 writes/s. After {@code kill -9}
+ * of the leader, its peers see refused connections. After SIGSTOP, they can only time out.
+ *
+ * <p>{@code -Dfailover.trials=20} runs more trials than the build does; the gaps are printed.
+ * {@code -Dfailover.hosts=true} runs each node on its own host, with TLS, and also pulls the
+ * leader's cable.
+ */
+@Isolated("gaps are measured")
+class FailoverIT {
+  private static final int TRIALS = Integer.getInteger("failover.trials", 3);
+  private static final int WRITES_PER_SECOND = 200;
+
+  /** If peers ignored refused connections, each gap would be at least this long. */
+  private static final Duration ELECTION_TIMEOUT_MIN = Duration.ofMillis(500);
+
+  /**
+   * Contract (Durability and availability): after a pause or a partition, writes resume within two
+   * election timeouts of at most 1 s. On a busy machine, a few may take up to twice as long.
+   */
+  private static final Duration TWO_TIMEOUTS = Duration.ofSeconds(2);
+
+  private static final String HOSTS = "failover.hosts";
+
+  private static LocalCluster cluster;
+  private static @Nullable FaultyCluster onHosts;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    if (Boolean.getBoolean(HOSTS)) {
+      onHosts = FaultyCluster.onHosts(3, directory, 1);
+      onHosts.start();
+      cluster = onHosts.local;
+    } else {
+      cluster = LocalCluster.started(3, directory);
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    if (onHosts != null) {
+      onHosts.close();
+    } else if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @Test
+  void aKilledLeaderIsReplacedWithoutWaitingForATimeout() throws Exception {
+    List<Duration> gaps =
+        measure(
+            leader -> {
+              leader.kill9();
+              return leader::start;
+            });
+    report("kill -9", gaps);
+    Duration median = gaps.get(gaps.size() / 2);
+    assertTrue(median.compareTo(ELECTION_TIMEOUT_MIN) < 0, () -> "" + gaps);
+  }
+
+  @Test
+  void aStoppedLeaderIsReplacedAfterATimeout() throws Exception {
+    List<Duration> gaps =
+        measure(
+            leader -> {
+              leader.signal("STOP");
+              return () -> leader.signal("CONT");
+            });
+    report("SIGSTOP", gaps);
+    Duration median = gaps.get(gaps.size() / 2);
+    assertTrue(median.compareTo(TWO_TIMEOUTS) < 0, () -> "" + gaps);
+    assertTrue(gaps.getLast().compareTo(TWO_TIMEOUTS.multipliedBy(2)) < 0, () -> "" + gaps);
+    long term = term(cluster.nodes.getFirst());
+    for (TestNodeProcess node : cluster.nodes) {
+      assertEquals(term, term(node), "a node that came back raised no term");
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = HOSTS, matches = "true")
+  void aDisconnectedLeaderIsReplacedAfterATimeout() throws Exception {
+    HostLinks hosts = onHosts.hosts();
+    List<Duration> gaps =
+        measure(
+            leader -> {
+              hosts.unplug(leader);
+              return () -> hosts.plug(leader);
+            });
+    report("a pulled cable", gaps);
+    assertTrue(gaps.get(gaps.size() / 2).compareTo(TWO_TIMEOUTS) < 0, () -> "" + gaps);
+  }
+
+  /** Stops or isolates the leader, and returns an action that undoes this. */
+  private interface Strike {
+    Return on(TestNodeProcess leader) throws Exception;
+  }
+
+  private interface Return {
+    void back() throws Exception;
+  }
+
+  private static List<Duration> measure(Strike strike) throws Exception {
+    List<TestNodeProcess> there = new CopyOnWriteArrayList<>(cluster.nodes);
+    List<Duration> gaps = new ArrayList<>();
+    try (SteadyWrites writes = new SteadyWrites(WRITES_PER_SECOND, () -> there)) {
+      for (int trial = 0; trial < TRIALS; trial++) {
+        await(writes, WRITES_PER_SECOND / 2);
+        TestNodeProcess leader = cluster.leader();
+        there.remove(leader);
+        await(writes, 20);
+        long from = System.nanoTime();
+        Return back = strike.on(leader);
+        long to = System.nanoTime();
+        await(writes, WRITES_PER_SECOND);
+        gaps.add(writes.acknowledged().longestGap(from - 50_000_000, to + 2_000_000_000));
+        back.back();
+        leader.awaitReady(Duration.ofSeconds(30));
+        there.add(leader);
+      }
+    }
+    gaps.sort(null);
+    return gaps;
+  }
+
+  private static void await(SteadyWrites writes, long more) {
+    long goal = writes.count() + more;
+    try {
+      Awaitility.await("writes go on")
+          .atMost(Duration.ofSeconds(30))
+          .pollInterval(Duration.ofMillis(10))
+          .until(() -> writes.count() >= goal);
+    } catch (ConditionTimeoutException late) {
+      throw new AssertionError(writes.latestFailures() + "\n" + cluster.accounts(), late);
+    }
+  }
+
+  private static long term(TestNodeProcess node) {
+    return Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(5)).number("term");
+  }
+
+  private static void report(String fault, List<Duration> gaps) {
+    System.out.printf(
+        "failover after %s, %d trials at %d writes/s: median %d ms, worst %d ms %s%n",
+        fault,
+        gaps.size(),
+        WRITES_PER_SECOND,
+        gaps.get(gaps.size() / 2).toMillis(),
+        gaps.getLast().toMillis(),
+        gaps.stream().map(Duration::toMillis).toList());
+  }
+}

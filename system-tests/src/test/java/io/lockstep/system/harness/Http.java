@@ -1,0 +1,116 @@
+package io.lockstep.system.harness;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Sends HTTP requests. Without a response, the status is 0. */
+public final class Http {
+  private static final HttpClient CLIENT =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .connectTimeout(Duration.ofSeconds(2))
+          .build();
+
+  private static final CountDownLatch NEVER = new CountDownLatch(1);
+
+  private Http() {}
+
+  /**
+   * A response.
+   *
+   * @param status the HTTP status, or 0 if no response arrived
+   * @param failure why no response arrived, or null if one did
+   */
+  public record Answer(
+      int status, String body, @Nullable HttpResponse<String> raw, @Nullable IOException failure) {
+    /** The first numeric field with this name in the body; -1 if there is none. */
+    public long number(String name) {
+      Matcher matcher = Pattern.compile("\"" + name + "\" *: *(-?[0-9]+)").matcher(body);
+      return matcher.find() ? Long.parseLong(matcher.group(1)) : -1;
+    }
+
+    /** The first string field with this name in the body; empty if there is none. */
+    public String text(String name) {
+      Matcher matcher = Pattern.compile("\"" + name + "\" *: *\"([^\"]*)\"").matcher(body);
+      return matcher.find() ? matcher.group(1) : "";
+    }
+
+    /** The number in this header; -1 if there is none. */
+    public long header(String name) {
+      String value = raw == null ? "" : raw.headers().firstValue(name).orElse("");
+      return value.matches("[0-9]{1,18}") ? Long.parseLong(value) : -1;
+    }
+
+    /** Whether the service guarantees that nothing was done. */
+    public boolean notApplied() {
+      return "not_applied".equals(text("outcome"));
+    }
+
+    /** Whether the service was overloaded and did not start the request. */
+    public boolean overloaded() {
+      return notApplied() && text("code").equals("overloaded");
+    }
+  }
+
+  /**
+   * Like {@link #send}, but retries for up to {@code timeout} while the service is overloaded.
+   * Before each retry, it waits for as long as the response asks.
+   */
+  public static Answer comeAgain(
+      String method, URI uri, String body, Duration timeout, String... headers) {
+    long endNanos = System.nanoTime() + timeout.toNanos();
+    Answer answer = send(method, uri, body, timeout, headers);
+    while (answer.overloaded() && pause(answer.number("retry_after_ms"), endNanos)) {
+      answer = send(method, uri, body, timeout, headers);
+    }
+    return answer;
+  }
+
+  /** Pauses. Returns false if that would pass the deadline. */
+  private static boolean pause(long millis, long endNanos) {
+    try {
+      long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
+      return millis < leftMillis && !NEVER.await(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  public static Answer get(URI uri, Duration timeout) {
+    return send("GET", uri, "", timeout);
+  }
+
+  public static Answer send(
+      String method, URI uri, String body, Duration timeout, String... headers) {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(uri)
+            .timeout(timeout)
+            .method(
+                method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
+    for (int i = 0; i < headers.length; i += 2) {
+      request.header(headers[i], headers[i + 1]);
+    }
+    try {
+      HttpClient client = "https".equals(uri.getScheme()) ? ProcessCertificates.client() : CLIENT;
+      HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
+      return new Answer(response.statusCode(), response.body(), response, null);
+    } catch (IOException none) {
+      return new Answer(0, String.valueOf(none.getMessage()), null, none);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return new Answer(0, "interrupted", null, null);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.lockstep.system.harness;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockstep.ops.stall.Stalls;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Runs {@code bin/lockstep}. */
+public final class Launcher {
+  private static final Path PATH = Path.of("..", "bin", "lockstep").toAbsolutePath().normalize();
+
+  private Launcher() {}
+
+  /** A command that is not started yet. Its output includes the errors. */
+  public static ProcessBuilder command(List<String> arguments) {
+    List<String> command = new ArrayList<>(List.of(PATH.toString()));
+    command.addAll(arguments);
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    Map<String, String> environment = builder.environment();
+    environment.putIfAbsent("LOCKSTEP_JAVA_OPTS", TestJvmOptions.TEXT);
+    environment.putIfAbsent(Stalls.VARIABLE, Stalls.THRESHOLD);
+    return builder;
+  }
+
+  /** Runs a command that must end with this status. Returns its output. */
+  public static String run(int status, String... arguments)
+      throws IOException, InterruptedException {
+    Process process = command(List.of(arguments)).start();
+    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(status, process.waitFor(), said);
+    return said;
+  }
+}

@@ -1,0 +1,36 @@
+package io.lockstep.system.harness;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** The condition becomes true long after the timeout, which only a working process reaches. */
+class ProgressWaitTest {
+  private static final Duration IDLE_MAX = Duration.ofMillis(100);
+
+  @Test
+  void theWaitForAWorkingProcessOutlastsTheTimeout() throws IOException {
+    assertTrue(waitsForPolls(5, "echo; while :; do :; done"));
+  }
+
+  @Test
+  void theWaitForAnIdleProcessEnds() throws IOException {
+    assertFalse(waitsForPolls(200, "echo; read line"));
+  }
+
+  private static boolean waitsForPolls(int count, String script) throws IOException {
+    Process process = new ProcessBuilder("sh", "-c", script).start();
+    try {
+      assertEquals('\n', process.getInputStream().read(), "the script has started");
+      AtomicInteger polls = new AtomicInteger();
+      return ProgressWait.until(process, IDLE_MAX, () -> polls.incrementAndGet() == count);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.lockstep.system.server.lifecycle;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.ops.stall.Stalls;
+import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.Launcher;
+import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.ProgressWait;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node serves clients and stops normally even if nobody reads its log. */
+class UnreadLogIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration LONG = Duration.ofSeconds(30);
+
+  @Test
+  void anUnreadLogDelaysNobody(@TempDir Path directory) throws Exception {
+    List<Integer> ports = LocalCluster.freePorts(2);
+    String peer = "127.0.0.1:" + ports.get(1);
+    Process node =
+        Launcher.command(
+                List.of(
+                    "node",
+                    "--id=n1",
+                    "--data=" + directory.resolve("n1"),
+                    "--client=127.0.0.1:" + ports.get(0),
+                    "--peer=" + peer,
+                    "--cluster=n1=" + peer))
+            .start();
+    URI root = URI.create("http://127.0.0.1:" + ports.get(0));
+    try (BufferedReader log = node.inputReader()) {
+      assertTrue(
+          ProgressWait.until(
+              node, LONG, () -> Http.get(root.resolve("/readyz"), PATIENCE).status() == 200),
+          "the node becomes ready");
+      writeLines(root, 900);
+      assertEquals(200, Http.get(root.resolve("/livez"), PATIENCE).status());
+      assertTrue(dropped(root) > 0, "lines are dropped, and counted");
+      assertTrue(readUntil(log, "log lines were dropped"), "the log says that lines are missing");
+      writeLines(root, 300);
+      node.destroy();
+      assertTrue(node.waitFor(10, TimeUnit.SECONDS), "the node stops though nobody reads");
+      assertEquals(143, node.exitValue());
+    } finally {
+      node.destroyForcibly();
+    }
+  }
+
+  /** Writes log lines: each forced release of a lock writes about 400 bytes. */
+  private static void writeLines(URI root, int count) {
+    URI force = root.resolve("/v1/locks/none?force=true&reason=" + "x".repeat(256));
+    AtomicInteger left = new AtomicInteger(count);
+    try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < 8; i++) {
+        clients.execute(
+            () -> {
+              while (left.getAndDecrement() > 0) {
+                assertEquals(409, Http.send("DELETE", force, "", PATIENCE).status());
+              }
+            });
+      }
+    }
+  }
+
+  private static long dropped(URI root) {
+    String metrics = Http.get(root.resolve("/metrics"), PATIENCE).body();
+    return metrics
+        .lines()
+        .filter(line -> line.startsWith("lockstep_log_lines_dropped_total "))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.indexOf(' '))))
+        .findFirst()
+        .orElse(-1);
+  }
+
+  private static boolean readUntil(BufferedReader log, String text) throws IOException {
+    String line = log.readLine();
+    while (line != null && !line.contains(text)) {
+      Stalls.assertNone("n1", line);
+      line = log.readLine();
+    }
+    return line != null;
+  }
+}

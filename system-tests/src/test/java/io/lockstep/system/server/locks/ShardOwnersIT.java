@@ -1,0 +1,277 @@
+package io.lockstep.system.server.locks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.raft.sim.check.WatchCompleteness.Frame;
+import io.lockstep.raft.sim.check.WatchCompleteness.Watcher;
+import io.lockstep.system.faults.History;
+import io.lockstep.system.harness.Change;
+import io.lockstep.system.harness.FaultyCluster;
+import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.HttpLockHolder;
+import io.lockstep.system.harness.HttpWatchReader;
+import io.lockstep.system.harness.Kv;
+import io.lockstep.system.harness.Recurring;
+import io.lockstep.system.harness.SharedCluster;
+import io.lockstep.system.harness.TestNodeProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * Contract (Elections): each shard has one owner, while workers start and fail, and while the
+ * controller is paused.
+ */
+@ExtendWith(SharedCluster.class)
+@SharedCluster.Nodes(3)
+class ShardOwnersIT {
+  private static final Duration TTL = Duration.ofSeconds(3);
+  private static final String CONTROLLER = "shards-controller";
+  private static final String CONTROLLER_TTL = "2s";
+  private static final String ALL = "shards/";
+  private static final String END = "shards/workers/end";
+
+  /** How long a busy machine may take to reassign the shards of a dead worker. */
+  private static final Duration SLOW = Duration.ofSeconds(10);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final int SILENCE_MILLIS = 60_000;
+
+  private final TreeMap<String, ShardWorker> workers = new TreeMap<>();
+  private final History history = new History();
+
+  @Test
+  void eachShardAlwaysHasOneOwner(FaultyCluster cluster) throws Exception {
+    List<TestNodeProcess> asked = withObserver(cluster);
+    TestNodeProcess node = cluster.leader();
+    long from = Kv.at(node).write("shards/begin", "x") + 1;
+    List<CompletableFuture<List<Frame>>> watchers = new ArrayList<>();
+    asked.forEach(each -> watchers.add(later(() -> watch(List.of(each), from))));
+    watchers.add(later(() -> watch(asked, from)));
+    try {
+      HttpLockHolder first = HttpLockHolder.of(node, CONTROLLER, "first", CONTROLLER_TTL);
+      Recurring life = live(first, node);
+      for (int i = 1; i <= 5; i++) {
+        join("w" + i, cluster);
+      }
+      ShardController controller = new ShardController(first, node);
+      assertEquals(ShardController.SHARDS, controller.balance().size());
+      aWorkerDies(asked.getLast(), from, controller);
+      twoWorkersCome(cluster, node, controller);
+      life.end();
+      theControllerSleeps(asked, first, controller);
+    } finally {
+      for (ShardWorker worker : workers.values()) {
+        worker.kill();
+      }
+    }
+    Kv.at(node).write(END, "x");
+    List<Frame> told = watchers.getFirst().get(60, TimeUnit.SECONDS);
+    for (CompletableFuture<List<Frame>> watcher : watchers) {
+      List<Frame> frames = watcher.get(60, TimeUnit.SECONDS);
+      assertEquals(told, frames, "all watchers receive the same changes in the same order");
+      history.add(new Watcher("one of all", from, any -> true, frames, from));
+    }
+    history.check();
+    assertEquals(1, told.stream().filter(frame -> tellsEndOf("w3", frame)).count(), "told once");
+    eachShardHasOneOwnerAtEachRevision(asked, told);
+  }
+
+  /** Checks the assignments of each revision on every node. Only one worker was killed. */
+  private static void eachShardHasOneOwnerAtEachRevision(
+      List<TestNodeProcess> asked, List<Frame> told) {
+    ShardBook book = new ShardBook();
+    for (Frame frame : told) {
+      asked.forEach(node -> ShardController.read(node, frame.revision(), book));
+    }
+    assertEquals(List.of(), book.violations());
+    long end =
+        told.stream().filter(frame -> tellsEndOf("w3", frame)).findFirst().orElseThrow().revision();
+    book.orphans()
+        .forEach(
+            (revision, count) ->
+                assertEquals(revision == end ? 20 : 0, count, "without an owner at " + revision));
+  }
+
+  private static boolean tellsEndOf(String worker, Frame frame) {
+    return frame.changes().contains(Change.expire(ShardWorker.WORKERS + worker));
+  }
+
+  private void join(String name, FaultyCluster cluster) throws IOException {
+    workers.put(name, new ShardWorker(name, List.copyOf(cluster.nodes), TTL));
+  }
+
+  private ShardWorker worker(String name) {
+    return workers.getOrDefault(name, workers.firstEntry().getValue());
+  }
+
+  private static List<TestNodeProcess> withObserver(FaultyCluster cluster) throws Exception {
+    if (cluster.others.isEmpty()) {
+      cluster.observer("o1");
+    }
+    return List.copyOf(cluster.asked());
+  }
+
+  private static Recurring live(HttpLockHolder holder, TestNodeProcess node) {
+    return Recurring.start(
+        "controller",
+        round -> {
+          holder.renew(node);
+          round.pause(holder.ttlMillis / 8);
+        });
+  }
+
+  /** The key of a dead worker expires. Then its shards move, and no others. */
+  private void aWorkerDies(TestNodeProcess watched, long from, ShardController controller)
+      throws Exception {
+    ShardWorker dead = worker("w3");
+    SortedMap<Integer, String> before = ShardController.assigned(watched);
+    Router router = new Router(watched);
+    assertEquals("w3", router.whoServes(7));
+    dead.kill();
+    try (HttpWatchReader watch =
+        new HttpWatchReader(watched, ShardWorker.WORKERS, from, SILENCE_MILLIS)) {
+      Frame frame = watch.nextChanges();
+      while (!tellsEndOf("w3", frame)) {
+        frame = watch.nextChanges();
+      }
+      long lasted = System.nanoTime() - dead.renewalSentAt();
+      assertTrue(lasted >= TTL.toNanos(), () -> "gone after " + Duration.ofNanos(lasted));
+      assertEquals(1, frame.changes().size(), frame::toString);
+    }
+    SortedMap<Integer, String> moved = controller.balance();
+    Duration without = Duration.ofNanos(System.nanoTime() - dead.renewalSentAt());
+    System.out.println("20 shards had nobody for at most " + without);
+    assertTrue(without.compareTo(TTL.plus(SLOW)) < 0, () -> "without an owner for " + without);
+    TreeSet<Integer> orphans =
+        before.entrySet().stream()
+            .filter(entry -> entry.getValue().equals(dead.address))
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toCollection(TreeSet::new));
+    assertEquals(20, orphans.size());
+    assertEquals(orphans, moved.keySet(), "its shards, and no others");
+    assertNotEquals("w3", router.whoServes(7));
+    assertEquals(2, router.looks, "it asked once more, as its address was dead");
+  }
+
+  /** New workers get only the shards that the others hold beyond their equal share. */
+  private void twoWorkersCome(
+      FaultyCluster cluster, TestNodeProcess node, ShardController controller) throws IOException {
+    join("w6", cluster);
+    join("w7", cluster);
+    SortedMap<Integer, String> moved = controller.balance();
+    assertEquals(Set.of(worker("w6").address, worker("w7").address), new HashSet<>(moved.values()));
+    assertEquals(2 * (ShardController.SHARDS / 6), moved.size());
+    SortedMap<Integer, String> assigned = ShardController.assigned(node);
+    assertEquals(ShardController.SHARDS, assigned.size());
+    for (ShardWorker worker : workers.values()) {
+      long count = assigned.values().stream().filter(worker.address::equals).count();
+      assertTrue(worker.name.equals("w3") ? count == 0 : count == 16 || count == 17, worker.name);
+    }
+  }
+
+  /** The controller is paused until another one is active. Its late write is rejected. */
+  private void theControllerSleeps(
+      List<TestNodeProcess> asked, HttpLockHolder sleeping, ShardController controller) {
+    TestNodeProcess node = asked.getFirst();
+    HttpLockHolder second = HttpLockHolder.of(node, CONTROLLER, "second", "60s");
+    assertTrue(second.token > sleeping.token);
+    history.add(sleeping.grant());
+    history.add(second.grant());
+    assertEquals(0, new ShardController(second, node).balance().size(), "all is as it should be");
+    String owner = ShardController.assigned(node).getOrDefault(7, "");
+    Http.Answer late = controller.assign(7, worker("w3").address);
+    assertEquals(412, late.status(), late::toString);
+    assertEquals("stale-token", late.text("code"), late::toString);
+    assertEquals(owner, Kv.at(node).get(ShardController.ASSIGNED + 7).text("value"));
+    // Negative control: without a token, the late write succeeds.
+    Http.Answer unguarded = Kv.at(node).put("shards/unguarded/7", worker("w3").address);
+    assertEquals(201, unguarded.status(), unguarded::toString);
+  }
+
+  /** Caches the owner of a shard, and looks it up again if that worker does not answer. */
+  private static final class Router {
+    private final TestNodeProcess node;
+    private String known = "";
+    private int looks;
+
+    Router(TestNodeProcess node) {
+      this.node = node;
+    }
+
+    String whoServes(int shard) {
+      List<String> names = new ArrayList<>();
+      Awaitility.await("shard " + shard + " is served")
+          .atMost(PATIENCE)
+          .until(
+              () -> {
+                names.add(ask(shard));
+                return !names.getLast().isEmpty();
+              });
+      return names.getLast();
+    }
+
+    private String ask(int shard) {
+      if (known.isEmpty()) {
+        known = Kv.at(node).get(ShardController.ASSIGNED + shard).text("value");
+        looks++;
+      }
+      int port = Integer.parseInt(known.substring(known.indexOf(':') + 1));
+      try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      } catch (IOException nobodyThere) {
+        known = "";
+        return "";
+      }
+    }
+  }
+
+  private static <T> CompletableFuture<T> later(Supplier<T> task) {
+    return CompletableFuture.supplyAsync(task, run -> Thread.ofVirtual().start(run));
+  }
+
+  /**
+   * Reads all changes of workers and shards. Each connection lasts for a few changes, and then uses
+   * another node.
+   */
+  private static List<Frame> watch(List<TestNodeProcess> nodes, long from) {
+    List<Frame> frames = new ArrayList<>();
+    long next = from;
+    int connections = 0;
+    try {
+      while (frames.isEmpty() || !frames.getLast().changes().getFirst().startsWith("put " + END)) {
+        TestNodeProcess node = nodes.get(connections++ % nodes.size());
+        try (HttpWatchReader watch = new HttpWatchReader(node, ALL, next, SILENCE_MILLIS)) {
+          int count = 0;
+          do {
+            frames.add(watch.nextChanges());
+            next = frames.getLast().revision() + 1;
+          } while (!frames.getLast().changes().getFirst().startsWith("put " + END)
+              && (nodes.size() == 1 || ++count < 2));
+        }
+      }
+    } catch (IOException broken) {
+      throw new AssertionError("the stream of " + nodes.getFirst().id + " broke", broken);
+    }
+    return frames;
+  }
+}

@@ -1,0 +1,64 @@
+package io.lockstep.system.server.overload;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.ops.node.Curl;
+import io.lockstep.ops.stall.Stalls;
+import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.TestJvmOptions;
+import io.lockstep.system.harness.TestNodeProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node reports its stalls, and the report fails the test that started the node. */
+class StallIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final String OBSERVE = "{\"mode\":\"observe\"}";
+
+  /** A node that only interprets its JSON writer needs long to send a large value. */
+  private static final String SLOW_JSON =
+      " -XX:CompileCommand=quiet -XX:CompileCommand=exclude,io.lockstep.http.request.*::*";
+
+  private static final Pattern REPORT =
+      Pattern.compile("thread=clients route=\"GET /v1/kv\" user=anonymous request_id=\\S+\n\tat ");
+
+  @Test
+  void aLongTurnIsCountedAndLoggedWithItsRequest(@TempDir Path directory) throws Exception {
+    LocalCluster cluster = LocalCluster.of(1, directory);
+    TestNodeProcess node = cluster.nodes.getFirst();
+    node.argument("--stall-threshold", "10ms")
+        .environment("LOCKSTEP_JAVA_OPTS", TestJvmOptions.TEXT + SLOW_JSON);
+    try {
+      cluster.startAll();
+      Http.send("PUT", node.uri("/v1/kv/large"), "\u0001".repeat(512 << 10), PATIENCE);
+      Awaitility.await("the node identifies its clients")
+          .atMost(PATIENCE)
+          .until(() -> Curl.administrate(node.data, "POST", "/v1/auth", OBSERVE).endsWith(" 200"));
+      Awaitility.await("the report of the read")
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  Http.get(node.uri("/v1/kv/large"), PATIENCE).status() == 200
+                      && REPORT.matcher(node.logText()).find());
+
+      String metrics = Http.get(node.uri("/metrics"), PATIENCE).body();
+      assertTrue(value(metrics, "lockstep_thread_stalls_total") >= 1);
+      assertTrue(value(metrics, "lockstep_thread_longest_turn_seconds") > 0.01);
+    } finally {
+      String failure = assertThrows(AssertionError.class, cluster::close).getMessage();
+      assertTrue(failure.startsWith("n1: " + Stalls.LINE), failure);
+    }
+  }
+
+  private static double value(String metrics, String name) {
+    String series = name + "{thread=\"clients\"} ";
+    String line = metrics.lines().filter(one -> one.startsWith(series)).findAny().orElseThrow();
+    return Double.parseDouble(line.substring(series.length()));
+  }
+}

@@ -1,0 +1,104 @@
+package io.lockstep.system.server.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.Kv;
+import io.lockstep.system.harness.Launcher;
+import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.TestNodeProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Contract (Restore): a backup becomes a new cluster whose ids, revisions and fences are above
+ * those of the old one, including those after the backup. A second restore of the same backup is
+ * another cluster.
+ */
+class RestoreNumbersIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  @Test
+  void aRestoredClusterBeginsAboveTheNumbersOfTheOldOne(@TempDir Path directory) throws Exception {
+    Path backup = directory.resolve("yesterday.backup");
+    GivenOut old;
+    try (LocalCluster cluster =
+        LocalCluster.started(1, Files.createDirectory(directory.resolve("old")))) {
+      TestNodeProcess node = cluster.nodes.getFirst();
+      long before = GivenOut.draw(node).id();
+      Kv.at(node).write("kept", "yes");
+      download(node, backup);
+      Kv.at(node).write("lost", "yes");
+      old = GivenOut.drawAll(node);
+      assertTrue(old.id() > before, old::toString);
+    }
+    refusesWhatIsNotWhole(directory, backup);
+    Path first = directory.resolve("first");
+    restore(0, backup, first.resolve("n1"));
+    GivenOut given;
+    try (LocalCluster cluster = cluster(first)) {
+      TestNodeProcess node = cluster.nodes.getFirst();
+      assertEquals(404, Kv.at(node).get("lost").status());
+      assertEquals("yes", Kv.at(node).get("kept?raw").body());
+      old.assertFencedOff(node);
+      Http.Answer gone =
+          Http.get(node.uri("/v1/watch/kept?from=" + (old.revision() + 1)), PATIENCE);
+      assertEquals(410, gone.status(), gone::toString);
+      given = GivenOut.drawAll(node);
+      old.assertBelow(given);
+      TestNodeProcess joiner = cluster.joiner("n2").start();
+      joiner.awaitReady(PATIENCE);
+      assertEquals("yes", Kv.at(joiner).get("kept?raw").body());
+      LocalCluster.awaitEqualHashes(List.of(node, joiner));
+      given = GivenOut.drawAll(joiner);
+    }
+    Path second = directory.resolve("second");
+    restore(0, backup, second.resolve("n1"), "--above", Long.toString(given.revision()));
+    try (LocalCluster cluster = cluster(second)) {
+      given.assertBelow(GivenOut.drawAll(cluster.nodes.getFirst()));
+    }
+  }
+
+  private static LocalCluster cluster(Path directory) throws IOException {
+    return LocalCluster.started(1, directory);
+  }
+
+  private static void download(TestNodeProcess node, Path file) throws Exception {
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      URI uri = node.uri("/v1/backup");
+      HttpResponse<Path> answer =
+          client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofFile(file));
+      assertEquals(200, answer.statusCode());
+    }
+  }
+
+  private static void refusesWhatIsNotWhole(Path directory, Path backup) throws Exception {
+    byte[] whole = Files.readAllBytes(backup);
+    Path cut = Files.write(directory.resolve("cut"), Arrays.copyOf(whole, whole.length - 1));
+    Path place = directory.resolve("refused");
+    assertTrue(restore(71, cut, place).contains("cut short"));
+    assertTrue(Files.notExists(place), "nothing is made of it");
+  }
+
+  /** Runs the command. Returns its output. */
+  private static String restore(int status, Path file, Path data, String... more) throws Exception {
+    List<String> arguments =
+        new ArrayList<>(
+            List.of("restore", file.toString(), "--id", "n1", "--data", data.toString()));
+    arguments.addAll(List.of(more));
+    return Launcher.run(status, arguments.toArray(String[]::new));
+  }
+}

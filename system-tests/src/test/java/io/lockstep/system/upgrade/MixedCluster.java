@@ -1,0 +1,187 @@
+package io.lockstep.system.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.kv.command.Level;
+import io.lockstep.system.faults.FaultClients;
+import io.lockstep.system.harness.BulkWrites;
+import io.lockstep.system.harness.ClusterMembers;
+import io.lockstep.system.harness.Figures;
+import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.HttpLockHolder;
+import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.Recurring;
+import io.lockstep.system.harness.TestNodeProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+
+/**
+ * Three members under load, each of which runs a release or this version. Clients write, count,
+ * wait for locks, repeat requests and watch; one holds a lease all the time.
+ */
+final class MixedCluster implements AutoCloseable {
+  private static final int SNAPSHOT_ENTRIES = 400;
+
+  /**
+   * More entries than a leader's log holds: those kept before a snapshot, plus those up to the next
+   * one.
+   */
+  private static final int WRITES_MISSED = 3 * SNAPSHOT_ENTRIES + 100;
+
+  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final Duration ANSWER = Duration.ofSeconds(10);
+  private static final int ANSWERS = 50;
+
+  final LocalCluster local;
+  private final Release release;
+  private final FaultClients clients;
+  private final HttpLockHolder holder;
+  private final Recurring renewals;
+  private int uses;
+
+  private MixedCluster(LocalCluster local, Release release) throws IOException {
+    this.local = local;
+    this.release = release;
+    for (TestNodeProcess node : local.nodes) {
+      node.argument("--snapshot-entries", Integer.toString(SNAPSHOT_ENTRIES));
+      node.release(release).start();
+    }
+    local.nodes.forEach(node -> node.awaitReady(PATIENCE));
+    clients = new FaultClients(() -> local.nodes, "upgrade", 1);
+    holder = HttpLockHolder.of(local.leader(), "held-all-the-time", "holder", "60s");
+    renewals =
+        Recurring.start(
+            "renewals",
+            turn -> {
+              for (TestNodeProcess node : local.nodes) {
+                holder.renew(node);
+                turn.pause(200);
+              }
+            });
+  }
+
+  /** Starts three members of a release. */
+  static MixedCluster of(Release release, Path directory) throws IOException {
+    LocalCluster local = LocalCluster.of(3, directory);
+    try {
+      return new MixedCluster(local, release);
+    } catch (IOException | RuntimeException | Error failed) {
+      local.close();
+      throw failed;
+    }
+  }
+
+  /** Stops a member, and starts the other version with its data. */
+  void replace(TestNodeProcess node, boolean byRelease) throws Exception {
+    stop(node);
+    start(node, byRelease);
+  }
+
+  /** Like {@link #replace}, but the member then needs a snapshot from the leader. */
+  void replaceWithSnapshot(TestNodeProcess node, boolean byRelease) throws Exception {
+    stop(node);
+    BulkWrites.write(local.except(node), WRITES_MISSED, 50, 100);
+    start(node, byRelease);
+    assertEquals(1, Figures.of(node, "lockstep_snapshot_installed_total"), local::logs);
+  }
+
+  private static void stop(TestNodeProcess node) throws Exception {
+    node.signal("TERM");
+    assertEquals(143, node.awaitExit(PATIENCE), node::logTail);
+  }
+
+  private void start(TestNodeProcess node, boolean byRelease) throws Exception {
+    node.release(byRelease ? release : null).start().awaitReady(PATIENCE);
+    clients.awaitAnswered(ANSWERS);
+    awaitAgreement();
+  }
+
+  /** Starts a joining node, and waits until it is a member. */
+  TestNodeProcess join(String id, boolean ofRelease, String... arguments) throws Exception {
+    TestNodeProcess joiner = local.joiner(id);
+    for (int i = 0; i < arguments.length; i += 2) {
+      joiner.argument(arguments[i], arguments[i + 1]);
+    }
+    joiner.release(ofRelease ? release : null).start().awaitReady(PATIENCE);
+    local.nodes.add(joiner);
+    clients.awaitAnswered(ANSWERS);
+    return joiner;
+  }
+
+  /** Removes a member, and stops its process. */
+  void leave(String id) throws InterruptedException {
+    TestNodeProcess leaving =
+        local.nodes.stream().filter(node -> node.id.equals(id)).findFirst().orElseThrow();
+    local.nodes.remove(leaving);
+    ClusterMembers.remove(local.nodes, id);
+    leaving.kill9();
+  }
+
+  /** Waits until the members have compared their states at a new log entry. */
+  private void awaitAgreement() {
+    long from = page(local.leader()).number("applied_index");
+    Awaitility.await("members compare their states\n" + local.logs())
+        .atMost(PATIENCE)
+        .until(() -> local.nodes.stream().allMatch(node -> agrees(page(node), from)));
+  }
+
+  private static boolean agrees(Http.Answer page, long from) {
+    String agreement = page.text("agreement");
+    assertTrue(agreement.isEmpty() || agreement.equals("agreed"), page::body);
+    return page.number("compared_index") > from;
+  }
+
+  private static Http.Answer page(TestNodeProcess node) {
+    return Http.get(node.uri("/v1/cluster"), ANSWER);
+  }
+
+  /** Sends every kind of request through {@code follower} to {@code leader}. */
+  void use(TestNodeProcess follower, TestNodeProcess leader) {
+    lead(leader);
+    EveryState.write(follower.clientPort, "use" + ++uses + "-");
+    new SwitchingClient(follower, leader, "switch" + uses).use();
+  }
+
+  void lead(TestNodeProcess leader) {
+    Awaitility.await(leader.id + " leads\n" + local.logs())
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              String to = "{\"to\":\"" + leader.id + "\"}";
+              Http.send("POST", leader.uri("/v1/cluster:transfer-leadership"), to, ANSWER);
+              return local.nodes.stream()
+                  .allMatch(node -> page(node).text("leader").equals(leader.id));
+            });
+  }
+
+  /** Raises the level to the newest one, when all members have reported that they know it. */
+  void raiseLevel() {
+    TestNodeProcess leader = local.leader();
+    Awaitility.await("all members know the newest level")
+        .atMost(PATIENCE)
+        .until(() -> page(leader).number("level_possible") == Level.NEWEST);
+    Http.Answer raised = Http.send("POST", leader.uri("/v1/cluster:upgrade"), "", PATIENCE);
+    assertEquals(Level.NEWEST, raised.number("level"), raised::toString);
+    clients.awaitAnswered(ANSWERS);
+    awaitAgreement();
+  }
+
+  /** Stops the load. Fails if a response was not allowed by the contract. */
+  void check() throws Exception {
+    clients.stop();
+    renewals.end();
+    Http.Answer write = holder.write(local.leader(), "by-the-holder", "x");
+    assertEquals(201, write.status(), write::toString);
+    local.awaitEqualHashes();
+    clients.history.check();
+  }
+
+  @Override
+  public void close() {
+    clients.close();
+    local.close();
+  }
+}

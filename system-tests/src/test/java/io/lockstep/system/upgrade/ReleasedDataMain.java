@@ -1,0 +1,223 @@
+package io.lockstep.system.upgrade;
+
+import io.lockstep.raft.peer.Ports;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+
+/**
+ * Creates the files that {@link ReleasedDataTest} reads, with an installed release: data
+ * directories of each journal after a stop and after a kill, a backup, the credentials of the
+ * users, and the responses of that release. Arguments: the folder of the release, and an empty
+ * folder for the files.
+ */
+public final class ReleasedDataMain {
+  static final String CLIENT_URL = "http://n1.example:8400";
+  static final String ZONE = "zone-a";
+
+  /** The history begins after this revision, as after a move from etcd. */
+  private static final long FIRST_REVISION = 1_000;
+
+  /** Small enough that the second round of writes is in the log only. */
+  private static final int SNAPSHOT_ENTRIES = 400;
+
+  private static final List<String> KINDS =
+      List.of(
+          "key", "lock", "election", "semaphore", "lease", "fence", "sequence", "once", "member");
+
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private final Path launcher;
+  private final Path out;
+  private final Path work;
+
+  private ReleasedDataMain(Path release, Path out) throws IOException {
+    this.launcher = release.resolve("bin").resolve("lockstep").toAbsolutePath();
+    this.out = Files.createDirectories(out);
+    this.work = Files.createTempDirectory("released-data");
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    ReleasedDataMain main = new ReleasedDataMain(Path.of(arguments[0]), Path.of(arguments[1]));
+    for (String journal : List.of("chronicle", "file")) {
+      main.write(journal, "stopped");
+      main.write(journal, "killed");
+    }
+  }
+
+  private void write(String journal, String end) throws Exception {
+    String name = journal + "-" + end;
+    Path data = work.resolve(name);
+    Path backup = out.resolve("state.backup");
+    List<String> reads = new ArrayList<>();
+    List<String> past = new ArrayList<>();
+    Credentials credentials;
+    try (Node node = new Node(journal, data)) {
+      String root = Credentials.enforceWithAdministrator(data);
+      Client client = node.client.with(root);
+      client.post("/v1/cluster/limits", "{\"idle_lock_age_max\":\"20h\"}");
+      client.post("/v1/cluster/revision", "{\"at_least\":" + FIRST_REVISION + "}");
+      client.post("/v1/cluster:configure", "{\"leader_zone\":\"" + ZONE + "\"}");
+      Team first;
+      try (ServerSocket observer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        addObserver(client, observer.getLocalPort());
+        first = writeEveryState(client, "a-", reads);
+        long middle = writeUntilSnapshot(client, data.resolve("snapshots"));
+        past.add("/v1/kv/?prefix&limit=1000&at_revision=" + middle);
+        client.expect(200, "DELETE", "/v1/cluster/members/n2", "");
+      }
+      credentials = new Credentials(root, List.of(first, writeEveryState(client, "b-", reads)));
+      addSharedReads(reads, past);
+      if (!Files.exists(backup)) {
+        Files.write(backup, client.expect(200, "GET", "/v1/backup", "").body());
+      }
+      node.end(end.equals("killed"));
+    }
+    PackedDirectory.pack(data, out.resolve(name + ".zip"));
+    past.addAll(reads);
+    record(journal, data, credentials, past, name);
+    Path restored = work.resolve("restored");
+    if (!Files.exists(restored)) {
+      restore(backup, restored);
+      record("chronicle", restored, credentials, reads, "state.backup");
+    }
+  }
+
+  /** Adds the targets that read the state to {@code reads}. */
+  private static Team writeEveryState(Client client, String prefix, List<String> reads) {
+    reads.addAll(new EveryState(client, prefix).write());
+    Team team = Team.create(client, prefix);
+    reads.addAll(team.reads());
+    reads.addAll(new ThirdLevelState(client, team).write());
+    return team;
+  }
+
+  private static void addObserver(Client client, int port) {
+    String body =
+        "{\"id\":\"n2\",\"peer\":\"127.0.0.1:%d\",\"client\":\"http://n2.example:8400\","
+                .formatted(port)
+            + "\"storage_id\":\"4f1c9a52d3e84b06a7c5f0e1d2b3a495\",\"role\":\"observer\"}";
+    // The default header of the JDK's client identifies a node of the first release.
+    client.expect(201, "POST", "/v1/cluster/members", body, "User-Agent", "operator");
+  }
+
+  /** Writes until there is a snapshot. Returns a revision within the history. */
+  private static long writeUntilSnapshot(Client client, Path snapshots) throws IOException {
+    long revision = 0;
+    for (int i = 0; i < 10 * SNAPSHOT_ENTRIES; i++) {
+      try (Stream<Path> files = Files.list(snapshots)) {
+        if (files.findAny().isPresent()) {
+          return revision;
+        }
+      }
+      revision = client.send("PUT", "/v1/kv/filler", "x" + i).json().get("revision").asLong();
+    }
+    throw new IllegalStateException("no snapshot in " + snapshots);
+  }
+
+  private static void addSharedReads(List<String> reads, List<String> past) {
+    reads.add("/v1/cluster/limits");
+    reads.add("/v1/auth");
+    reads.add("/v1/users");
+    reads.add("/v1/roles");
+    reads.add("/v1/kv/?prefix&limit=1000");
+    reads.add("/v1/kv/?keys&limit=1000");
+    reads.add("/v1/leases?limit=1000");
+    reads.add("/v1/leases?label=host");
+    // A restored node signs with a new key.
+    past.add("/.well-known/jwks.json");
+    for (String kind : KINDS) {
+      reads.add("/v1/watch/?prefix&initial&kind=" + kind);
+      past.add("/v1/watch/?prefix&from=" + (FIRST_REVISION + 1) + "&kind=" + kind);
+    }
+  }
+
+  private void restore(Path backup, Path directory) throws IOException, InterruptedException {
+    Process restore =
+        new ProcessBuilder(
+                launcher.toString(),
+                "restore",
+                backup.toString(),
+                "--id",
+                "n1",
+                "--data",
+                directory.toString())
+            .inheritIO()
+            .start();
+    if (restore.waitFor() != 0) {
+      throw new IllegalStateException("restore failed: " + restore.exitValue());
+    }
+  }
+
+  private void record(
+      String journal, Path data, Credentials credentials, List<String> targets, String name)
+      throws Exception {
+    credentials.write(out.resolve(name + ".json"));
+    try (Node node = new Node(journal, data)) {
+      Client client = node.client.with(credentials.administrator());
+      for (String prefix : List.of("a-", "b-")) {
+        // The waiter that was connected to the previous process is removed shortly after the start.
+        String lock = "/v1/locks/" + prefix + "exclusive";
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .until(() -> client.send("GET", lock, "").json().get("queue_length").asInt() < 3);
+      }
+      RecordedReads.record(client, targets, out.resolve(name + ".txt"));
+    }
+  }
+
+  /** A node of the release. */
+  private final class Node implements AutoCloseable {
+    final Client client;
+    private final Process process;
+
+    Node(String journal, Path data) throws IOException {
+      int clientPort = Ports.free();
+      int peerPort = Ports.free();
+      String peer = "127.0.0.1:" + peerPort;
+      List<String> command =
+          List.of(
+              launcher.toString(),
+              "node",
+              "--id=n1",
+              "--data=" + data,
+              "--client=127.0.0.1:" + clientPort,
+              "--client-url=" + CLIENT_URL,
+              "--peer=" + peer,
+              "--cluster=n1=" + peer,
+              "--zone=" + ZONE,
+              "--journal=" + journal,
+              "--segment-mib=12",
+              "--quota-mib=64",
+              "--snapshot-entries=" + SNAPSHOT_ENTRIES);
+      this.process = new ProcessBuilder(command).inheritIO().start();
+      this.client = new Client(clientPort);
+      Awaitility.await()
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .until(() -> client.send("GET", "/readyz", "").status() == 200);
+    }
+
+    void end(boolean kill) {
+      if (kill) {
+        process.destroyForcibly();
+      } else {
+        process.destroy();
+      }
+      process.onExit().join();
+    }
+
+    @Override
+    public void close() {
+      client.close();
+      end(true);
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package io.lockstep.system.upgrade;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Base64;
+import java.util.List;
+
+/**
+ * The state that the third level added, under a prefix. It needs the {@link Team} with the same
+ * prefix. Times and authors need no request: every write has them.
+ */
+public final class ThirdLevelState {
+  private static final String DAY = "\"ttl\":\"24h\"";
+
+  /** One byte more than lower levels allow. */
+  private static final String LARGE_VALUE = "x".repeat((512 << 10) + 1);
+
+  private final Client administrator;
+  private final Team team;
+  private final String prefix;
+
+  ThirdLevelState(Client administrator, Team team) {
+    this.administrator = administrator;
+    this.team = team;
+    this.prefix = team.prefix();
+  }
+
+  /** Writes the state through the node with this client port. */
+  public static void write(int port, String administrator, Team team) {
+    try (Client client = new Client(port)) {
+      new ThirdLevelState(client.with(administrator), team).write();
+    }
+  }
+
+  /** Writes the state. Returns the targets of the requests that read it. */
+  List<String> write() {
+    administrator.post("/v1/counters/" + prefix + "stock:add", "{\"delta\":2,\"min\":0,\"max\":5}");
+    writeInSession(1, 201);
+    writeInSession(2, 200);
+    revert();
+    setQuotas();
+    loseGrant();
+    moveEndsOfLocks();
+    writeUnderGuard();
+    compactAndWriteLargeValue();
+    return List.of(
+        "/v1/changes/" + prefix + "config/?prefix",
+        "/v1/requests/" + sessionKey(2),
+        "/v1/quotas",
+        lock("lost") + "?history",
+        lock("extended"),
+        lock("releasing"),
+        lock("team/past") + "?history");
+  }
+
+  private void revert() {
+    long good = put("config/a", "good");
+    administrator.expect(200, "PUT", key("config/a"), "bad");
+    long preview = put("config/b", "bad");
+    administrator.post(
+        "/v1/revert/" + prefix + "config/",
+        "{\"to_revision\":%d,\"preview_revision\":%d}".formatted(good, preview));
+  }
+
+  private void setQuotas() {
+    String user =
+        """
+        {"leases":50,"locks":40,"stored_answers":30,"watches":20,"requests_per_second":1000}\
+        """;
+    setQuota("prefixes/" + prefix + "full/", "{\"keys\":1,\"bytes\":\"1MiB\"}");
+    setQuota("users/" + prefix + "bob", user);
+    setQuota("users/" + prefix + "eve", "{\"leases\":1}");
+    put("full/only", "x");
+    administrator.with(team.tokens().eve()).expect(201, "POST", "/v1/leases", "{" + DAY + "}");
+  }
+
+  private void setQuota(String subject, String limits) {
+    administrator.expect(200, "PUT", "/v1/quotas/" + subject, limits);
+  }
+
+  /** The key {@code lost} is on the lease, so that a test can find the lease. */
+  private void loseGrant() {
+    String lease =
+        administrator.expect(201, "POST", "/v1/leases", "{" + DAY + "}").json().get("id").asText();
+    put("lost?lease=" + lease, "x");
+    administrator.post(lock("lost") + ":acquire", "{\"lease\":\"" + lease + "\"}");
+    administrator.expect(200, "DELETE", lock("lost") + "?force=true&reason=it+hangs", "");
+  }
+
+  private void moveEndsOfLocks() {
+    change(administrator, "extended", ":renew", ",\"ttl\":\"12h\"");
+    change(administrator, "releasing", ":release", ",\"after\":\"6h\"");
+    // The history of a lock names the users of past grants.
+    change(administrator.with(team.tokens().alice()), "team/past", ":release", "");
+  }
+
+  private void change(Client client, String name, String action, String more) {
+    long token = client.post(lock(name) + ":acquire", "{" + DAY + "}").get("token").asLong();
+    client.post(lock(name) + action, "{\"token\":" + token + more + "}");
+  }
+
+  private void writeUnderGuard() {
+    String name = prefix + "guard";
+    JsonNode leader =
+        administrator.post("/v1/elections/" + name + ":campaign", "{" + DAY + ",\"value\":\"a\"}");
+    String guard =
+        "%s;token=%s;lease=%s".formatted(name, leader.get("token"), leader.get("lease").asText());
+    administrator.expect(201, "PUT", key("guarded"), "x", "If-Leader", guard);
+  }
+
+  /** The large key sorts last, so that it does not end a page before the other keys. */
+  private void compactAndWriteLargeValue() {
+    administrator.post("/v3/kv/compaction", "{\"revision\":" + put("compacted", "x") + "}");
+    administrator.post(
+        "/v3/kv/put",
+        "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64("~" + prefix), base64(LARGE_VALUE)));
+  }
+
+  /** Uses the state through the node with this client port. */
+  public static void assertWorks(int port, String administrator, Team team) {
+    try (Client client = new Client(port)) {
+      new ThirdLevelState(client.with(administrator), team).assertWorks();
+    }
+  }
+
+  void assertWorks() {
+    assertQuotasAndLostGrantsRemain();
+    assertSessionAndCompactionRemain();
+  }
+
+  private void assertQuotasAndLostGrantsRemain() {
+    assertCode("prefix-quota-exceeded", administrator.send("PUT", key("full/second"), "x"));
+    assertCode(
+        "user-quota-exceeded",
+        administrator.with(team.tokens().eve()).send("POST", "/v1/leases", "{" + DAY + "}"));
+    String lease = administrator.expect(200, "GET", key("lost"), "").json().get("lease").asText();
+    JsonNode renewed = administrator.post("/v1/leases/" + lease + ":renew", "");
+    assertEquals(prefix + "lost", renewed.at("/lost/0/name").asText(), renewed::toString);
+  }
+
+  private void assertSessionAndCompactionRemain() {
+    assertCode("request-superseded", writeInSession(1, 422));
+    assertEquals(2, writeInSession(2, 200).json().get("version").asInt(), "a retry is replayed");
+    JsonNode compacted = administrator.expect(200, "GET", key("compacted"), "").json();
+    String range =
+        "{\"key\":\"%s\",\"revision\":%d}"
+            .formatted(base64(prefix), compacted.get("mod_revision").asLong() - 1);
+    JsonNode refusal = administrator.expect(400, "POST", "/v3/kv/range", range).json();
+    assertEquals(
+        "etcdserver: mvcc: required revision has been compacted", refusal.get("message").asText());
+  }
+
+  private static void assertCode(String code, Client.Answer answer) {
+    assertEquals(code, answer.json().path("code").asText(), answer::text);
+  }
+
+  private Client.Answer writeInSession(int number, int status) {
+    return administrator.expect(
+        status, "PUT", key("in-session"), "x", "Idempotency-Key", sessionKey(number));
+  }
+
+  private String sessionKey(int number) {
+    return "lockstep-session:" + prefix + "s:" + number;
+  }
+
+  private long put(String name, String value) {
+    return administrator.expect(201, "PUT", key(name), value).json().get("revision").asLong();
+  }
+
+  private String key(String name) {
+    return "/v1/kv/" + prefix + name;
+  }
+
+  private String lock(String name) {
+    return "/v1/locks/" + prefix + name;
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+  }
+}
