@@ -7,14 +7,13 @@ import io.lockstep.system.faults.FaultKind.Fault;
 import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LongRun;
+import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -38,8 +37,6 @@ class BadLinkIT {
    * phase, so that a phase without any write is detected.
    */
   private static final Duration FAILOVER = Duration.ofSeconds(3);
-
-  private final CountDownLatch never = new CountDownLatch(1);
 
   @Test
   void theLinkToOneFollowerIsCut(FaultyCluster cluster) throws Exception {
@@ -103,7 +100,7 @@ class BadLinkIT {
     cluster.split(List.of(alone), cluster.local.except(alone));
     TestNodeProcess other = cluster.local.except(alone).getFirst();
     long term = term(other);
-    pass(PHASE);
+    Pause.of(PHASE);
     cluster.healLinks();
     alone.awaitReady(Duration.ofSeconds(30));
     assertEquals(term, term(other), "neither its absence nor its return was an election");
@@ -127,7 +124,7 @@ class BadLinkIT {
     try (SteadyWrites writes = new SteadyWrites(WRITES_PER_SECOND, () -> asked)) {
       await(writes, 50);
       long begin = System.nanoTime();
-      pass(PHASE.dividedBy(4));
+      Pause.of(PHASE.dividedBy(4));
       long from = System.nanoTime();
       Duration baseline = writes.acknowledged().p99(begin, from);
       Fault fault = bad.begin();
@@ -164,13 +161,7 @@ class BadLinkIT {
       if (!answer.text("leader").isEmpty()) {
         leaders.put(answer.number("term"), answer.text("leader"));
       }
-      pass(Duration.ofMillis(50));
-    }
-  }
-
-  private void pass(Duration time) throws InterruptedException {
-    if (never.await(time.toMillis(), TimeUnit.MILLISECONDS)) {
-      throw new IllegalStateException("nobody ends a phase early");
+      Pause.of(Duration.ofMillis(50));
     }
   }
 

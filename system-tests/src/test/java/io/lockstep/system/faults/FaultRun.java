@@ -4,6 +4,7 @@ import io.lockstep.raft.sim.check.Violation;
 import io.lockstep.system.faults.FaultKind.Fault;
 import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,8 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -33,7 +32,6 @@ final class FaultRun {
   private final Duration length;
   private final long seed;
   private final int size;
-  private final CountDownLatch never = new CountDownLatch(1);
   private int strikes;
 
   /**
@@ -88,9 +86,7 @@ final class FaultRun {
       }
       strikes++;
       int hold = HOLD_MILLIS_MIN + cluster.random.nextInt(HOLD_MILLIS_MAX - HOLD_MILLIS_MIN);
-      if (never.await(hold, TimeUnit.MILLISECONDS)) {
-        throw new IllegalStateException("nobody ends a strike early");
-      }
+      Pause.ofMillis(hold);
     } finally {
       for (Fault fault : faults.reversed()) {
         fault.heal();

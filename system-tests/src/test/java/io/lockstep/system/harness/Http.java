@@ -8,7 +8,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,8 +20,6 @@ public final class Http {
           .version(HttpClient.Version.HTTP_1_1)
           .connectTimeout(Duration.ofSeconds(2))
           .build();
-
-  private static final CountDownLatch NEVER = new CountDownLatch(1);
 
   private Http() {}
 
@@ -81,7 +78,11 @@ public final class Http {
   private static boolean pause(long millis, long endNanos) {
     try {
       long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
-      return millis < leftMillis && !NEVER.await(millis, TimeUnit.MILLISECONDS);
+      if (millis >= leftMillis) {
+        return false;
+      }
+      Pause.ofMillis(millis);
+      return true;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;

@@ -14,6 +14,11 @@ import java.util.Map;
 public final class Launcher {
   private static final Path PATH = Path.of("..", "bin", "lockstep").toAbsolutePath().normalize();
 
+  /** Another version of the program, such as a release. */
+  public interface Version {
+    ProcessBuilder command(List<String> arguments) throws IOException;
+  }
+
   private Launcher() {}
 
   /** A command that is not started yet. Its output includes the errors. */

@@ -2,7 +2,6 @@ package io.lockstep.system.harness;
 
 import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
-import io.lockstep.system.server.members.IdentityIT;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -72,7 +71,7 @@ public final class ProcessCertificates {
       CertificateAuthority authority = CertificateAuthority.create(directory.resolve("ca"), "test");
       Path user = authority.user(USER).writeTo(directory.resolve("user"));
       SSLContext context = context(user);
-      IdentityIT.delete(directory);
+      Folders.delete(directory);
       return new ProcessCertificates(authority, context);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);

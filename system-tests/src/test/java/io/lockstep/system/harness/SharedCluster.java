@@ -1,6 +1,5 @@
 package io.lockstep.system.harness;
 
-import io.lockstep.system.server.members.IdentityIT;
 import java.io.IOException;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -86,7 +85,7 @@ public final class SharedCluster implements ParameterResolver, AfterEachCallback
       FaultyCluster ending = clusters.remove(size);
       if (ending != null) {
         ending.close();
-        IdentityIT.delete(ending.local.directory);
+        Folders.delete(ending.local.directory);
       }
     }
 

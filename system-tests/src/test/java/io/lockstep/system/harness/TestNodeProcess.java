@@ -2,7 +2,6 @@ package io.lockstep.system.harness;
 
 import io.lockstep.ops.stall.Stalls;
 import io.lockstep.system.harness.hosts.NetworkHost;
-import io.lockstep.system.upgrade.Release;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -30,7 +29,7 @@ public final class TestNodeProcess {
   private Supplier<String> accounts = this::account;
   private String cluster = "";
   private @Nullable NetworkHost host;
-  private @Nullable Release release;
+  private Launcher.@Nullable Version release;
   private String address = "127.0.0.1";
   private boolean tls;
   private boolean turnsJudgedByTest;
@@ -86,7 +85,7 @@ public final class TestNodeProcess {
   }
 
   /** Sets the release that the next start runs; null for this version. */
-  public TestNodeProcess release(@Nullable Release next) {
+  public TestNodeProcess release(Launcher.@Nullable Version next) {
     release = next;
     return this;
   }

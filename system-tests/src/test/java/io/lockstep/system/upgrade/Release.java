@@ -1,6 +1,7 @@
 package io.lockstep.system.upgrade;
 
 import io.lockstep.kv.command.Level;
+import io.lockstep.system.harness.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +27,7 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /** A released version. The README next to its files describes how they were made. */
-public enum Release {
+public enum Release implements Launcher.Version {
   FIRST(Level.FIRST),
   SECOND(Level.SECOND),
   THIRD(Level.THIRD);
@@ -88,6 +89,7 @@ public enum Release {
    * A command of the release, not started yet. It uses the libraries of this version, and no class
    * cache.
    */
+  @Override
   public ProcessBuilder command(List<String> arguments) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -7,6 +7,7 @@ import io.lockstep.client.Lockstep;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.system.harness.LongRun;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -19,7 +20,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,10 +42,7 @@ class ExampleIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(
-      named = "tests.long",
-      matches = "true",
-      disabledReason = "add -Dtests.long to run it")
+  @LongRun
   void pausedInstanceAndKilledLeaderCauseNoSecondRunAndNoLateWrite() throws Exception {
     try (Cluster cluster = Cluster.start(Nodes.HOME.resolve("bin/lockstep"), folder, 3);
         Lockstep client =

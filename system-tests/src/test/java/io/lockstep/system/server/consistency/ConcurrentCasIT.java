@@ -11,12 +11,12 @@ import io.lockstep.system.faults.RecordedKv;
 import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Kv;
+import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,6 @@ class ConcurrentCasIT {
   /** The result of a round depends on timing, so rounds repeat until each result occurred. */
   private static final int TRIES = 30 + ROUNDS;
 
-  private final CountDownLatch never = new CountDownLatch(1);
   private final History history = new History();
 
   /** How often two replicas still had the old value after a reader had seen the new one. */
@@ -159,9 +158,7 @@ class ConcurrentCasIT {
 
   private void pass(long millis) {
     try {
-      if (never.await(millis, TimeUnit.MILLISECONDS)) {
-        throw new IllegalStateException("nobody ends a pause early");
-      }
+      Pause.ofMillis(millis);
     } catch (InterruptedException interrupted) {
       throw new IllegalStateException(interrupted);
     }

@@ -9,6 +9,7 @@ import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.HttpWatchReader;
 import io.lockstep.system.harness.Kv;
+import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
@@ -41,8 +42,6 @@ class MonotonicReadsIT {
   private static final Duration READY = Duration.ofSeconds(60);
   private static final int SILENCE_MILLIS = 30_000;
 
-  private final CountDownLatch never = new CountDownLatch(1);
-
   @Test
   void aCommentThatWasSeenNeverDisappears(FaultyCluster cluster) throws Exception {
     TestNodeProcess leader = cluster.leader();
@@ -55,13 +54,13 @@ class MonotonicReadsIT {
     for (int refresh = 0; !session.seen; refresh++) {
       session.refresh(sticky);
       assertTrue(refresh < 50 * REFRESHES, "the node of this user shows it in the end");
-      pass(PAUSE_MILLIS);
+      Pause.ofMillis(PAUSE_MILLIS);
     }
     sticky.kill9();
     List<TestNodeProcess> there = cluster.asked().stream().filter(TestNodeProcess::alive).toList();
     for (int refresh = 0; refresh < REFRESHES; refresh++) {
       session.refresh(cluster.some(1, there).getFirst());
-      pass(PAUSE_MILLIS);
+      Pause.ofMillis(PAUSE_MILLIS);
     }
     assertTrue(session.refused < REFRESHES / 2, "refused " + session.refused + " times");
     assertEquals(201, post.get(20, TimeUnit.SECONDS).status());
@@ -88,7 +87,7 @@ class MonotonicReadsIT {
       session.refresh(cluster.some(1, cluster.asked()).getFirst());
       back += goesBackWithoutASession(leader, followers.getLast()) ? 1 : 0;
       assertTrue(++refreshes < 50 * REFRESHES, "seen, and refused while a node is behind");
-      pass(PAUSE_MILLIS);
+      Pause.ofMillis(PAUSE_MILLIS);
     }
     session.refresh(observer);
     assertTrue(back > 0, "who does not say what was seen goes back, else this shows nothing");
@@ -135,12 +134,6 @@ class MonotonicReadsIT {
     return cluster.others.isEmpty() ? cluster.observer("o1") : cluster.others.getFirst();
   }
 
-  private void pass(long millis) throws InterruptedException {
-    if (never.await(millis, TimeUnit.MILLISECONDS)) {
-      throw new IllegalStateException("nobody ends a pause early");
-    }
-  }
-
   @Test
   void noAnswerIsVisibleBeforeItsQuestion(FaultyCluster cluster) throws Exception {
     observer(cluster);
@@ -170,7 +163,7 @@ class MonotonicReadsIT {
       Kv.at(order.getLast()).write("talk/a" + round, "about ten seconds");
       said.incrementAndGet();
       expected.addAll(List.of("q" + round, "a" + round));
-      pass(SHORT_MILLIS);
+      Pause.ofMillis(SHORT_MILLIS);
     }
     talked.countDown();
     int old = 0;

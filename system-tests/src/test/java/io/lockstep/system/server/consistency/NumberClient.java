@@ -1,12 +1,12 @@
 package io.lockstep.system.server.consistency;
 
 import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A client that draws numbers from a sequence through any node. With an idempotency key, it retries
@@ -25,7 +25,6 @@ final class NumberClient implements Runnable {
   private final long pauseMillis;
   private final CountDownLatch stop;
   private final Random random;
-  private final CountDownLatch never = new CountDownLatch(1);
   private long requests;
   private long lost;
 
@@ -64,7 +63,7 @@ final class NumberClient implements Runnable {
           for (long number = first; number <= last; number++) {
             book.owns(number, name);
           }
-          pause(pauseMillis);
+          Pause.ofMillis(pauseMillis);
         }
       }
     } catch (InterruptedException stopped) {
@@ -89,14 +88,14 @@ final class NumberClient implements Runnable {
     Http.Answer answer = send(key);
     while (answer.status() != 200 && key.length > 0) {
       lost += answer.notApplied() ? 0 : size;
-      pause(20);
+      Pause.ofMillis(20);
       answer = send(key);
     }
     if (answer.status() == 200) {
       return Long.parseLong(answer.text("first"));
     }
     lost += answer.notApplied() ? 0 : size;
-    pause(20);
+    Pause.ofMillis(20);
     return 0;
   }
 
@@ -107,11 +106,5 @@ final class NumberClient implements Runnable {
     all[headers.length + 1] = "1s";
     TestNodeProcess node = nodes.get(random.nextInt(nodes.size()));
     return Http.send("POST", node.uri(SEQUENCE + "?count=" + size), "", PATIENCE, all);
-  }
-
-  private void pause(long millis) throws InterruptedException {
-    if (never.await(millis, TimeUnit.MILLISECONDS)) {
-      throw new IllegalStateException("nobody ends a pause early");
-    }
   }
 }

@@ -3,6 +3,7 @@ package io.lockstep.system.server.members;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.LongRun;
@@ -11,9 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The identity of a node is its data directory: peers reject a node with an emptied or wrong
  * directory.
  */
-public class IdentityIT {
+class IdentityIT {
   private static final Duration START = Duration.ofSeconds(60);
 
   /** A data directory of another cluster. */
@@ -61,7 +60,7 @@ public class IdentityIT {
   }
 
   private static void giveBack(TestNodeProcess node, Path kept) throws IOException {
-    delete(node.data);
+    Folders.delete(node.data);
     Files.move(kept, node.data);
   }
 
@@ -176,15 +175,5 @@ public class IdentityIT {
 
   private static int put(TestNodeProcess node, String key) {
     return Http.comeAgain("PUT", node.uri("/v1/kv/" + key), "x", Duration.ofSeconds(10)).status();
-  }
-
-  public static void delete(Path tree) throws IOException {
-    List<Path> paths;
-    try (Stream<Path> walk = Files.walk(tree)) {
-      paths = walk.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path path : paths) {
-      Files.delete(path);
-    }
   }
 }

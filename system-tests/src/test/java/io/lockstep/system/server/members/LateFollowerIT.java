@@ -12,6 +12,7 @@ import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LongRun;
+import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.io.File;
 import java.io.IOException;
@@ -21,8 +22,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -69,7 +68,6 @@ class LateFollowerIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static FaultyCluster cluster;
 
-  private final CountDownLatch never = new CountDownLatch(1);
   private final Random random = new Random(13);
 
   @BeforeAll
@@ -236,7 +234,7 @@ class LateFollowerIT {
       List<String> had = whole(snapshots);
       victim.start();
       awaitBegun(snapshots, victim);
-      pass(random.nextInt(2_500));
+      Pause.ofMillis(random.nextInt(2_500));
       assertTrue(victim.alive(), () -> "it starts on what it finds\n" + victim.logTail());
       victim.kill9();
       // Check the disk: the node may have installed a snapshot between its last response and the
@@ -270,11 +268,5 @@ class LateFollowerIT {
     return names == null
         ? List.of()
         : Stream.of(names).filter(name -> name.endsWith(".snapshot")).sorted().toList();
-  }
-
-  private void pass(long millis) throws InterruptedException {
-    if (never.await(millis, TimeUnit.MILLISECONDS)) {
-      throw new IllegalStateException("nobody ends a pause early");
-    }
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.harness.ClusterMembers;
+import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
@@ -59,7 +60,7 @@ class LoneFounderIT {
     TestNodeProcess founder = cluster.nodes.getFirst();
     assertEquals(201, put(founder, "before"));
     founder.kill9();
-    IdentityIT.delete(founder.data);
+    Folders.delete(founder.data);
     cluster.nodes.remove(founder);
     ClusterMembers.remove(cluster.nodes, founder.id);
     TestNodeProcess again = cluster.layOut(founder.id, cluster.directory, founder.peerPort);
@@ -93,7 +94,7 @@ class LoneFounderIT {
     int status = emptied.start().awaitExit(START);
     assertTrue(status == 71 || status == 73, emptied::logTail);
     assertTrue(emptied.logTail().contains("--join") || status == 73, emptied::logTail);
-    IdentityIT.delete(founder.data);
+    Folders.delete(founder.data);
     Files.move(kept, founder.data);
     founder.start().awaitReady(START);
   }

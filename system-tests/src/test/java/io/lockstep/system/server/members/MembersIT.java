@@ -7,6 +7,7 @@ import io.lockstep.system.faults.DiskFaults;
 import io.lockstep.system.faults.FaultKind.Fault;
 import io.lockstep.system.harness.AckedWriters;
 import io.lockstep.system.harness.ClusterMembers;
+import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.LongRun;
@@ -201,7 +202,7 @@ class MembersIT {
     put(cluster.leader(), "before");
     TestNodeProcess wiped = cluster.except(cluster.leader()).getFirst();
     wiped.kill9();
-    IdentityIT.delete(wiped.data);
+    Folders.delete(wiped.data);
     TestNodeProcess again =
         new TestNodeProcess(wiped.id, wiped.clientPort, wiped.peerPort, cluster.directory);
     again.argument("--join", cluster.except(wiped).getFirst().uri("").toString());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -21,8 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -195,13 +194,12 @@ class CrowdedNodeIT {
 
   /** Reads a response at a low, steady rate. Returns its end. */
   private static String readSlowly(Socket socket) throws Exception {
-    CountDownLatch never = new CountDownLatch(1);
     InputStream in = socket.getInputStream();
     byte[] last = new byte[0];
     byte[] read = in.readNBytes(BYTES_A_STEP);
     while (read.length > 0) {
       last = read;
-      assertFalse(never.await(STEP_MILLIS, TimeUnit.MILLISECONDS));
+      Pause.ofMillis(STEP_MILLIS);
       read = in.readNBytes(BYTES_A_STEP);
     }
     return new String(last, StandardCharsets.UTF_8);

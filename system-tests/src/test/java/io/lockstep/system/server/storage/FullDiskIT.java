@@ -12,13 +12,12 @@ import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.LongRun;
+import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,8 +40,6 @@ class FullDiskIT {
   private static final String LARGE = "x".repeat(100_000);
   private static final int NO_ROOM = 2;
   private static FaultyCluster cluster;
-
-  private final CountDownLatch never = new CountDownLatch(1);
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
@@ -87,9 +84,7 @@ class FullDiskIT {
     List<TestNodeProcess> there = cluster.local.except(away);
     try (SteadyWrites writes = new SteadyWrites(RATE, () -> there)) {
       away.kill9();
-      if (never.await(AWAY.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new IllegalStateException("nobody ends a pause early");
-      }
+      Pause.of(AWAY);
       away.start().awaitReady(PATIENCE);
       assertEquals(List.of(), writes.stop(), () -> "no write fails\n" + cluster.local.logs());
       writes.assertNothingLost(cluster.nodes);

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.system.harness.BulkWrites;
 import io.lockstep.system.harness.ClusterMembers;
 import io.lockstep.system.harness.Figures;
+import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.system.server.members.IdentityIT;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,7 +118,7 @@ class RecoverIT {
   private static void loseAllBut(TestNodeProcess survivor, LocalCluster cluster) throws Exception {
     for (TestNodeProcess lost : cluster.except(survivor)) {
       lost.kill9();
-      IdentityIT.delete(lost.data);
+      Folders.delete(lost.data);
     }
   }
 
