@@ -27,14 +27,15 @@ import javax.net.ssl.TrustManagerFactory;
  * @param member has the certificate of a node, which may do everything
  */
 public record Certificates(Path launcher, Path folder, SSLContext member) {
-  public static Certificates create(Path launcher, Path folder, int nodes)
+  /** Creates the certificates of these nodes and of the user {@code alice}. */
+  public static Certificates create(Path launcher, Path folder, List<String> nodes)
       throws IOException, InterruptedException {
     run(launcher, folder, "ca", "--cluster=conformance");
-    for (int node = 0; node < nodes; node++) {
-      run(launcher, folder, "node", Cluster.id(node), "--host=127.0.0.1");
+    for (String node : nodes) {
+      run(launcher, folder, "node", node, "--host=127.0.0.1");
     }
     run(launcher, folder, "user", "alice");
-    Path node = folder.resolve(Cluster.id(0));
+    Path node = folder.resolve(nodes.getFirst());
     return new Certificates(launcher, folder, context(node.resolve("ca.crt"), keys(node)));
   }
 

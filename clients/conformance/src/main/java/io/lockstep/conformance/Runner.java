@@ -15,24 +15,21 @@ public final class Runner {
 
   private Runner() {}
 
-  /** Exits with 0 if all scenarios pass, 1 if one fails, and 2 for wrong arguments. */
-  public static void main(String[] arguments) throws IOException, InterruptedException {
-    System.exit(run(List.of(arguments)));
-  }
-
-  private static int run(List<String> arguments) throws IOException, InterruptedException {
+  /** Returns 0 if all scenarios pass, 1 if one fails, and 2 for wrong arguments. */
+  public static int run(Cluster.Starter starter, List<String> arguments)
+      throws IOException, InterruptedException {
     int separator = arguments.indexOf("--");
     if (separator < 0 || separator == arguments.size() - 1 || !Files.isDirectory(SCENARIOS)) {
       System.err.println(
-          "Usage, in the root of a checkout: Runner [SCENARIO... | --seeds=FROM..TO] -- DRIVER"
-              + " [ARG...]");
+          "Usage, in the root of a checkout: bin/lockstep-conformance"
+              + " [SCENARIO... | --seeds=FROM..TO] -- DRIVER [ARG...]");
       return 2;
     }
     List<String> prefixes = arguments.subList(0, separator);
     List<String> driver = arguments.subList(separator + 1, arguments.size());
     if (prefixes.size() == 1 && prefixes.getFirst().matches("--seeds=\\d+(\\.\\.\\d+)?")) {
       List<Long> seeds = RandomProgram.seeds(prefixes.getFirst().replace("--seeds=", ""));
-      return run(new Suite.Client("", driver, List.of(), seeds));
+      return run(starter, new Suite.Client("", driver, List.of(), seeds));
     }
     List<Scenario> all = Scenario.readAll(SCENARIOS, "");
     for (String prefix : prefixes) {
@@ -46,13 +43,14 @@ public final class Runner {
             .filter(s -> prefixes.isEmpty() || prefixes.stream().anyMatch(s.name()::startsWith))
             .toList();
     List<Long> seeds = prefixes.isEmpty() ? RandomProgram.EVERYDAY_SEEDS : List.of();
-    return run(new Suite.Client("", driver, chosen, seeds));
+    return run(starter, new Suite.Client("", driver, chosen, seeds));
   }
 
-  private static int run(Suite.Client client) throws IOException, InterruptedException {
+  private static int run(Cluster.Starter starter, Suite.Client client)
+      throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("lockstep-conformance");
     try {
-      return report(new Suite(Path.of("bin/lockstep"), folder).run(List.of(client)));
+      return report(new Suite(starter, folder).run(List.of(client)));
     } catch (IOException e) {
       System.err.println(e.getMessage());
       return 1;

@@ -32,7 +32,7 @@ public final class Suite {
     void run(Scenario scenario) throws IOException, InterruptedException;
   }
 
-  private final Path launcher;
+  private final Cluster.Starter starter;
   private final Path folder;
   private final Map<String, Driver> drivers = new ConcurrentHashMap<>();
   private final Map<String, Cluster> clusters = new ConcurrentHashMap<>();
@@ -41,11 +41,10 @@ public final class Suite {
   /**
    * Prepares one run.
    *
-   * @param launcher the path of {@code bin/lockstep}
    * @param folder an empty folder for the data and logs of nodes
    */
-  public Suite(Path launcher, Path folder) {
-    this.launcher = launcher;
+  public Suite(Cluster.Starter starter, Path folder) {
+    this.starter = starter;
     this.folder = folder;
   }
 
@@ -91,7 +90,7 @@ public final class Suite {
 
   private Cluster sharedCluster() throws IOException, InterruptedException {
     if (!clusters.containsKey("shared")) {
-      clusters.put("shared", Cluster.start(launcher, folder.resolve("shared"), 3));
+      clusters.put("shared", starter.start(folder.resolve("shared"), 3, false));
     }
     return clusters.get("shared");
   }
@@ -99,9 +98,9 @@ public final class Suite {
   private Cluster startCluster(Scenario scenario) throws IOException, InterruptedException {
     Path own = folder.resolve(clusterName(scenario));
     return switch (scenario.content().cluster) {
-      case SHARED, THREE_NODES -> Cluster.start(launcher, own, 3);
-      case ONE_NODE -> Cluster.start(launcher, own, 1);
-      case TLS -> Cluster.startWithTls(launcher, own, 1);
+      case SHARED, THREE_NODES -> starter.start(own, 3, false);
+      case ONE_NODE -> starter.start(own, 1, false);
+      case TLS -> starter.start(own, 1, true);
     };
   }
 

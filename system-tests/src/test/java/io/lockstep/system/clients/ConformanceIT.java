@@ -7,6 +7,7 @@ import io.lockstep.conformance.RandomProgram;
 import io.lockstep.conformance.Scenario;
 import io.lockstep.conformance.Suite;
 import io.lockstep.system.clients.python.Python;
+import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.LongRun;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ class ConformanceIT {
     List<Suite.Client> clients =
         all.stream().filter(c -> !c.scenarios().isEmpty() || !c.seeds().isEmpty()).toList();
     Assertions.assertFalse(clients.isEmpty(), "no scenario or program matches");
-    return new Suite(HOME.resolve("bin/lockstep"), folder)
+    return new Suite(ClientCluster::start, folder)
         .run(clients).entrySet().stream()
             .map(r -> dynamicTest(r.getKey(), () -> r.getValue().ifPresent(Assertions::fail)));
   }

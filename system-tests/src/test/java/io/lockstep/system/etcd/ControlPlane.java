@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.conformance.Certificates;
-import io.lockstep.conformance.Cluster;
+import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.Program;
 import java.io.IOException;
 import java.net.URI;
@@ -27,7 +27,7 @@ final class ControlPlane implements AutoCloseable {
   private static final String TOKEN = "administrator";
 
   private final Path folder;
-  private final int port = Cluster.freePort();
+  private final int port = Ports.free();
   private final String url = "https://127.0.0.1:" + port;
   private final List<Program> programs = new ArrayList<>();
   private HttpClient http;

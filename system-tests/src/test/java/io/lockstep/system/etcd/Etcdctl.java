@@ -81,7 +81,7 @@ record Etcdctl(Path folder, List<URI> endpoints, List<String> options) {
   }
 
   /** Kills the leader of three nodes, and waits until another one leads. */
-  void killLeader(Cluster cluster) {
+  void killLeader(Cluster cluster) throws InterruptedException {
     int killed = leader();
     cluster.kill(killed);
     Program.until("a new leader", () -> leads((killed + 1) % 3) || leads((killed + 2) % 3));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.conformance.Cluster;
+import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Program;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -26,7 +27,7 @@ class EtcdctlAccessIT {
   @BeforeAll
   static void start() throws Exception {
     Program.assumeInstalled(Etcdctl.PROGRAM);
-    cluster = Cluster.startWithTls(Program.LOCKSTEP, folder, 3);
+    cluster = ClientCluster.startWithTls(folder, 3);
     Etcdctl etcdctl = new Etcdctl(folder, cluster.endpoints());
     anonymous = etcdctl.with("--cacert=" + folder.resolve("ca/ca.crt"));
     member = etcdctl.withCertificate(folder.resolve("n1"));

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.system.harness.ClientCluster;
+import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.Program;
 import java.net.URI;
 import java.nio.file.Path;
@@ -26,7 +28,7 @@ class EtcdctlIT {
   @BeforeAll
   static void start() throws Exception {
     Program.assumeInstalled(Etcdctl.PROGRAM);
-    cluster = Cluster.start(Program.LOCKSTEP, folder, 3);
+    cluster = ClientCluster.start(folder, 3);
     etcdctl = new Etcdctl(folder, cluster.endpoints());
   }
 
@@ -132,7 +134,7 @@ class EtcdctlIT {
     etcdctl.at(0).run("snapshot save snapshot.db");
 
     List<String> restore = List.of("restore", "snapshot.db", "--id=n1", "--data=restored");
-    try (Program program = new Program(folder, Program.LOCKSTEP, restore)) {
+    try (Program program = new Program(folder, Launcher.PATH, restore)) {
       String output = program.ok();
       assertTrue(output.contains("created cluster"), output);
     }

@@ -26,6 +26,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.support.Observers;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Program;
 import java.net.URI;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ class JetcdIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Cluster.start(Program.LOCKSTEP, folder, 3);
+    cluster = ClientCluster.start(folder, 3);
   }
 
   @AfterAll

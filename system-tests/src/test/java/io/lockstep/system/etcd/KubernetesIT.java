@@ -12,6 +12,7 @@ import io.lockstep.client.internal.Json;
 import io.lockstep.client.internal.Request;
 import io.lockstep.client.internal.Settings;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.Program;
 import java.net.URI;
@@ -47,7 +48,7 @@ class KubernetesIT {
     ControlPlane.assumeInstalled();
     Program.assumeInstalled(Etcdctl.PROGRAM);
     kubernetes = new ControlPlane(folder);
-    cluster = Cluster.startWithTls(Program.LOCKSTEP, folder, 3);
+    cluster = ClientCluster.startWithTls(folder, 3);
     etcdctl = new Etcdctl(folder, cluster.endpoints()).withCertificate(folder.resolve("n1"));
     enforcePermissions();
     kubernetes.start(

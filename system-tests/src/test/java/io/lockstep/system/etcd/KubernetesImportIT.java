@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.raft.peer.Ports;
+import io.lockstep.system.harness.ClientCluster;
+import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.Program;
 import java.io.IOException;
@@ -39,13 +42,13 @@ class KubernetesImportIT {
           "/apis/rbac.authorization.k8s.io/v1/clusterroles");
 
   @TempDir Path folder;
-  private final URI source = URI.create("http://127.0.0.1:" + Cluster.freePort());
+  private final URI source = URI.create("http://127.0.0.1:" + Ports.free());
 
   @Test
   void controlPlaneContinuesWithAllObjectsAndHigherVersions() throws Exception {
     ControlPlane.assumeInstalled();
     Program.assumeInstalled(ETCD);
-    try (Cluster cluster = Cluster.start(Program.LOCKSTEP, folder, 3);
+    try (Cluster cluster = ClientCluster.start(folder, 3);
         Program etcd = startEtcd();
         ControlPlane kubernetes = new ControlPlane(folder)) {
       kubernetes.start(List.of(source));
@@ -97,12 +100,11 @@ class KubernetesImportIT {
 
   private Program startImport(Cluster cluster) throws IOException {
     String endpoints = "--endpoints=" + Etcdctl.commaSeparated(cluster.endpoints());
-    return new Program(
-        folder, Program.LOCKSTEP, List.of("import-etcd", source.toString(), endpoints));
+    return new Program(folder, Launcher.PATH, List.of("import-etcd", source.toString(), endpoints));
   }
 
   private Program startEtcd() throws IOException {
-    String peer = "http://127.0.0.1:" + Cluster.freePort();
+    String peer = "http://127.0.0.1:" + Ports.free();
     return new Program(
         folder,
         ETCD,

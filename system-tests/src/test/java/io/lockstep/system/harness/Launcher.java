@@ -12,7 +12,10 @@ import java.util.Map;
 
 /** Runs {@code bin/lockstep}. */
 public final class Launcher {
-  private static final Path PATH = Path.of("..", "bin", "lockstep").toAbsolutePath().normalize();
+  public static final Path PATH =
+      Path.of(System.getProperty("lockstep.home", ".."), "bin", "lockstep")
+          .toAbsolutePath()
+          .normalize();
 
   /** Another version of the program, such as a release. */
   public interface Version {

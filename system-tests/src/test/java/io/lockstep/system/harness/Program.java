@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 
 /** A child process whose standard output and standard error go to files. */
 public final class Program implements AutoCloseable {
-  public static final Path LOCKSTEP = Path.of(System.getProperty("lockstep.home"), "bin/lockstep");
   public static final Path ETCD = Path.of("/opt/lockstep-tests/etcd-3.5/bin");
   public static final Path KUBERNETES = Path.of("/opt/lockstep-tests/kubernetes-1.34/bin");
   public static final Duration BOUND = Duration.ofMinutes(3);

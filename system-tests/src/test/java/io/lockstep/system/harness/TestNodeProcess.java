@@ -33,7 +33,8 @@ public final class TestNodeProcess {
   private String address = "127.0.0.1";
   private boolean tls;
   private boolean turnsJudgedByTest;
-  private Process process;
+  private boolean inheritsOptions = true;
+  private volatile Process process;
 
   /** Whether the test expects the process to end, or has seen its end. */
   private volatile boolean endKnown;
@@ -74,6 +75,12 @@ public final class TestNodeProcess {
   public TestNodeProcess environment(String name, String value) {
     environment.put(name, value);
     return this;
+  }
+
+  /** Keeps the {@code LOCKSTEP_} variables of this process from setting options of the node. */
+  TestNodeProcess ignoreInheritedOptions() {
+    inheritsOptions = false;
+    return environment(Stalls.VARIABLE, Stalls.THRESHOLD);
   }
 
   /** Call before the start. Runs the node on this host, with the TLS files in this directory. */
@@ -124,6 +131,9 @@ public final class TestNodeProcess {
     ProcessBuilder builder = release == null ? Launcher.command(command) : release.command(command);
     if (host != null) {
       builder.command(host.command(builder.command()));
+    }
+    if (!inheritsOptions) {
+      builder.environment().keySet().removeIf(name -> name.matches("LOCKSTEP_(?!CACHE$).*"));
     }
     // A new node fills two segments with zeros. Large ones would delay the fsync of other tests.
     builder.environment().put("LOCKSTEP_SEGMENT_MIB", "12");

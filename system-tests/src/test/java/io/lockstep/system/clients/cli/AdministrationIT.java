@@ -10,6 +10,7 @@ import io.lockstep.client.internal.Json;
 import io.lockstep.conformance.Await;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.raft.peer.Ports;
+import io.lockstep.system.harness.ClientCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +45,7 @@ class AdministrationIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Cluster.start(LAUNCHER, folder, 3);
+    cluster = ClientCluster.start(folder, 3);
   }
 
   @AfterAll
@@ -63,7 +64,7 @@ class AdministrationIT {
   }
 
   private static CliRun atSocket(String... arguments) {
-    return with("--socket=" + folder.resolve("cluster-0/n1/admin.sock"), arguments);
+    return with("--socket=" + folder.resolve("nodes/n1/admin.sock"), arguments);
   }
 
   private static String tokenOption(String user, String... options) {
@@ -243,7 +244,7 @@ class AdministrationIT {
                 "LOCKSTEP_ENDPOINTS", cluster.endpoints().get(0).toString(),
                 "LOCKSTEP_TIMEOUT", "90s",
                 "XDG_CONFIG_HOME", work.toString(),
-                "S", folder.resolve("cluster-0/n1/admin.sock").toString()));
+                "S", folder.resolve("nodes/n1/admin.sock").toString()));
     shell.directory(work.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
     assertEquals(0, shell.start().waitFor(), Files.readString(log));
   }

@@ -11,6 +11,7 @@ import io.lockstep.client.internal.Json;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.LongRun;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -100,7 +101,7 @@ class CheckIT {
   @Test
   @LongRun
   void killedLeaderCausesErrorsAndNoViolation(@TempDir Path folder) throws Exception {
-    try (Cluster cluster = Cluster.start(Job.HOME.resolve("bin/lockstep"), folder, 3)) {
+    try (Cluster cluster = ClientCluster.start(folder, 3)) {
       String all = cluster.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
       try (Job check = start(folder, all)) {
         awaitWrites(all);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.conformance.Cluster;
 import io.lockstep.conformance.FaultProxy;
+import io.lockstep.system.harness.ClientCluster;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ class CommandOverlapIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Cluster.start(Job.HOME.resolve("bin/lockstep"), folder.resolve("cluster"), 3);
+    cluster = ClientCluster.start(folder.resolve("cluster"), 3);
   }
 
   @AfterAll

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.conformance.Cluster;
+import io.lockstep.system.harness.ClientCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,7 +22,7 @@ class OutageAndTokenIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Cluster.start(Job.HOME.resolve("bin/lockstep"), folder, 1);
+    cluster = ClientCluster.start(folder, 1);
     endpoint = cluster.endpoints().getFirst().toString();
     administer("role put jobs --allow=lock:read,write:jobs/*");
     administer("user put job --roles=jobs");
@@ -37,7 +38,7 @@ class OutageAndTokenIT {
   }
 
   private static CliRun administer(String arguments) {
-    String socket = " --timeout=90s --socket=" + folder.resolve("cluster-0/n1/admin.sock");
+    String socket = " --timeout=90s --socket=" + folder.resolve("nodes/n1/admin.sock");
     CliRun run = CliRun.of(endpoint, (arguments + socket).split(" "));
     run.ok();
     return run;

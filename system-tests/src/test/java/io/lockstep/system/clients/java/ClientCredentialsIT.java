@@ -16,6 +16,7 @@ import io.lockstep.client.internal.Json;
 import io.lockstep.client.internal.Request;
 import io.lockstep.client.internal.Settings;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.system.harness.ClientCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +45,7 @@ class ClientCredentialsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster =
-        Cluster.startWithTls(Path.of(System.getProperty("lockstep.home"), "bin/lockstep"), root, 1);
+    cluster = ClientCluster.startWithTls(root, 1);
     try (Api admin = new Api(settings().certificates(root.resolve("n1")).build(Map.of()))) {
       change(admin, Request.put("/v1/roles/r"), "{'permissions':[{'on':'lock','may':['write']}]}");
       change(admin, Request.put("/v1/users/alice"), "{'roles':['r']}");

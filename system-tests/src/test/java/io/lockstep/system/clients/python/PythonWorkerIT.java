@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.conformance.Cluster;
+import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.Program;
 import java.io.IOException;
@@ -31,7 +32,7 @@ class PythonWorkerIT {
   @LongRun
   void jobRunsOncePerIntervalAndPausedWorkerCannotWrite() throws Exception {
     Python.interpreter();
-    try (Cluster cluster = Cluster.start(Program.LOCKSTEP, folder.resolve("nodes"), 3);
+    try (Cluster cluster = ClientCluster.start(folder.resolve("nodes"), 3);
         Program first = startWorker(cluster, "first");
         Program second = startWorker(cluster, "second")) {
       Program.until("both workers", () -> campaigns(first) && campaigns(second));

@@ -7,6 +7,7 @@ import io.lockstep.client.Lockstep;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.LongRun;
 import java.io.IOException;
 import java.net.URI;
@@ -44,7 +45,7 @@ class ExampleIT {
   @Test
   @LongRun
   void pausedInstanceAndKilledLeaderCauseNoSecondRunAndNoLateWrite() throws Exception {
-    try (Cluster cluster = Cluster.start(Nodes.HOME.resolve("bin/lockstep"), folder, 3);
+    try (Cluster cluster = ClientCluster.start(folder, 3);
         Lockstep client =
             Lockstep.builder()
                 .endpoints(endpoints(cluster))

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.lockstep.conformance.Cluster;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.raft.peer.Ports;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -33,7 +33,7 @@ final class Nodes {
 
   /** Returns a URL at which nothing listens. */
   static String unreachable() {
-    return "http://127.0.0.1:" + Cluster.freePort();
+    return "http://127.0.0.1:" + Ports.free();
   }
 
   /** Evaluates the condition on this thread, because locks belong to threads. */
