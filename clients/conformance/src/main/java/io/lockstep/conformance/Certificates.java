@@ -35,8 +35,7 @@ public record Certificates(Path launcher, Path folder, SSLContext member) {
       run(launcher, folder, "node", node, "--host=127.0.0.1");
     }
     run(launcher, folder, "user", "alice");
-    Path node = folder.resolve(nodes.getFirst());
-    return new Certificates(launcher, folder, context(node.resolve("ca.crt"), keys(node)));
+    return new Certificates(launcher, folder, presenting(folder.resolve(nodes.getFirst())));
   }
 
   Path user() {
@@ -69,6 +68,11 @@ public record Certificates(Path launcher, Path folder, SSLContext member) {
   /** Returns a context that trusts the first certificate of a PEM file. */
   public static SSLContext trusting(Path authority) throws IOException {
     return context(authority, new KeyManager[0]);
+  }
+
+  /** Returns a context with the certificate, key and authority in the folder of a node or user. */
+  public static SSLContext presenting(Path folder) throws IOException {
+    return context(folder.resolve("ca.crt"), keys(folder));
   }
 
   private static KeyManager[] keys(Path node) throws IOException {

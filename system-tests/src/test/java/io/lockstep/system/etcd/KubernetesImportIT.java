@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockstep.conformance.Cluster;
-import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.ClientCluster;
+import io.lockstep.system.harness.EtcdServer;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.Program;
@@ -42,15 +42,15 @@ class KubernetesImportIT {
           "/apis/rbac.authorization.k8s.io/v1/clusterroles");
 
   @TempDir Path folder;
-  private final URI source = URI.create("http://127.0.0.1:" + Ports.free());
 
   @Test
   void controlPlaneContinuesWithAllObjectsAndHigherVersions() throws Exception {
     ControlPlane.assumeInstalled();
     Program.assumeInstalled(ETCD);
     try (Cluster cluster = ClientCluster.start(folder, 3);
-        Program etcd = startEtcd();
+        EtcdServer etcd = new EtcdServer(ETCD, folder);
         ControlPlane kubernetes = new ControlPlane(folder)) {
+      URI source = URI.create(etcd.url());
       kubernetes.start(List.of(source));
       kubernetes.deploy("web", 2);
       kubernetes.createEvent("leased");
@@ -58,7 +58,7 @@ class KubernetesImportIT {
       kubernetes.createConfigMap("deleted", "1");
       Map<String, JsonNode> objects;
       long lastVersion;
-      try (Program importing = startImport(cluster)) {
+      try (Program importing = startImport(source, cluster)) {
         importing.awaitWhileAlive("copy", () -> importing.log().contains("following"));
         kubernetes.call("DELETE", CORE + "configmaps/deleted", "");
         lastVersion = version(kubernetes.createConfigMap("late", "1"));
@@ -71,7 +71,7 @@ class KubernetesImportIT {
       Etcdctl target = new Etcdctl(folder, cluster.endpoints());
       String keys = "get / --prefix --keys-only";
       assertEquals(new Etcdctl(folder, List.of(source)).run(keys), target.run(keys));
-      etcd.stop().awaitStatus();
+      etcd.stop();
 
       kubernetes.start(cluster.endpoints());
 
@@ -98,22 +98,8 @@ class KubernetesImportIT {
     return objects;
   }
 
-  private Program startImport(Cluster cluster) throws IOException {
+  private Program startImport(URI source, Cluster cluster) throws IOException {
     String endpoints = "--endpoints=" + Etcdctl.commaSeparated(cluster.endpoints());
     return new Program(folder, Launcher.PATH, List.of("import-etcd", source.toString(), endpoints));
-  }
-
-  private Program startEtcd() throws IOException {
-    String peer = "http://127.0.0.1:" + Ports.free();
-    return new Program(
-        folder,
-        ETCD,
-        List.of(
-            "--data-dir=source",
-            "--listen-client-urls=" + source,
-            "--advertise-client-urls=" + source,
-            "--listen-peer-urls=" + peer,
-            "--initial-advertise-peer-urls=" + peer,
-            "--initial-cluster=default=" + peer));
   }
 }

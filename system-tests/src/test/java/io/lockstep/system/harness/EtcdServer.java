@@ -1,6 +1,7 @@
 package io.lockstep.system.harness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockstep.raft.peer.Ports;
@@ -23,12 +24,17 @@ public final class EtcdServer implements AutoCloseable {
   private Process process;
 
   public EtcdServer(Path folder) throws IOException {
-    this(folder, false);
+    this(PROGRAM, folder);
   }
 
-  private EtcdServer(Path folder, boolean tls) throws IOException {
-    assumeTrue(Files.isExecutable(PROGRAM), "etcd is not installed");
-    List<String> command = new ArrayList<>(List.of(PROGRAM.toString(), "--data-dir=etcd"));
+  /** Starts another version than that of the operating system. */
+  public EtcdServer(Path program, Path folder) throws IOException {
+    this(program, folder, false);
+  }
+
+  private EtcdServer(Path program, Path folder, boolean tls) throws IOException {
+    assumeTrue(Files.isExecutable(program), "etcd is not installed");
+    List<String> command = new ArrayList<>(List.of(program.toString(), "--data-dir=etcd"));
     command.add("--listen-client-urls=" + url + (tls ? "," + tlsUrl : ""));
     command.add("--advertise-client-urls=" + url);
     command.add("--listen-peer-urls=" + peerUrl);
@@ -39,6 +45,7 @@ public final class EtcdServer implements AutoCloseable {
       command.addAll(List.of("--client-cert-auth", "--trusted-ca-file=ca.crt"));
     }
     builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
+    builder.environment().keySet().removeIf(key -> key.matches("ETCD.*|(?i:.*_proxy)"));
     builder.redirectOutput(Redirect.appendTo(folder.resolve("etcd.log").toFile()));
     process = builder.start();
   }
@@ -59,7 +66,7 @@ public final class EtcdServer implements AutoCloseable {
           "req -x509 -CA ca.crt -CAkey ca.key -subj /O=test -addext subjectAltName=IP:127.0.0.1"
               + " -key %s.key -out %s.crt".formatted(name, name));
     }
-    return new EtcdServer(folder, true);
+    return new EtcdServer(PROGRAM, folder, true);
   }
 
   private static void openssl(Path folder, String arguments) throws Exception {
@@ -85,6 +92,12 @@ public final class EtcdServer implements AutoCloseable {
   public void restart() throws IOException {
     close();
     process = builder.start();
+  }
+
+  /** Sends SIGTERM, and waits for the end. */
+  public void stop() throws InterruptedException {
+    process.destroy();
+    assertTrue(process.waitFor(Program.BOUND), "etcd did not stop");
   }
 
   @Override

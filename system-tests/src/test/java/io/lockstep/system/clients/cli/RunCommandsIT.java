@@ -9,10 +9,8 @@ import io.lockstep.client.Lockstep;
 import io.lockstep.conformance.FaultProxy;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.system.harness.Http;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -202,15 +200,10 @@ class RunCommandsIT {
     return CliRun.ofProcess(endpoint, arguments.split(" "));
   }
 
-  private String send(String method, String target) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(endpoint + target))
-            .method(method, HttpRequest.BodyPublishers.noBody())
-            .build();
-    try (HttpClient http = HttpClient.newHttpClient()) {
-      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-      assertEquals(200, response.statusCode(), response.body());
-      return response.body();
-    }
+  private String send(String method, String target) {
+    Http.Answer response =
+        Http.send(method, URI.create(endpoint + target), "", Duration.ofMinutes(2));
+    assertEquals(200, response.status(), response.body());
+    return response.body();
   }
 }

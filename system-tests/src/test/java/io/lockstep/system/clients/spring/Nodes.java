@@ -6,10 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.raft.peer.Ports;
+import io.lockstep.system.harness.Http;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -18,8 +16,6 @@ import org.awaitility.Awaitility;
 /** Inspects and changes locks over HTTP, as an operator does. */
 final class Nodes {
   static final Path HOME = Path.of(System.getProperty("lockstep.home"));
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private Nodes() {}
 
@@ -46,13 +42,10 @@ final class Nodes {
   }
 
   private static JsonNode send(LockstepNode node, String method, String target) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(node.endpoint() + "/v1/locks/" + target))
-            .header("Request-Timeout", "60s")
-            .method(method, HttpRequest.BodyPublishers.noBody())
-            .build();
-    HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-    assertEquals(200, response.statusCode(), response.body());
+    URI uri = URI.create(node.endpoint() + "/v1/locks/" + target);
+    Http.Answer response =
+        Http.send(method, uri, "", Duration.ofMinutes(2), "Request-Timeout", "60s");
+    assertEquals(200, response.status(), response.body());
     return new ObjectMapper().readTree(response.body());
   }
 }
