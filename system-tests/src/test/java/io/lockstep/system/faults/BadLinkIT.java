@@ -158,7 +158,7 @@ class BadLinkIT {
     for (int look = 0; System.nanoTime() - end < 0; look++) {
       TestNodeProcess node = asked.get(look % asked.size());
       Http.Answer answer = Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(1));
-      if (!answer.text("leader").isEmpty()) {
+      if (!answer.textOr("leader", "").isEmpty()) {
         leaders.put(answer.number("term"), answer.text("leader"));
       }
       Pause.of(Duration.ofMillis(50));

@@ -41,7 +41,7 @@ final class CountingClient implements Runnable {
 
   private void increment(Http.Answer now) throws InterruptedException {
     String request = name + "-" + ++number;
-    Change.Increment increment = Change.increment(Change.put(key, now.text("value")));
+    Change.Increment increment = Change.increment(Change.put(key, now.textOr("value", "")));
     long before = increment == null ? 0 : increment.count();
     String[] headers = {
       now.status() == 404 ? "If-None-Match" : "If-Match",

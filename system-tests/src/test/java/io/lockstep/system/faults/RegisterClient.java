@@ -137,7 +137,7 @@ public final class RegisterClient implements Runnable {
               ? new Response.Written(answer.number("mod_revision"))
               : new Response.Deleted(answer.number("revision"));
       case 404 -> put ? null : new Response.Missing();
-      case 412 -> new Response.Refused(Math.max(0, answer.number("mod_revision")));
+      case 412 -> new Response.Refused(answer.numberOr("mod_revision", 0));
       default -> null;
     };
   }
@@ -154,7 +154,7 @@ public final class RegisterClient implements Runnable {
 
   /** Checks that an error tells the outcome of the request. */
   private void demandOutcome(Http.Answer answer) {
-    if (answer.status() != 0 && answer.text("outcome").isEmpty() || answer.status() == 500) {
+    if (answer.status() != 0 && answer.textOr("outcome", "").isEmpty() || answer.status() == 500) {
       asking.history.report(
           new Violation("an error says what became of the request", answer.toString()));
     }

@@ -62,7 +62,7 @@ public final class AckedWriters implements AutoCloseable {
       } else {
         if (!answer.notApplied()
             && answer.status() != 0
-            && !"unknown".equals(answer.text("outcome"))) {
+            && !"unknown".equals(answer.textOr("outcome", ""))) {
           complaints.putIfAbsent(key, answer.status() + " without an outcome: " + answer.body());
         }
         if (!answer.notApplied()) {

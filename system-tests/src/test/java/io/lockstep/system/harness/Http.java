@@ -1,5 +1,8 @@
 package io.lockstep.system.harness;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -8,9 +11,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Sends HTTP requests. Without a response, the status is 0. */
@@ -20,6 +22,8 @@ public final class Http {
           .version(HttpClient.Version.HTTP_1_1)
           .connectTimeout(Duration.ofSeconds(2))
           .build();
+
+  private static final JsonFactory JSON = new JsonFactory();
 
   private Http() {}
 
@@ -31,16 +35,42 @@ public final class Http {
    */
   public record Answer(
       int status, String body, @Nullable HttpResponse<String> raw, @Nullable IOException failure) {
-    /** The first numeric field with this name in the body; -1 if there is none. */
+    /** The first integer field with this name, at any depth. Fails if there is none. */
     public long number(String name) {
-      Matcher matcher = Pattern.compile("\"" + name + "\" *: *(-?[0-9]+)").matcher(body);
-      return matcher.find() ? Long.parseLong(matcher.group(1)) : -1;
+      return Long.parseLong(require(name, JsonToken.VALUE_NUMBER_INT));
     }
 
-    /** The first string field with this name in the body; empty if there is none. */
+    /** Like {@link #number}, for a field or a response that may be absent. */
+    public long numberOr(String name, long absent) {
+      return find(name, JsonToken.VALUE_NUMBER_INT).map(Long::parseLong).orElse(absent);
+    }
+
+    /** The first string field with this name, at any depth. Fails if there is none. */
     public String text(String name) {
-      Matcher matcher = Pattern.compile("\"" + name + "\" *: *\"([^\"]*)\"").matcher(body);
-      return matcher.find() ? matcher.group(1) : "";
+      return require(name, JsonToken.VALUE_STRING);
+    }
+
+    /** Like {@link #text}, for a field or a response that may be absent. */
+    public String textOr(String name, String absent) {
+      return find(name, JsonToken.VALUE_STRING).orElse(absent);
+    }
+
+    private String require(String name, JsonToken type) {
+      return find(name, type)
+          .orElseThrow(() -> new AssertionError("no field " + name + " (" + type + ") in " + this));
+    }
+
+    private Optional<String> find(String name, JsonToken type) {
+      try (JsonParser parser = JSON.createParser(body)) {
+        while (parser.nextToken() != null) {
+          if (parser.hasToken(type) && name.equals(parser.currentName())) {
+            return Optional.of(parser.getText());
+          }
+        }
+        return Optional.empty();
+      } catch (IOException notJson) {
+        return Optional.empty();
+      }
     }
 
     /** The number in this header; -1 if there is none. */
@@ -51,12 +81,12 @@ public final class Http {
 
     /** Whether the service guarantees that nothing was done. */
     public boolean notApplied() {
-      return "not_applied".equals(text("outcome"));
+      return "not_applied".equals(textOr("outcome", ""));
     }
 
     /** Whether the service was overloaded and did not start the request. */
     public boolean overloaded() {
-      return notApplied() && text("code").equals("overloaded");
+      return notApplied() && textOr("code", "").equals("overloaded");
     }
   }
 
@@ -68,7 +98,7 @@ public final class Http {
       String method, URI uri, String body, Duration timeout, String... headers) {
     long endNanos = System.nanoTime() + timeout.toNanos();
     Answer answer = send(method, uri, body, timeout, headers);
-    while (answer.overloaded() && pause(answer.number("retry_after_ms"), endNanos)) {
+    while (answer.overloaded() && pause(answer.numberOr("retry_after_ms", -1), endNanos)) {
       answer = send(method, uri, body, timeout, headers);
     }
     return answer;

@@ -74,7 +74,7 @@ public final class LocalCluster implements AutoCloseable {
               for (TestNodeProcess node : nodes) {
                 if (node.alive()) {
                   String name =
-                      Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(1)).text("leader");
+                      Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(1)).textOr("leader", "");
                   nodes.stream()
                       .filter(other -> other.id.equals(name) && other.alive())
                       .forEach(found::add);
@@ -127,7 +127,8 @@ public final class LocalCluster implements AutoCloseable {
               for (TestNodeProcess node : nodes) {
                 Http.Answer answer =
                     Http.get(node.uri("/v1/cluster?verbose"), Duration.ofSeconds(5));
-                hashes.add(answer.number("applied_index") + ":" + answer.text("state_hash"));
+                hashes.add(
+                    answer.numberOr("applied_index", -1) + ":" + answer.textOr("state_hash", ""));
               }
               return hashes.stream().distinct().count() == 1 && !hashes.getFirst().endsWith(":");
             });

@@ -129,9 +129,9 @@ final class MixedCluster implements AutoCloseable {
   }
 
   private static boolean agrees(Http.Answer page, long from) {
-    String agreement = page.text("agreement");
+    String agreement = page.textOr("agreement", "");
     assertTrue(agreement.isEmpty() || agreement.equals("agreed"), page::body);
-    return page.number("compared_index") > from;
+    return page.numberOr("compared_index", -1) > from;
   }
 
   private static Http.Answer page(TestNodeProcess node) {
@@ -153,7 +153,7 @@ final class MixedCluster implements AutoCloseable {
               String to = "{\"to\":\"" + leader.id + "\"}";
               Http.send("POST", leader.uri("/v1/cluster:transfer-leadership"), to, ANSWER);
               return local.nodes.stream()
-                  .allMatch(node -> page(node).text("leader").equals(leader.id));
+                  .allMatch(node -> page(node).textOr("leader", "").equals(leader.id));
             });
   }
 
@@ -162,7 +162,7 @@ final class MixedCluster implements AutoCloseable {
     TestNodeProcess leader = local.leader();
     Awaitility.await("all members know the newest level")
         .atMost(PATIENCE)
-        .until(() -> page(leader).number("level_possible") == Level.NEWEST);
+        .until(() -> page(leader).numberOr("level_possible", -1) == Level.NEWEST);
     Http.Answer raised = Http.send("POST", leader.uri("/v1/cluster:upgrade"), "", PATIENCE);
     assertEquals(Level.NEWEST, raised.number("level"), raised::toString);
     clients.awaitAnswered(ANSWERS);

@@ -136,7 +136,7 @@ class RollingUpgradeIT {
     URI key = node.uri("/v1/kv/stamped");
     Http.Answer old = Http.get(key, PATIENCE);
     assertEquals(before, old.number("mod_revision"), old::toString);
-    assertEquals("", old.text("time") + old.text("author"), old::toString);
+    assertEquals("", old.textOr("time", "") + old.textOr("author", ""), old::toString);
     assertEquals(200, Http.send("PUT", key, "new", PATIENCE).status());
     Http.Answer change = Http.get(node.uri("/v1/changes/stamped?since=" + before), PATIENCE);
     assertEquals("anonymous", change.text("author"), change::toString);

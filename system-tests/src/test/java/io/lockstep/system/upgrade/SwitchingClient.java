@@ -68,7 +68,7 @@ record SwitchingClient(TestNodeProcess one, TestNodeProcess other, String name) 
       String target = "/v1/kv/" + name + "/page/?prefix&limit=1" + after;
       Http.Answer page = Http.get(node.uri(target), ANSWER);
       found.add(page.text("key").substring((name + "/page/").length()));
-      after = page.text("next").isEmpty() ? "" : "&after=" + encoded(page.text("next"));
+      after = page.textOr("next", "").isEmpty() ? "" : "&after=" + encoded(page.text("next"));
     } while (!after.isEmpty() && found.size() <= keys.size());
     assertEquals(keys, found);
   }

@@ -159,7 +159,7 @@ class CausalOrderIT {
       long revision = Kv.at(laptop).write("note", note);
       Kv.at(laptop).write("tokens/A", Long.toString(revision));
       Http.Answer any = Kv.at(phone).get("note?consistency=stale");
-      old += any.text("value").equals(note) ? 0 : 1;
+      old += any.textOr("value", "").equals(note) ? 0 : 1;
       assertTrue(any.header("Lockstep-Staleness-Ms") >= 0, any::toString);
       assertEquals(note, Kv.at(phone).get("note").text("value"), "whoever asks has it");
       String token = Kv.at(phone).get("tokens/A").text("value");

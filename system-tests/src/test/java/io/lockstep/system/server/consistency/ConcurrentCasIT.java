@@ -150,7 +150,7 @@ class ConcurrentCasIT {
     // Negative control: the followers have the entry, but do not know yet that it is committed.
     boolean old =
         cluster.local.except(leader).stream()
-            .map(node -> Kv.at(node).get(key + "?consistency=stale").text("value"))
+            .map(node -> Kv.at(node).get(key + "?consistency=stale").textOr("value", ""))
             .allMatch("0"::equals);
     naive += old ? 1 : 0;
     return answer;
@@ -190,6 +190,6 @@ class ConcurrentCasIT {
   private static void awaitValue(RecordedKv at, String value) {
     Awaitility.await("somebody reads " + value)
         .atMost(20, TimeUnit.SECONDS)
-        .until(() -> at.get("diagram").text("value").equals(value));
+        .until(() -> at.get("diagram").textOr("value", "").equals(value));
   }
 }

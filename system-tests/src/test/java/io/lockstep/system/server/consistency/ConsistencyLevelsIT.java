@@ -163,7 +163,7 @@ class ConsistencyLevelsIT {
       Http.Answer first = leader.get("replay/home");
       assertEquals(revision, first.number("mod_revision"), first::toString);
       Http.Answer then = Kv.at(late).get("replay/home?consistency=stale");
-      back += then.number("mod_revision") < revision ? 1 : 0;
+      back += then.numberOr("mod_revision", -1) < revision ? 1 : 0;
     }
     assertTrue(back > 0, "else the radio could not fail");
   }

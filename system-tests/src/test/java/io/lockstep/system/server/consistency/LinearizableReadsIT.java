@@ -68,7 +68,7 @@ class LinearizableReadsIT {
       CompletableFuture<Http.Answer> put = Kv.through(referee).putLater("held", "final");
       Awaitility.await("Aaliyah reads it before the referee hears of it")
           .atMost(20, TimeUnit.SECONDS)
-          .until(() -> Kv.at(first).get("held").text("value").equals("final"));
+          .until(() -> Kv.at(first).get("held").textOr("value", "").equals("final"));
       Http.Answer bryce = Kv.at(late).get("held");
       assertFalse(put.isDone(), "the write is still running for the referee");
       finalOrNone(bryce);

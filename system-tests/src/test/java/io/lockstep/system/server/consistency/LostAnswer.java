@@ -70,7 +70,7 @@ record LostAnswer(String id, String method, String path, String body, List<Strin
 
   /** The remaining time in the response in milliseconds; -1 for none. */
   long left(TestNodeProcess node) {
-    return again(node).number("expires_in_ms");
+    return again(node).numberOr("expires_in_ms", -1);
   }
 
   /**
@@ -93,8 +93,9 @@ record LostAnswer(String id, String method, String path, String body, List<Strin
     assertNotNull(answer.raw(), () -> id + " " + answer);
     Optional<String> replayed = answer.raw().headers().firstValue("Idempotency-Replayed");
     assertEquals(Optional.of("true"), replayed, () -> id + " at " + node.id + " " + answer);
-    boolean ofNow = answer.number("expires_in_ms") >= 0;
-    assertTrue(answer.number("expires_in_ms") <= answer.number("ttl_ms"), answer::toString);
+    boolean ofNow = answer.numberOr("expires_in_ms", -1) >= 0;
+    assertTrue(
+        !ofNow || answer.number("expires_in_ms") <= answer.number("ttl_ms"), answer::toString);
     String body = ofNow ? OF_NOW.matcher(answer.body()).replaceAll("") : answer.body();
     return answer.status() + " " + body;
   }

@@ -221,7 +221,7 @@ class LostAnswerIT {
           LostAnswer.post("first-name", path, "{\"delta\":1}").sendThrough(proxy);
       Awaitility.await("it took effect")
           .atMost(PATIENCE)
-          .until(() -> Kv.at(leader).get("twice").text("value").equals("1"));
+          .until(() -> Kv.at(leader).get("twice").textOr("value", "").equals("1"));
       proxy.cut();
       assertEquals(0, asked.get(30, TimeUnit.SECONDS).status());
     }

@@ -172,7 +172,7 @@ class PartitionedAccountIT {
         .until(
             () ->
                 nodes.stream()
-                    .map(node -> Http.get(node.uri("/v1/cluster"), FAILOVER).text("leader"))
+                    .map(node -> Http.get(node.uri("/v1/cluster"), FAILOVER).textOr("leader", ""))
                     .anyMatch(known -> !known.isEmpty() && !known.equals(leader.id)));
     return Duration.ofNanos(System.nanoTime() - begin);
   }
@@ -194,6 +194,6 @@ class PartitionedAccountIT {
   private static void assertNoAnswer(Http.Answer answer) {
     assertTrue(answer.status() == 503 || answer.status() == 504, answer::toString);
     assertNotEquals("applied", answer.text("outcome"));
-    assertTrue(answer.text("value").isEmpty(), answer::toString);
+    assertTrue(answer.textOr("value", "").isEmpty(), answer::toString);
   }
 }

@@ -132,7 +132,7 @@ class PausedLeaderIT {
             () -> {
               for (TestNodeProcess node : cluster.except(old)) {
                 String leader =
-                    Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(1)).text("leader");
+                    Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(1)).textOr("leader", "");
                 cluster.except(old).stream().filter(n -> n.id.equals(leader)).forEach(found::add);
               }
               return !found.isEmpty();

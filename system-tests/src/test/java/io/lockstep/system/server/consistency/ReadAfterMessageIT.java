@@ -68,7 +68,7 @@ class ReadAfterMessageIT {
     int old = 0;
     for (int number = 1; number <= ROUNDS; number++) {
       Http.Answer answer = round.tell("v" + number, message -> "?consistency=stale").answer();
-      boolean current = answer.text("value").equals("v" + number);
+      boolean current = answer.textOr("value", "").equals("v" + number);
       assertTrue(current || answer.header("Lockstep-Staleness-Ms") > 0, answer::toString);
       old += current ? 0 : 1;
     }

@@ -149,7 +149,7 @@ class SequenceFailoverIT {
         .pollInterval(Duration.ofMillis(10))
         .until(
             () -> {
-              roles.add(Http.get(late.uri("/v1/cluster"), PATIENCE).text("role"));
+              roles.add(Http.get(late.uri("/v1/cluster"), PATIENCE).textOr("role", ""));
               return roles.stream().anyMatch(role -> role.endsWith("candidate"))
                   && System.nanoTime() - begin > TWO_TIMEOUTS.toNanos();
             });
@@ -210,7 +210,8 @@ class SequenceFailoverIT {
         .until(
             () -> {
               for (TestNodeProcess node : nodes) {
-                leader[0] = Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(2)).text("leader");
+                leader[0] =
+                    Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(2)).textOr("leader", "");
                 if (!leader[0].isEmpty() && !leader[0].equals(before.id)) {
                   return true;
                 }

@@ -61,7 +61,7 @@ class GracefulStopIT {
         Awaitility.await("a signed grant of " + node.id)
             .atMost(Duration.ofSeconds(20))
             .until(
-                () -> Http.send("POST", acquire, body, patience, KEY, lock).text("grant"),
+                () -> Http.send("POST", acquire, body, patience, KEY, lock).textOr("grant", ""),
                 text -> !text.isEmpty());
     String header = grant.substring(0, grant.indexOf('.'));
     String json = new String(Base64.getUrlDecoder().decode(header), StandardCharsets.UTF_8);

@@ -94,6 +94,6 @@ class FallenWaiterIT {
         .atMost(PATIENCE)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(10))
-        .until(() -> look(node).number("queue_length") == length);
+        .until(() -> look(node).numberOr("queue_length", -1) == length);
   }
 }

@@ -91,7 +91,7 @@ class LargeLeaseIT {
   private static void renewInBulk(String lease) {
     String ids = String.join(",", Collections.nCopies(10_000, '"' + lease + '"'));
     Http.Answer answer = send("POST", "/v1/leases:renew", "{\"ids\":[" + ids + "]}");
-    assertEquals("", answer.text("code"), "no renewal is refused");
+    assertEquals("", answer.textOr("code", ""), "no renewal is refused");
   }
 
   private static void renewOneByOne(String lease) {

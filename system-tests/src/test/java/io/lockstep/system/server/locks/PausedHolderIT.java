@@ -204,7 +204,7 @@ class PausedHolderIT {
         .until(
             () -> {
               String leader =
-                  Http.get(nodes.getFirst().uri("/v1/cluster"), PATIENCE).text("leader");
+                  Http.get(nodes.getFirst().uri("/v1/cluster"), PATIENCE).textOr("leader", "");
               return !leader.isEmpty() && !leader.equals(old.id);
             });
   }

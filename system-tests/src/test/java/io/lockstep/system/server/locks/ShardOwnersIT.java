@@ -202,7 +202,7 @@ class ShardOwnersIT {
     Http.Answer late = controller.assign(7, worker("w3").address);
     assertEquals(412, late.status(), late::toString);
     assertEquals("stale-token", late.text("code"), late::toString);
-    assertEquals(owner, Kv.at(node).get(ShardController.ASSIGNED + 7).text("value"));
+    assertEquals(owner, Kv.at(node).get(ShardController.ASSIGNED + 7).textOr("value", ""));
     // Negative control: without a token, the late write succeeds.
     Http.Answer unguarded = Kv.at(node).put("shards/unguarded/7", worker("w3").address);
     assertEquals(201, unguarded.status(), unguarded::toString);
@@ -232,7 +232,7 @@ class ShardOwnersIT {
 
     private String ask(int shard) {
       if (known.isEmpty()) {
-        known = Kv.at(node).get(ShardController.ASSIGNED + shard).text("value");
+        known = Kv.at(node).get(ShardController.ASSIGNED + shard).textOr("value", "");
         looks++;
       }
       int port = Integer.parseInt(known.substring(known.indexOf(':') + 1));

@@ -98,7 +98,7 @@ final class ShapedKeys implements AutoCloseable {
     String range =
         "{\"key\":\"b64:%1$s/\",\"range_end\":\"b64:%1$s0\",\"count_only\":true}"
             .formatted(shape.text());
-    String count = state.one(etcd("kv/range", range)).text("count");
+    String count = state.one(etcd("kv/range", range)).textOr("count", "");
     return count.isEmpty() ? 0 : Long.parseLong(count);
   }
 
