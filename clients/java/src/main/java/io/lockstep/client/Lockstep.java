@@ -1,10 +1,10 @@
 package io.lockstep.client;
 
-import io.lockstep.client.internal.Client;
 import io.lockstep.client.internal.Settings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -88,6 +88,9 @@ public interface Lockstep extends AutoCloseable {
   /** Returns this client's counts of calls and grants, for metrics. It sends no request. */
   ClientStatistics statistics();
 
+  /** Returns the operations for administrators, and the lists of locks, elections and leases. */
+  Admin admin();
+
   /** Returns the quotas of prefixes and users, and their usage. */
   Quotas quotas();
 
@@ -109,6 +112,7 @@ public interface Lockstep extends AutoCloseable {
   /** The settings of a client. Its methods throw IllegalArgumentException for invalid values. */
   final class Builder {
     private final Settings.Builder settings = Settings.builder().logging();
+    private Map<String, String> environment = System.getenv();
 
     private Builder() {}
 
@@ -174,9 +178,29 @@ public interface Lockstep extends AutoCloseable {
       return this;
     }
 
+    /**
+     * Takes omitted settings from these variables, not from those of the process. The map may be
+     * empty.
+     */
+    public Builder environment(Map<String, String> variables) {
+      environment = Map.copyOf(variables);
+      return this;
+    }
+
+    /** Keeps the client from writing to the logger {@code io.lockstep.client}. */
+    public Builder withoutLogging() {
+      settings.withoutLogging();
+      return this;
+    }
+
+    /** Checks the settings and reads the token file, but creates no client. */
+    public ClientSettings settings() {
+      return settings.build(environment);
+    }
+
     /** Creates the client. */
     public Lockstep build() {
-      return new Client(settings.build(System.getenv()));
+      return settings().connect();
     }
   }
 }

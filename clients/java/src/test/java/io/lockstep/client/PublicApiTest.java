@@ -22,7 +22,7 @@ class PublicApiTest {
   private static final Pattern PUBLIC_TYPE =
       Pattern.compile(
           "(io\\.lockstep\\.client"
-              + "|java\\.(lang|time|nio\\.file|util(\\.concurrent|\\.function)?))\\.\\w+");
+              + "|java\\.(lang|io|time|nio\\.file|util(\\.concurrent|\\.function|\\.stream)?))\\.\\w+");
   private static final Pattern DEPENDENCY = Pattern.compile("(?m)^ +io\\.lockstep\\S* +-> +(\\S+)");
   private static final Pattern ALLOWED_PACKAGE =
       Pattern.compile(

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.Admin;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.ClientStatistics;
 import io.lockstep.client.ClusterStatus;
@@ -105,6 +106,11 @@ public final class Client implements Lockstep {
   @Override
   public Ids ids() {
     return new IdClient(api, leases);
+  }
+
+  @Override
+  public Admin admin() {
+    return new AdminClient(api, this);
   }
 
   @Override

@@ -41,15 +41,19 @@ public final class KeyJson {
   private static KeyValue keyValue(Bytes key, Json json, Optional<Stamp> stamp) {
     return new KeyValue(
         key,
-        json.has("value")
-            ? Bytes.of(json.text("value"))
-            : Bytes.of(Base64.getDecoder().decode(json.text("value_base64"))),
+        value(json),
         json.text("content_type", "text/plain; charset=utf-8"),
         json.number("create_revision"),
         json.number("mod_revision"),
         json.number("version"),
         json.has("lease") ? Optional.of(json.text("lease")) : Optional.empty(),
         stamp);
+  }
+
+  static Bytes value(Json json) {
+    return json.has("value")
+        ? Bytes.of(json.text("value"))
+        : Bytes.of(Base64.getDecoder().decode(json.text("value_base64")));
   }
 
   /** Reads a field with the value and metadata of {@code key}. */

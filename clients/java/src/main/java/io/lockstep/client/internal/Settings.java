@@ -1,5 +1,7 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ClientSettings;
+import io.lockstep.client.Lockstep;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +32,8 @@ public record Settings(
     @Nullable String owner,
     Clock clock,
     Resolver resolver,
-    System.@Nullable Logger logger) {
+    System.@Nullable Logger logger)
+    implements ClientSettings {
   private static final List<String> DEFAULT_ENDPOINTS =
       List.of("127.0.0.1:8400", "127.0.0.1:8401", "127.0.0.1:8402");
 
@@ -39,10 +42,23 @@ public record Settings(
     return new Builder();
   }
 
-  /** Returns the same settings for only one endpoint. */
+  @Override
+  public Lockstep connect() {
+    return new Client(this);
+  }
+
+  @Override
   public Settings withEndpoint(String url) {
     return new Settings(
-        List.of(url), certificates, token, tokenSource, timeout, owner, clock, resolver, logger);
+        List.of(parseEndpoint(url, usesTls() ? "https" : "http")),
+        certificates,
+        token,
+        tokenSource,
+        timeout,
+        owner,
+        clock,
+        resolver,
+        logger);
   }
 
   boolean usesTls() {
@@ -147,6 +163,12 @@ public record Settings(
     /** Lets the client log to the logger {@code io.lockstep.client}. */
     public Builder logging() {
       return logging(System.getLogger("io.lockstep.client"));
+    }
+
+    /** Lets the client log nothing. */
+    public Builder withoutLogging() {
+      this.logger = null;
+      return this;
     }
 
     Builder logging(System.Logger logger) {

@@ -2,9 +2,8 @@ package io.lockstep.spring.boot;
 
 import static io.lockstep.spring.boot.InvalidPropertyException.naming;
 
+import io.lockstep.client.ClientSettings;
 import io.lockstep.client.Lockstep;
-import io.lockstep.client.internal.Client;
-import io.lockstep.client.internal.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -15,38 +14,38 @@ final class ClientFactory {
   private ClientFactory() {}
 
   static Lockstep create(LockstepProperties properties, @Nullable LockstepTokenSupplier tokens) {
-    Settings.Builder settings = Settings.builder().logging();
-    naming("lockstep.endpoints", () -> settings.endpoints(properties.endpoints()).build(Map.of()));
-    naming("lockstep.timeout", () -> settings.timeout(properties.timeout()));
+    Lockstep.Builder builder = Lockstep.builder().environment(Map.of());
+    naming("lockstep.endpoints", () -> builder.endpoints(properties.endpoints()).settings());
+    naming("lockstep.timeout", () -> builder.timeout(properties.timeout()));
     String owner = properties.owner();
     if (owner != null && !owner.isBlank()) {
-      naming("lockstep.owner", () -> settings.owner(owner));
+      naming("lockstep.owner", () -> builder.owner(owner));
     }
     String certs = properties.certs();
     if (certs != null && !certs.isBlank()) {
-      naming("lockstep.certs", () -> settings.certificates(folder(certs.strip())));
+      naming("lockstep.certs", () -> builder.certificates(folder(certs.strip())));
     }
-    Settings complete = withToken(settings, properties, tokens);
+    ClientSettings complete = withToken(builder, properties, tokens);
     // Only the files in the folder are still unchecked.
-    return naming("lockstep.certs", () -> new Client(complete));
+    return naming("lockstep.certs", complete::connect);
   }
 
-  private static Settings withToken(
-      Settings.Builder settings,
+  private static ClientSettings withToken(
+      Lockstep.Builder builder,
       LockstepProperties properties,
       @Nullable LockstepTokenSupplier tokens) {
     String token = properties.authToken();
     String file = properties.authTokenFile();
     if (tokens != null) {
-      return settings.tokenSupplier(tokens).build(Map.of());
+      return builder.tokenSupplier(tokens).settings();
     } else if (token != null && !token.isBlank()) {
-      return naming("lockstep.auth-token", () -> settings.token(token).build(Map.of()));
+      return naming("lockstep.auth-token", () -> builder.token(token).settings());
     } else if (file != null && !file.isBlank()) {
       return naming(
           "lockstep.auth-token-file",
-          () -> settings.tokenFile(Path.of(file.strip()).toAbsolutePath()).build(Map.of()));
+          () -> builder.tokenFile(Path.of(file.strip()).toAbsolutePath()).settings());
     }
-    return settings.build(Map.of());
+    return builder.settings();
   }
 
   private static Path folder(String name) {

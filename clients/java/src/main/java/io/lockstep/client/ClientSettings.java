@@ -1,0 +1,30 @@
+package io.lockstep.client;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The checked, immutable result of {@link Lockstep.Builder#settings}. Do not implement this
+ * interface.
+ */
+public interface ClientSettings {
+  /** Returns the URLs of the nodes, each with its scheme. */
+  List<String> endpoints();
+
+  /** Returns the time for one call with all its retries. */
+  Duration timeout();
+
+  /**
+   * Returns the same settings for a client that uses only one node.
+   *
+   * @throws IllegalArgumentException if the URL is not valid
+   */
+  ClientSettings withEndpoint(String url);
+
+  /**
+   * Creates a client, which connects at its first call.
+   *
+   * @throws IllegalArgumentException if the folder of certificates is not usable
+   */
+  Lockstep connect();
+}

@@ -1,0 +1,75 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.ElectionInfo;
+import io.lockstep.client.HolderInfo;
+import io.lockstep.client.LeaseInfo;
+import io.lockstep.client.LockInfo;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Reads the paged lists of the HTTP API. */
+final class Listings {
+  private Listings() {}
+
+  /**
+   * Returns the items in a field of all pages. Reads the first page now, and the others on demand.
+   */
+  static Stream<Json> items(Api api, Supplier<Request> request, String field) {
+    return Stream.iterate(
+            api.call(request.get()).json(),
+            page -> !page.isNull(),
+            page ->
+                page.flag("more")
+                    ? api.call(request.get().query("after", page.text("next"))).json()
+                    : Json.NULL)
+        .flatMap(page -> page.get(field).elements().stream());
+  }
+
+  static LockInfo lock(Json json) {
+    return new LockInfo(
+        KeyJson.name(json, "name"),
+        holders(json).toList(),
+        json.number("holder_count"),
+        json.number("waiters"));
+  }
+
+  static ElectionInfo election(Json json) {
+    boolean hasValue = json.has("value") || json.has("value_base64");
+    return new ElectionInfo(
+        KeyJson.name(json, "name"),
+        holders(json).findFirst(),
+        hasValue ? Optional.of(KeyJson.value(json)) : Optional.empty(),
+        json.number("waiters"));
+  }
+
+  static LeaseInfo lease(Json json) {
+    Map<String, String> labels = new LinkedHashMap<>();
+    json.get("labels").fields().forEach((name, text) -> labels.put(name, text.asText()));
+    return new LeaseInfo(
+        json.text("id"),
+        Duration.ofMillis(json.number("ttl_ms")),
+        Duration.ofMillis(json.number("expires_in_ms")),
+        json.number("key_count"),
+        Collections.unmodifiableMap(labels));
+  }
+
+  private static Stream<HolderInfo> holders(Json json) {
+    return json.list("holders").stream().map(Listings::holder);
+  }
+
+  private static HolderInfo holder(Json json) {
+    return new HolderInfo(
+        json.text("owner"),
+        json.has("user") ? Optional.of(json.text("user")) : Optional.empty(),
+        json.number("token"),
+        json.text("lease"),
+        json.text("mode").equals("shared"),
+        Duration.ofMillis(json.number("held_ms")),
+        Duration.ofMillis(json.number("expires_in_ms")));
+  }
+}
