@@ -1,6 +1,6 @@
 package io.lockstep.linearizability;
 
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import io.lockstep.linearizability.RegisterModel.Call;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,9 @@ package io.lockstep.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.lockstep.client.internal.Request;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,7 @@ public final class Bytes implements Comparable<Bytes> {
    *     encode
    */
   public static Bytes of(String text) {
-    return new Bytes(Request.utf8(text));
+    return new Bytes(utf8(text));
   }
 
   /** Returns a copy of an array. */
@@ -72,5 +74,18 @@ public final class Bytes implements Comparable<Bytes> {
   @Override
   public String toString() {
     return isText() ? text() : "0x" + HexFormat.of().formatHex(bytes);
+  }
+
+  /** Encodes a text. Unlike {@link String#getBytes}, it refuses an unpaired surrogate. */
+  static byte[] utf8(String text) {
+    try {
+      ByteBuffer bytes = UTF_8.newEncoder().encode(CharBuffer.wrap(text));
+      byte[] encoded = new byte[bytes.remaining()];
+      bytes.get(encoded);
+      return encoded;
+    } catch (CharacterCodingException e) {
+      throw new IllegalArgumentException(
+          "The text has an unpaired surrogate, which UTF-8 cannot encode. Pass bytes instead.", e);
+    }
   }
 }

@@ -36,4 +36,9 @@ public interface Consistency {
   static Consistency atTime(Instant time) {
     return RequestOption.parameter("at_time", time.truncatedTo(ChronoUnit.MILLIS));
   }
+
+  /** As {@link #atTime}, for a time this long before now on the node's clock. */
+  static Consistency ago(Duration age) {
+    return RequestOption.parameter("at_time", age);
+  }
 }

@@ -5,7 +5,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 
 /**
  * A client of a Lockstep cluster. It is thread-safe: create one and share it.
@@ -91,6 +93,9 @@ public interface Lockstep extends AutoCloseable {
   /** Returns the operations for administrators, and the lists of locks, elections and leases. */
   Admin admin();
 
+  /** Returns the calls for any route of the HTTP API. */
+  HttpApi http();
+
   /** Returns the quotas of prefixes and users, and their usage. */
   Quotas quotas();
 
@@ -134,6 +139,12 @@ public interface Lockstep extends AutoCloseable {
      */
     public Builder certificates(Path folder) {
       settings.certificates(folder);
+      return this;
+    }
+
+    /** Takes the keys and trusted authorities from this context, in place of a folder. */
+    public Builder sslContext(SSLContext context) {
+      settings.sslContext(Objects.requireNonNull(context, "context"));
       return this;
     }
 
@@ -184,6 +195,15 @@ public interface Lockstep extends AutoCloseable {
      */
     public Builder environment(Map<String, String> variables) {
       environment = Map.copyOf(variables);
+      return this;
+    }
+
+    /**
+     * Runs the listener, on the caller's thread, when an acquire begins to wait for other holders.
+     * It must return quickly and not throw.
+     */
+    public Builder onQueued(Runnable listener) {
+      settings.onQueued(Objects.requireNonNull(listener, "listener"));
       return this;
     }
 

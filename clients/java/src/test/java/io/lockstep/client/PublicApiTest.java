@@ -3,6 +3,7 @@ package io.lockstep.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URISyntaxException;
@@ -21,8 +22,9 @@ class PublicApiTest {
   private static final Pattern TYPE = Pattern.compile("\\b([a-z]\\w*\\.)+[A-Z]\\w*");
   private static final Pattern PUBLIC_TYPE =
       Pattern.compile(
-          "(io\\.lockstep\\.client"
-              + "|java\\.(lang|io|time|nio\\.file|util(\\.concurrent|\\.function|\\.stream)?))\\.\\w+");
+          "(io\\.lockstep\\.client|javax\\.net\\.ssl"
+              + "|java\\.(lang|io|time|nio\\.file"
+              + "|util(\\.concurrent|\\.function|\\.stream)?))\\.\\w+");
   private static final Pattern DEPENDENCY = Pattern.compile("(?m)^ +io\\.lockstep\\S* +-> +(\\S+)");
   private static final Pattern ALLOWED_PACKAGE =
       Pattern.compile(
@@ -55,6 +57,44 @@ class PublicApiTest {
     assertTrue(packages.contains("com.fasterxml.jackson.core"), report);
     assertEquals(
         List.of(), packages.stream().filter(ALLOWED_PACKAGE.asMatchPredicate().negate()).toList());
+  }
+
+  /**
+   * The conformance driver is part of the client's tests: it replaces the clock and the resolver.
+   */
+  @Test
+  void mainCodeOfOtherModulesUsesNoInternalClass() throws IOException {
+    Path root = Path.of("../..");
+    List<Path> sources = new ArrayList<>();
+    for (String parent : List.of("", "clients", "examples")) {
+      try (Stream<Path> modules = Files.list(root.resolve(parent))) {
+        for (Path module : modules.toList()) {
+          if (!module.endsWith("clients/java")) {
+            sources.addAll(mainSources(module));
+          }
+        }
+      }
+    }
+    List<String> users = new ArrayList<>();
+    for (Path source : sources) {
+      if (Files.readString(source).contains("io.lockstep.client.internal")) {
+        users.add(source.getFileName().toString());
+      }
+    }
+
+    assertEquals(
+        List.of("JavaDriverClient.java", "JavaDriverResolver.java"),
+        users.stream().sorted().toList());
+  }
+
+  private static List<Path> mainSources(Path module) throws IOException {
+    Path folder = module.resolve("src/main/java");
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files.filter(file -> file.toString().endsWith(".java")).toList();
+    }
   }
 
   private static Path classes() throws URISyntaxException {

@@ -3,8 +3,6 @@ package io.lockstep.junit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lockstep.client.Lockstep;
-import io.lockstep.client.internal.Client;
-import io.lockstep.client.internal.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -119,7 +117,7 @@ public final class LockstepNode implements AutoCloseable {
 
   /** Returns a new client of this node, which the caller closes. It ignores the environment. */
   public Lockstep connect() {
-    return new Client(Settings.builder().endpoints(List.of(endpoint)).build(Map.of()));
+    return Lockstep.builder().environment(Map.of()).withoutLogging().endpoints(endpoint).build();
   }
 
   /** Returns everything that the node has logged so far. */

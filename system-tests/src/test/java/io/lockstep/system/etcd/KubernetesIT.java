@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.client.Json;
 import io.lockstep.client.internal.Api;
-import io.lockstep.client.internal.Json;
 import io.lockstep.client.internal.Request;
 import io.lockstep.client.internal.Settings;
 import io.lockstep.conformance.Cluster;

@@ -4,10 +4,10 @@ import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Failures;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.ApiRequest.Retry;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
-import io.lockstep.client.internal.Request.Retry;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -26,25 +26,25 @@ abstract class AdminCommand extends ClusterCommand {
   @Nullable Path socket;
 
   final Json get(String target) {
-    return send("GET", target, null, Request.get(target));
+    return send("GET", target, null, ApiRequest.get(target));
   }
 
   /** A PUT replaces its object, so the client may repeat it. */
   final Json put(String target, Json body) {
-    return send("PUT", target, body, Request.put(target).retry(Retry.REPEATABLE));
+    return send("PUT", target, body, ApiRequest.put(target).retry(Retry.REPEATABLE));
   }
 
   /** The operations for administrators have no idempotency key, so the caller gives the rule. */
   final Json post(String target, @Nullable Json body, Retry retry) {
-    return send("POST", target, body, Request.post(target).retry(retry));
+    return send("POST", target, body, ApiRequest.post(target).retry(retry));
   }
 
   /** A repeated DELETE would report its own success as an unknown name. */
   final Json delete(String target) {
-    return send("DELETE", target, null, Request.delete(target).retry(Retry.AT_MOST_ONCE));
+    return send("DELETE", target, null, ApiRequest.delete(target).retry(Retry.AT_MOST_ONCE));
   }
 
-  private Json send(String method, String target, @Nullable Json body, Request request) {
+  private Json send(String method, String target, @Nullable Json body, ApiRequest request) {
     if (socket != null) {
       return new AdminSocket(socket, settings().timeout()).send(method, target, body);
     }
@@ -63,7 +63,7 @@ abstract class AdminCommand extends ClusterCommand {
 
   /** The path of one object of a collection. */
   static String path(String collection, String name) {
-    return collection + "/" + Request.escape(required(name));
+    return collection + "/" + ApiRequest.escape(required(name));
   }
 
   static String required(String name) {

@@ -9,10 +9,10 @@ import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.PrivateFile;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Text;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.ApiStream;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
-import io.lockstep.client.internal.ResponseStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,7 +87,7 @@ public final class BackupCommands {
     }
 
     private Json download(BackupCheck.Sink out) throws IOException, InterruptedException {
-      try (ResponseStream response = open()) {
+      try (ApiStream response = open()) {
         String node = response.header("Lockstep-Node").orElse(response.endpoint());
         BackupCheck check =
             new BackupCheck(
@@ -113,9 +113,10 @@ public final class BackupCommands {
       }
     }
 
-    private ResponseStream open() throws InterruptedException {
+    private ApiStream open() throws InterruptedException {
       try {
-        return api().open(Request.get("/v1/backup").query("consistency", stale ? "stale" : null));
+        return api()
+            .open(ApiRequest.get("/v1/backup").query("consistency", stale ? "stale" : null));
       } catch (LockstepException e) {
         if (stale || !List.of("no-leader", "not-confirmed").contains(e.code())) {
           throw e;

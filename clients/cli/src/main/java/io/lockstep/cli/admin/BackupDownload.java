@@ -2,7 +2,7 @@ package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.client.internal.ResponseStream;
+import io.lockstep.client.ApiStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -10,11 +10,11 @@ import java.time.Duration;
 
 /** The body of a backup as a stream. A broken connection ends the command. */
 final class BackupDownload extends InputStream {
-  private final ResponseStream response;
+  private final ApiStream response;
   private final Duration silence;
   private ByteBuffer unread = ByteBuffer.allocate(0);
 
-  BackupDownload(ResponseStream response, Duration silence) {
+  BackupDownload(ApiStream response, Duration silence) {
     this.response = response;
     this.silence = silence;
   }

@@ -1,7 +1,7 @@
 package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.Durations;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Progress;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request.Retry;
+import io.lockstep.client.ApiRequest.Retry;
+import io.lockstep.client.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

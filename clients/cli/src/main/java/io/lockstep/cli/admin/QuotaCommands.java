@@ -2,8 +2,8 @@ package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -183,7 +183,7 @@ public final class QuotaCommands {
 
     @Override
     protected int run() {
-      Json usage = get("/v1/usage?prefix=" + Request.escape(prefix));
+      Json usage = get("/v1/usage?prefix=" + ApiRequest.escape(prefix));
       UsageTables.print(output(), usage, "There are no folders of keys that you may see.");
       return ExitStatus.OK;
     }

@@ -5,7 +5,7 @@ import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Permissions;
 import io.lockstep.cli.common.SmallFiles;
 import io.lockstep.cli.common.Table;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.lockstep.cli.common.Color;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Text;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.util.List;
 import picocli.CommandLine.Command;
 

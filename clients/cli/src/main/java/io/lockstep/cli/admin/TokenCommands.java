@@ -7,9 +7,9 @@ import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.PrivateFile;
 import io.lockstep.cli.common.Table;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
-import io.lockstep.client.internal.Request.Retry;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.ApiRequest.Retry;
+import io.lockstep.client.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -132,7 +132,7 @@ public final class TokenCommands {
     @Override
     protected int run() {
       Json deleted =
-          delete(path(UserCommands.USERS, user) + "?token=" + Request.escape(required(id)));
+          delete(path(UserCommands.USERS, user) + "?token=" + ApiRequest.escape(required(id)));
       output().result(deleted, "Revoked the token " + id + " of " + user + ".");
       return ExitStatus.OK;
     }

@@ -3,11 +3,9 @@ package io.lockstep.cli.admin;
 import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Text;
-import io.lockstep.client.Quotas;
-import io.lockstep.client.Quotas.Limit;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.KeyJson;
-import io.lockstep.client.internal.QuotaClient;
+import io.lockstep.client.Bytes;
+import io.lockstep.client.Json;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongFunction;
@@ -38,20 +36,21 @@ final class UsageTables {
     if (response.has("used_bytes") || response.has("keys")) {
       output.line("");
     }
-    Quotas.Report report = QuotaClient.report(response);
-    if (!report.prefixes().isEmpty()) {
-      output.print(prefixes(report.prefixes(), response.number("bytes", 0)));
+    List<Json> prefixes = response.list("prefixes");
+    List<Json> users = response.list("users");
+    if (!prefixes.isEmpty()) {
+      output.print(prefixes(prefixes, response.number("bytes", 0)));
     }
-    if (!report.users().isEmpty()) {
-      if (!report.prefixes().isEmpty()) {
+    if (!users.isEmpty()) {
+      if (!prefixes.isEmpty()) {
         output.line("");
       }
-      output.print(users(report.users()));
-    } else if (report.prefixes().isEmpty()) {
+      output.print(users(users));
+    } else if (prefixes.isEmpty()) {
       output.line(ifEmpty);
     }
-    printBudgets(output, "prefix", response.list("prefixes"));
-    printBudgets(output, "user", response.list("users"));
+    printBudgets(output, "prefix", prefixes);
+    printBudgets(output, "user", users);
   }
 
   /** Prints the limits that have no column in the other tables, if they are set or in use. */
@@ -59,14 +58,13 @@ final class UsageTables {
     Table table = new Table(kind.toUpperCase(Locale.ROOT), "LIMIT", "USED");
     boolean hasRows = false;
     for (Json row : rows) {
-      Json quota = row.get("quota");
       for (String limit : List.of("history_bytes", "object_bytes", "open_requests")) {
         long used = row.number(limit, 0);
-        Long max = quota.isObject() && quota.has(limit) ? Long.valueOf(quota.number(limit)) : null;
+        Long max = quota(row, limit);
         if (used > 0 || max != null) {
           hasRows = true;
           table.row(
-              KeyJson.name(row, kind),
+              name(row, kind),
               limit,
               share(used, max, limit.endsWith("_bytes") ? Text::size : Long::toString));
         }
@@ -79,21 +77,21 @@ final class UsageTables {
   }
 
   /** Shows each prefix's share of {@code allBytes}, unless that is 0. */
-  private static Table prefixes(List<Quotas.Usage> rows, long allBytes) {
+  private static Table prefixes(List<Json> rows, long allBytes) {
     Table table =
         allBytes == 0
             ? new Table("PREFIX", "KEYS", "SIZE")
             : new Table("PREFIX", "KEYS", "SIZE", "SHARE");
-    for (Quotas.Usage row : rows) {
-      long bytes = row.used().getOrDefault(Limit.BYTES, 0L);
-      String size = share(bytes, row.quota().get(Limit.BYTES), Text::size);
+    for (Json row : rows) {
+      long bytes = row.number("bytes", 0);
+      String size = share(bytes, quota(row, "bytes"), Text::size);
       if (allBytes == 0) {
-        table.row(row.name(), count(row, Limit.KEYS), size);
+        table.row(name(row, "prefix"), count(row, "keys"), size);
       } else {
         // A quota on a shorter prefix also covers keys outside the folder.
         table.row(
-            row.name(),
-            count(row, Limit.KEYS),
+            name(row, "prefix"),
+            count(row, "keys"),
             size,
             bytes > allBytes ? null : percent(bytes, allBytes));
       }
@@ -101,25 +99,25 @@ final class UsageTables {
     return table;
   }
 
-  private static Table users(List<Quotas.Usage> rows) {
+  private static Table users(List<Json> rows) {
     Table table =
         new Table(
             "USER", "LEASES", "LOCKS", "STORED ANSWERS", "WATCHES ON THIS NODE", "RATE LIMIT");
-    for (Quotas.Usage row : rows) {
-      Long rate = row.quota().get(Limit.REQUESTS_PER_SECOND);
+    for (Json row : rows) {
+      Long rate = quota(row, "requests_per_second");
       table.row(
-          row.name(),
-          count(row, Limit.LEASES),
-          count(row, Limit.LOCKS),
-          count(row, Limit.STORED_ANSWERS),
-          count(row, Limit.WATCHES),
+          name(row, "user"),
+          count(row, "leases"),
+          count(row, "locks"),
+          count(row, "stored_answers"),
+          count(row, "watches"),
           rate == null ? null : rate + "/s");
     }
     return table;
   }
 
-  private static String count(Quotas.Usage row, Limit limit) {
-    return share(row.used().getOrDefault(limit, 0L), row.quota().get(limit), Long::toString);
+  private static String count(Json row, String limit) {
+    return share(row.number(limit, 0), quota(row, limit), Long::toString);
   }
 
   private static String share(long used, @Nullable Long max, LongFunction<String> format) {
@@ -134,5 +132,16 @@ final class UsageTables {
 
   private static String percent(long part, long whole) {
     return 100 * part / whole + "%";
+  }
+
+  private static @Nullable Long quota(Json row, String limit) {
+    Json quota = row.get("quota");
+    return quota.has(limit) ? Long.valueOf(quota.number(limit)) : null;
+  }
+
+  private static Bytes name(Json row, String field) {
+    return row.has(field)
+        ? Bytes.of(row.text(field))
+        : Bytes.of(Base64.getUrlDecoder().decode(row.text(field + "_b64")));
   }
 }

@@ -4,8 +4,8 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.SmallFiles;
 import io.lockstep.cli.common.Table;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ public final class UserCommands {
       Json page = get(USERS);
       List<Json> users = new ArrayList<>(page.list("users"));
       while (page.flag("more")) {
-        page = get(USERS + "?after=" + Request.escape(page.text("next")));
+        page = get(USERS + "?after=" + ApiRequest.escape(page.text("next")));
         users.addAll(page.list("users"));
       }
       output().result(Json.object().put("users", users), table(users));

@@ -6,9 +6,9 @@ import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.Failures;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.run.Signals;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
@@ -82,12 +82,12 @@ public final class CheckCommand extends ClusterCommand {
         Json.object()
             .put("ttl", duration.plus(LEASE_MARGIN))
             .put("labels", Map.of("purpose", "lockstep check"));
-    return api().call(Request.post("/v1/leases").body(body)).json().text("id");
+    return api().call(ApiRequest.post("/v1/leases").body(body)).json().text("id");
   }
 
   private void revoke(String lease, String folder) {
     try {
-      api().call(Request.delete("/v1/leases/" + lease).retry(Request.Retry.REPEATABLE));
+      api().call(ApiRequest.delete("/v1/leases/" + lease).retry(ApiRequest.Retry.REPEATABLE));
     } catch (LockstepException e) {
       if (!e.code().equals("lease-expired")) {
         output()

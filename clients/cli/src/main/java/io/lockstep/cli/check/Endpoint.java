@@ -1,11 +1,13 @@
 package io.lockstep.cli.check;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.lockstep.client.ApiException;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.ClientSettings;
+import io.lockstep.client.Json;
+import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.internal.Api;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.ProblemException;
-import io.lockstep.client.internal.Request;
-import io.lockstep.client.internal.Settings;
 import io.lockstep.linearizability.VersionedModel.Call;
 import io.lockstep.linearizability.VersionedModel.Condition;
 import io.lockstep.linearizability.VersionedModel.Response;
@@ -17,25 +19,25 @@ import io.lockstep.linearizability.VersionedModel.Response;
 final class Endpoint implements AutoCloseable {
   final String url;
   final Statistics statistics = new Statistics();
-  private final Api api;
+  private final Lockstep client;
   private final String lease;
 
-  Endpoint(Settings all, String url, String lease) {
+  Endpoint(ClientSettings all, String url, String lease) {
     this.url = url;
     this.lease = lease;
-    this.api = new Api(all.withEndpoint(url));
+    this.client = all.withEndpoint(url).connect();
   }
 
   static String path(String key) {
-    return "/v1/kv/" + Request.escape(key);
+    return "/v1/kv/" + ApiRequest.escape(key);
   }
 
   /** Throws a {@link LockstepException} if the response says nothing about the key. */
   Response send(Call call) {
     Json body;
     try {
-      body = api.call(request(call).retry(Request.Retry.NEVER)).json();
-    } catch (ProblemException e) {
+      body = client.http().call(request(call).retry(ApiRequest.Retry.NEVER)).json();
+    } catch (ApiException e) {
       return switch (e.code()) {
         case "key-not-found" -> new Response.Missing();
         case "key-missing" -> new Response.Refused(0);
@@ -54,12 +56,13 @@ final class Endpoint implements AutoCloseable {
         : new Response.Deleted(revision);
   }
 
-  private Request request(Call call) {
+  private ApiRequest request(Call call) {
     String path = path(call.key());
     if (!(call instanceof Call.Put put)) {
-      return call instanceof Call.Get ? Request.get(path) : Request.delete(path);
+      return call instanceof Call.Get ? ApiRequest.get(path) : ApiRequest.delete(path);
     }
-    Request request = Request.put(path).query("lease", lease).body(Request.utf8(put.value()));
+    ApiRequest request =
+        ApiRequest.put(path).query("lease", lease).body(put.value().getBytes(UTF_8));
     if (put.condition() instanceof Condition.RevisionIs is) {
       request.header("If-Match", "\"" + is.revision() + "\"");
     } else if (put.condition() instanceof Condition.Absent) {
@@ -70,6 +73,6 @@ final class Endpoint implements AutoCloseable {
 
   @Override
   public void close() {
-    api.close();
+    client.close();
   }
 }

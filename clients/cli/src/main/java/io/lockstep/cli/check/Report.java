@@ -5,7 +5,7 @@ import io.lockstep.cli.common.Color;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.Table;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;

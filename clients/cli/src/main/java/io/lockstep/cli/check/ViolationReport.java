@@ -2,7 +2,7 @@ package io.lockstep.cli.check;
 
 import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.Table;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import io.lockstep.linearizability.Operation;
 import io.lockstep.linearizability.VersionedModel.Call;
 import io.lockstep.linearizability.VersionedModel.Condition;

@@ -2,10 +2,10 @@ package io.lockstep.cli.check;
 
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.HttpApi;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
-import io.lockstep.client.internal.Api;
-import io.lockstep.client.internal.Request;
 import io.lockstep.linearizability.Operation;
 import io.lockstep.linearizability.Verdict;
 import io.lockstep.linearizability.VersionedModel.Call;
@@ -38,7 +38,7 @@ final class Workload {
   /** These statuses mean wrong settings or permissions, and no fault of the cluster. */
   private static final Set<Integer> LASTING = Set.of(400, 401, 403, 414, 422);
 
-  private final Api cluster;
+  private final HttpApi cluster;
   private final AtomicBoolean stop;
   private final KeyRotation keys;
   private final List<Endpoint> endpoints = new ArrayList<>();
@@ -50,7 +50,7 @@ final class Workload {
   private long undecided;
 
   /** The run ends early when {@code stop} becomes true. */
-  Workload(Api cluster, String folder, String lease, AtomicBoolean stop) {
+  Workload(HttpApi cluster, String folder, String lease, AtomicBoolean stop) {
     this.cluster = cluster;
     this.stop = stop;
     this.keys = new KeyRotation(folder, new Random());
@@ -111,8 +111,8 @@ final class Workload {
     KeyHistory history = complete.poll(50, TimeUnit.MILLISECONDS);
     if (history != null) {
       check(history);
-      Request delete = Request.delete(Endpoint.path(history.key()));
-      cluster.callAsync(delete.retry(Request.Retry.REPEATABLE));
+      ApiRequest delete = ApiRequest.delete(Endpoint.path(history.key()));
+      cluster.callAsync(delete.retry(ApiRequest.Retry.REPEATABLE));
     }
   }
 

@@ -1,10 +1,8 @@
 package io.lockstep.cli.common;
 
+import io.lockstep.client.ClientSettings;
+import io.lockstep.client.HttpApi;
 import io.lockstep.client.Lockstep;
-import io.lockstep.client.internal.Api;
-import io.lockstep.client.internal.Client;
-import io.lockstep.client.internal.Settings;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
@@ -13,27 +11,31 @@ public abstract class ClusterCommand extends BaseCommand {
   @Mixin final CommonOptions common = new CommonOptions();
 
   private @Nullable String owner;
-  private @Nullable Settings settings;
-  private @Nullable Client client;
+  private @Nullable ClientSettings settings;
+  private @Nullable Lockstep client;
+  private volatile Runnable onQueued = () -> {};
 
   /** The client. The first call creates it, and the end of the command closes it. */
   protected final Lockstep lockstep() {
-    return client();
+    if (client == null) {
+      client = settings().connect();
+    }
+    return client;
   }
 
-  /** The request layer of the client, for operations that its public API lacks. */
-  protected final Api api() {
-    return client().api();
+  /** The routes of the HTTP API, for commands that print the node's own JSON. */
+  protected final HttpApi api() {
+    return lockstep().http();
   }
 
   /** The settings from the options, the environment and the file. */
-  protected final Settings settings() {
+  protected final ClientSettings settings() {
     if (settings == null) {
-      Settings.Builder builder = common.settings(invocation());
+      Lockstep.Builder builder = common.settings(invocation());
       if (owner != null) {
         builder.owner(owner);
       }
-      settings = builder.build(Map.of());
+      settings = builder.onQueued(() -> onQueued.run()).settings();
     }
     return settings;
   }
@@ -45,14 +47,7 @@ public abstract class ClusterCommand extends BaseCommand {
 
   /** Runs the listener when an acquire begins to wait for other holders. */
   protected final void onQueued(Runnable listener) {
-    client().onQueued(listener);
-  }
-
-  private Client client() {
-    if (client == null) {
-      client = new Client(settings());
-    }
-    return client;
+    onQueued = listener;
   }
 
   @Override

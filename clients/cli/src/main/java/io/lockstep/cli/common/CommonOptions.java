@@ -1,9 +1,10 @@
 package io.lockstep.cli.common;
 
-import io.lockstep.client.internal.Settings;
+import io.lockstep.client.Lockstep;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -60,9 +61,9 @@ public final class CommonOptions {
       description = "table (default) or json.")
   Format format = Format.TABLE;
 
-  Settings.Builder settings(Invocation invocation) {
+  Lockstep.Builder settings(Invocation invocation) {
     SettingsFile file = SettingsFile.find(configFile, invocation);
-    Settings.Builder builder = Settings.builder();
+    Lockstep.Builder builder = Lockstep.builder().environment(Map.of()).withoutLogging();
     String urls =
         first(endpoints, invocation.variable("LOCKSTEP_ENDPOINTS"), file.get("endpoints"));
     if (urls != null) {

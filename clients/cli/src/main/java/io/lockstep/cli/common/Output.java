@@ -2,7 +2,7 @@ package io.lockstep.cli.common;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.lockstep.cli.common;
 
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -3,8 +3,8 @@ package io.lockstep.cli.data;
 import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,7 +45,8 @@ public final class AddCommand extends ClusterCommand {
             .put("min", Objects.toString(min, null))
             .put("max", Objects.toString(max, null));
     String name = Input.argument(key, "use 'lockstep txn' for a key that is not text").text();
-    Request request = Request.post("/v1/counters/" + Request.escape(name) + ":add").body(body);
+    ApiRequest request =
+        ApiRequest.post("/v1/counters/" + ApiRequest.escape(name) + ":add").body(body);
     Json result = api().call(guards.addTo(request)).json();
     output().result(result, result.text("value"));
     return ExitStatus.OK;

@@ -5,11 +5,9 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Times;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.HistoryRequest;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
-import io.lockstep.client.internal.RequestOption;
+import io.lockstep.client.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,7 +29,7 @@ abstract class ChangeListCommand extends ClusterCommand {
   @Mixin final StaleOption consistency = new StaleOption();
 
   /** The request that selects the keys. */
-  abstract Request request();
+  abstract ApiRequest request();
 
   /** The table for the changes in a response. */
   abstract Table table(Json response, Times times);
@@ -43,15 +41,7 @@ abstract class ChangeListCommand extends ClusterCommand {
     }
     Times times = Times.of(invocation());
     PastPoint start = since == null ? null : PastPoint.parse("--since", since, times);
-    Object[] options =
-        start == null ? new Object[0] : new Object[] {start.parameter("since", "since_time")};
-    Json response =
-        HistoryRequest.readPages(
-            api(),
-            () ->
-                RequestOption.addAll(consistency.addTo(request()), options)
-                    .query("order", "newest"),
-            limit);
+    Json response = Pages.readChanges(api(), () -> requestSince(start), limit);
     if (output().isJson()) {
       output().json(response);
       return ExitStatus.OK;
@@ -70,6 +60,11 @@ abstract class ChangeListCommand extends ClusterCommand {
       output().note(Fields.historyStart(response, times) + ", and earlier changes are unknown");
     }
     return ExitStatus.OK;
+  }
+
+  private ApiRequest requestSince(@Nullable PastPoint start) {
+    ApiRequest request = consistency.addTo(request()).query("order", "newest");
+    return start == null ? request : start.addTo(request, "since", "since_time");
   }
 
   /**

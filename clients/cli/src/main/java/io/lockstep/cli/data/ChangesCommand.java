@@ -2,10 +2,9 @@ package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Times;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.KeyJson;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,8 +24,8 @@ public final class ChangesCommand extends ChangeListCommand {
   String prefix = "";
 
   @Override
-  Request request() {
-    return KeyJson.request(Request::get, "/v1/changes/", Bytes.of(prefix)).query("prefix", true);
+  ApiRequest request() {
+    return KeyRequests.of(ApiRequest::get, "/v1/changes/", Bytes.of(prefix)).query("prefix", true);
   }
 
   @Override

@@ -5,10 +5,9 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Text;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.KeyJson;
-import io.lockstep.client.internal.Request;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -78,9 +77,9 @@ public final class DeleteCommand extends ClusterCommand {
     return deleted.get();
   }
 
-  private Request prefixRequest() {
+  private ApiRequest prefixRequest() {
     return guards
-        .addTo(KeyJson.request(Request::delete, "/v1/kv/", key.bytes()))
+        .addTo(KeyRequests.of(ApiRequest::delete, "/v1/kv/", key.bytes()))
         .query("prefix", true)
         .query("all", all ? true : null)
         .query("limit", BATCH_KEYS);

@@ -2,7 +2,7 @@ package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.Text;
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import picocli.CommandLine.Command;
 
 /** {@code lockstep elections}. */

@@ -8,7 +8,7 @@ import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.PrivateFile;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Text;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -4,7 +4,7 @@ import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.Text;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;

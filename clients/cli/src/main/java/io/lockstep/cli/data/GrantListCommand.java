@@ -4,8 +4,8 @@ import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Table;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,9 +63,9 @@ abstract class GrantListCommand extends ClusterCommand {
     return ExitStatus.OK;
   }
 
-  private Request request() {
+  private ApiRequest request() {
     return consistency
-        .addTo(Request.get(path))
+        .addTo(ApiRequest.get(path))
         .query("prefix", prefix)
         .query("held_over", heldOver)
         .query("waiting", waiting ? true : null);

@@ -1,8 +1,7 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Condition;
-import io.lockstep.client.internal.Request;
-import io.lockstep.client.internal.RequestOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,8 +58,8 @@ final class GuardOptions {
     }
   }
 
-  Request addTo(Request request) {
-    return RequestOption.addAll(request, conditions(null));
+  ApiRequest addTo(ApiRequest request) {
+    return request.conditions(conditions(null));
   }
 
   /** The guards, and {@code ifRevision} if the revision is not null. */

@@ -3,10 +3,9 @@ package io.lockstep.cli.data;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Times;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.KeyJson;
-import io.lockstep.client.internal.ProblemException;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.ApiException;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,8 +21,8 @@ public final class HistoryCommand extends ChangeListCommand {
   @Mixin final KeyArgument key = new KeyArgument();
 
   @Override
-  Request request() {
-    return KeyJson.request(Request::get, "/v1/changes/", key.single());
+  ApiRequest request() {
+    return KeyRequests.of(ApiRequest::get, "/v1/changes/", key.single());
   }
 
   @Override
@@ -57,9 +56,9 @@ public final class HistoryCommand extends ChangeListCommand {
   /** A key keeps the time and author of its last put when the history is compacted. */
   private Json present(Json response, Times times) {
     try {
-      Request request = KeyJson.request(Request::get, "/v1/kv/", key.single());
+      ApiRequest request = KeyRequests.of(ApiRequest::get, "/v1/kv/", key.single());
       return api().call(consistency.addTo(request)).json();
-    } catch (ProblemException e) {
+    } catch (ApiException e) {
       if (!e.code().equals("key-not-found")) {
         throw e;
       }

@@ -5,10 +5,10 @@ import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Text;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -97,7 +97,7 @@ public final class ImportCommand extends ClusterCommand {
   }
 
   private void send(Json transaction) {
-    api().call(guards.addTo(Request.post("/v1/txn")).body(transaction));
+    api().call(guards.addTo(ApiRequest.post("/v1/txn")).body(transaction));
   }
 
   private void report(long imported, long skipped, long withFlags) {

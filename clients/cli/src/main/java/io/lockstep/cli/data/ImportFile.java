@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.lockstep.cli.data;
 
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.util.List;
 
 /** The formats that {@code kv import} reads. */

@@ -2,9 +2,9 @@ package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.Bytes;
+import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.Stamp;
-import io.lockstep.client.internal.Json;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;

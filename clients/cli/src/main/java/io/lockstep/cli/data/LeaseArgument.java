@@ -1,7 +1,7 @@
 package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.CommandException;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.ApiRequest;
 import java.util.Locale;
 import picocli.CommandLine.Parameters;
 
@@ -11,7 +11,7 @@ final class LeaseArgument {
   String id = "";
 
   String path() {
-    return "/v1/leases/" + Request.escape(normalize(id));
+    return "/v1/leases/" + ApiRequest.escape(normalize(id));
   }
 
   static String normalize(String id) {

@@ -2,8 +2,8 @@ package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ public final class LeaseGrantCommand extends ClusterCommand {
   @Override
   protected int run() {
     Json body = Json.object().put("ttl", ttl).put("labels", labels);
-    Json lease = api().call(Request.post("/v1/leases").body(body)).json();
+    Json lease = api().call(ApiRequest.post("/v1/leases").body(body)).json();
     output().result(lease, lease.text("id"));
     return ExitStatus.OK;
   }

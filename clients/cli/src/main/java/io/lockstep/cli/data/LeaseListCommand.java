@@ -4,8 +4,8 @@ import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Table;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -42,9 +42,9 @@ public final class LeaseListCommand extends ClusterCommand {
     return ExitStatus.OK;
   }
 
-  private Request request() {
+  private ApiRequest request() {
     return consistency
-        .addTo(Request.get("/v1/leases"))
+        .addTo(ApiRequest.get("/v1/leases"))
         .query("mine", mine ? true : null)
         .query("label", label);
   }

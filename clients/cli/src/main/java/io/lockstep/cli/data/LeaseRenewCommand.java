@@ -3,10 +3,10 @@ package io.lockstep.cli.data;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.ApiRequest.Retry;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
-import io.lockstep.client.internal.Request.Retry;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +31,7 @@ public final class LeaseRenewCommand extends ClusterCommand {
     output().result(renewed, "Renewed the lease for " + time + ".");
     output().flush();
     while (keepAlive) {
-      api().pause(Duration.ofMillis(renewed.number("renew_after_ms")));
+      Thread.sleep(renewed.number("renew_after_ms"));
       renewed = renewAgain(Duration.ofMillis(renewed.number("ttl_ms")));
     }
     return ExitStatus.OK;
@@ -49,7 +49,7 @@ public final class LeaseRenewCommand extends ClusterCommand {
     }
   }
 
-  private Request renewal() {
-    return Request.post(lease.path() + ":renew").retry(Retry.REPEATABLE);
+  private ApiRequest renewal() {
+    return ApiRequest.post(lease.path() + ":renew").retry(Retry.REPEATABLE);
   }
 }

@@ -2,7 +2,7 @@ package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.ApiRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -13,7 +13,7 @@ public final class LeaseRevokeCommand extends ClusterCommand {
 
   @Override
   protected int run() {
-    output().result(api().call(Request.delete(lease.path())).json(), "Ended the lease.");
+    output().result(api().call(ApiRequest.delete(lease.path())).json(), "Ended the lease.");
     return ExitStatus.OK;
   }
 }

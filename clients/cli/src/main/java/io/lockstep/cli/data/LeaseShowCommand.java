@@ -2,8 +2,8 @@ package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,7 +16,7 @@ public final class LeaseShowCommand extends ClusterCommand {
 
   @Override
   protected int run() {
-    Request request = consistency.addTo(Request.get(lease.path())).query("attached", true);
+    ApiRequest request = consistency.addTo(ApiRequest.get(lease.path())).query("attached", true);
     Json found = api().call(request).json();
     if (output().isJson()) {
       output().json(found);

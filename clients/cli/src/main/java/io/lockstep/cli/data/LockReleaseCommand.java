@@ -4,9 +4,9 @@ import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Text;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,8 +46,8 @@ public final class LockReleaseCommand extends ClusterCommand {
       throw CommandException.usage(
           "the holder of '" + name + "' may still be working: add --force to take the lock");
     }
-    Request request =
-        Request.delete("/v1/locks/" + Request.escape(name))
+    ApiRequest request =
+        ApiRequest.delete("/v1/locks/" + ApiRequest.escape(name))
             .query("force", true)
             .query("reason", reason)
             .query("token", token);
@@ -61,7 +61,7 @@ public final class LockReleaseCommand extends ClusterCommand {
     return ExitStatus.OK;
   }
 
-  private Json send(Request request) {
+  private Json send(ApiRequest request) {
     try {
       return api().call(request).json();
     } catch (LockstepException e) {

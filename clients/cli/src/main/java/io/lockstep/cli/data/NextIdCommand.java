@@ -3,7 +3,7 @@ package io.lockstep.cli.data;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.client.Ids;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.util.stream.LongStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

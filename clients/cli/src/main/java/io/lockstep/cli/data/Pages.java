@@ -1,14 +1,16 @@
 package io.lockstep.cli.data;
 
-import io.lockstep.client.internal.Api;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.HttpApi;
+import io.lockstep.client.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** Reads all pages of a list of the HTTP API. */
 final class Pages {
+  private static final int PAGE_MAX = 1_000;
+
   private Pages() {}
 
   /**
@@ -17,7 +19,7 @@ final class Pages {
    * @param request creates the request for the first page
    * @param field the field of a page that has the items
    */
-  static List<Json> readAll(Api api, Supplier<Request> request, String field) {
+  static List<Json> readAll(HttpApi api, Supplier<ApiRequest> request, String field) {
     List<Json> items = new ArrayList<>();
     String after = null;
     do {
@@ -26,5 +28,27 @@ final class Pages {
       after = page.flag("more") ? page.text("next") : null;
     } while (after != null);
     return items;
+  }
+
+  /**
+   * Follows the pages until it has {@code limit} changes. Returns them in the form of one page,
+   * whose field {@code more} is true only if a further change exists.
+   */
+  static Json readChanges(HttpApi api, Supplier<ApiRequest> request, int limit) {
+    List<Json> changes = new ArrayList<>();
+    boolean complete = true;
+    String after = null;
+    Json page;
+    do {
+      long wanted = Math.min(PAGE_MAX, limit + 1L - changes.size());
+      page = api.call(request.get().query("limit", wanted).query("after", after)).json();
+      changes.addAll(page.list("changes"));
+      complete &= page.flag("complete");
+      after = page.flag("more") ? page.text("next") : null;
+    } while (after != null && changes.size() <= limit);
+    page.fields().remove("next");
+    return page.put("changes", changes.subList(0, Math.min(limit, changes.size())))
+        .put("more", changes.size() > limit)
+        .put("complete", complete);
   }
 }

@@ -3,7 +3,8 @@ package io.lockstep.cli.data;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.Times;
-import io.lockstep.client.internal.RequestOption;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Consistency;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -63,8 +64,18 @@ record PastPoint(Object value, String text) {
     return age;
   }
 
-  /** The query parameter for this point, with one of these names. */
-  RequestOption parameter(String forRevision, String forTime) {
-    return RequestOption.parameter(value instanceof Long ? forRevision : forTime, value);
+  /** Adds the query parameter for this point, with one of these names. */
+  ApiRequest addTo(ApiRequest request, String forRevision, String forTime) {
+    return request.query(value instanceof Long ? forRevision : forTime, value);
+  }
+
+  /** Lets a read see the state at this point. */
+  Consistency consistency() {
+    if (value instanceof Long revision) {
+      return Consistency.atRevision(revision);
+    }
+    return value instanceof Instant time
+        ? Consistency.atTime(time)
+        : Consistency.ago((Duration) value);
   }
 }

@@ -34,7 +34,7 @@ final class ReadOptions {
       }
       PastPoint point = PastPoint.parse("--at", at, Times.of(invocation));
       output.note("reading the state of " + point.text());
-      return lockstep.kv().withConsistency(point.parameter("at_revision", "at_time"));
+      return lockstep.kv().withConsistency(point.consistency());
     }
     if (revision != null && consistency.stale) {
       throw CommandException.usage("--revision and --stale exclude each other: give one of them");

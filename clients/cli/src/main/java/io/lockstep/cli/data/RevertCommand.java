@@ -7,11 +7,10 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Text;
 import io.lockstep.cli.common.Times;
+import io.lockstep.client.ApiException;
 import io.lockstep.client.Bytes;
+import io.lockstep.client.Json;
 import io.lockstep.client.Revert.Action;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.ProblemException;
-import io.lockstep.client.internal.RevertPreview;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -107,8 +106,8 @@ public final class RevertCommand extends ClusterCommand {
   private RevertPreview preview(PastPoint point, Times times) {
     Bytes keys = Input.argument(prefix, "give a shorter prefix");
     try {
-      return new RevertPreview(api(), keys, point.parameter("to_revision", "to_time"), limit);
-    } catch (ProblemException e) {
+      return RevertPreview.read(api(), keys, point, limit);
+    } catch (ApiException e) {
       if (!e.code().equals("compacted")) {
         throw e;
       }
@@ -133,7 +132,7 @@ public final class RevertCommand extends ClusterCommand {
   private static Json submit(RevertPreview preview) {
     try {
       return preview.submit();
-    } catch (ProblemException e) {
+    } catch (ApiException e) {
       if (!e.code().equals("keys-changed")) {
         throw e;
       }

@@ -5,7 +5,6 @@ import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.Text;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.KeyValue;
-import io.lockstep.client.Revert;
 import io.lockstep.client.Revert.Action;
 import io.lockstep.client.Revert.Difference;
 import java.util.Arrays;
@@ -17,7 +16,7 @@ record RevertOutput(Output output, Times times) {
   private static final int LINES_MAX = 20;
   private static final int WIDTH_MAX = 160;
 
-  void print(Revert preview, PastPoint point) {
+  void print(RevertPreview preview, PastPoint point) {
     String revision = "revision " + preview.toRevision();
     output.line(
         "Revert to "

@@ -1,6 +1,6 @@
 package io.lockstep.cli.data;
 
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import picocli.CommandLine.Command;
 
 /** {@code lockstep semaphores}. */

@@ -1,6 +1,6 @@
 package io.lockstep.cli.data;
 
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.ApiRequest;
 import picocli.CommandLine.Option;
 
 /** The option of reads that also work without a leader. */
@@ -10,7 +10,7 @@ final class StaleOption {
       description = "Read the state of one node, of any age. This also works without a leader.")
   boolean stale;
 
-  Request addTo(Request request) {
+  ApiRequest addTo(ApiRequest request) {
     return request.query("consistency", stale ? "stale" : null);
   }
 }

@@ -6,9 +6,9 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Text;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +34,7 @@ public final class TxnCommand extends ClusterCommand {
   @Override
   protected int run() throws IOException {
     Json transaction = read();
-    Json result = api().call(guards.addTo(Request.post("/v1/txn")).body(transaction)).json();
+    Json result = api().call(guards.addTo(ApiRequest.post("/v1/txn")).body(transaction)).json();
     String branch = result.text("branch");
     if (output().isJson()) {
       output().json(result);

@@ -5,8 +5,8 @@ import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Times;
+import io.lockstep.client.ApiWatch;
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.ResumingWatch;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -84,7 +84,7 @@ public final class WatchCommand extends ClusterCommand {
   @Override
   protected int run() throws IOException, InterruptedException {
     String kindName = kind.name().toLowerCase(Locale.ROOT);
-    try (ResumingWatch watch = ResumingWatch.open(api(), target(kindName))) {
+    try (ApiWatch watch = api().watch(target(kindName))) {
       Times times = Times.of(invocation());
       long left = count;
       while (left > 0) {
@@ -98,7 +98,7 @@ public final class WatchCommand extends ClusterCommand {
     return ExitStatus.OK;
   }
 
-  private ResumingWatch.Target target(String kindName) {
+  private ApiWatch.Target target(String kindName) {
     if (initial && from != null) {
       throw CommandException.usage("--initial and --from exclude each other: give one of them");
     }
@@ -109,7 +109,7 @@ public final class WatchCommand extends ClusterCommand {
     if (name.isEmpty() && !prefix) {
       throw CommandException.usage("the name is empty: add --prefix to watch all names");
     }
-    return new ResumingWatch.Target(
+    return new ApiWatch.Target(
         kindName, Bytes.of(name), prefix, initial, from == null ? 0 : from, previous);
   }
 

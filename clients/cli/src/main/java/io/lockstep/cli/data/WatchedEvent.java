@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 record WatchedEvent(Json json, String kind) {
   private static final String NAME_VARIABLE = "LOCKSTEP_WATCH_NAME";
 
-  /** Returns the events in a frame of a {@link ResumingWatch}. */
+  /** Returns the events in a frame of an {@code ApiWatch}. */
   static List<WatchedEvent> ofFrame(Json frame, String kind) {
     if (frame.text("event").equals("reset")) {
       Json reset = Json.object().put("type", "reset").put("reason", frame.text("reason"));

@@ -1,7 +1,7 @@
 package io.lockstep.cli.etcd;
 
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.ResponseStream;
+import io.lockstep.client.ApiStream;
+import io.lockstep.client.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -15,7 +15,7 @@ final class ChangeStream implements AutoCloseable {
   private final Gateway etcd;
   private final KeyRange range;
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
-  private @Nullable ResponseStream response;
+  private @Nullable ApiStream response;
   private long revision;
   private boolean canceled;
   private boolean established;
@@ -34,7 +34,7 @@ final class ChangeStream implements AutoCloseable {
 
   /** Returns the next events, or none if no complete message arrives within {@code wait}. */
   List<Json> poll(Duration wait) throws InterruptedException {
-    ResponseStream open = response;
+    ApiStream open = response;
     if (open == null) {
       Json create = range.message().put("start_revision", Long.toString(revision + 1));
       open = etcd.open("watch", Json.object().put("create_request", create));

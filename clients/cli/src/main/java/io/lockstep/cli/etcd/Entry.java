@@ -1,7 +1,7 @@
 package io.lockstep.cli.etcd;
 
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.util.Base64;
 
 /**

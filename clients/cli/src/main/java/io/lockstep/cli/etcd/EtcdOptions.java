@@ -2,13 +2,12 @@ package io.lockstep.cli.etcd;
 
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.SmallFiles;
-import io.lockstep.client.internal.Api;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Settings;
+import io.lockstep.client.ClientSettings;
+import io.lockstep.client.Json;
+import io.lockstep.client.Lockstep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,7 @@ final class EtcdOptions {
       description = "A file with the password of that user.")
   @Nullable Path passwordFile;
 
-  Api connect(Duration timeout) throws IOException {
+  Lockstep connect(Duration timeout) throws IOException {
     if ((certificate == null) != (key == null)) {
       throw CommandException.usage("give both --etcd-cert and --etcd-key");
     }
@@ -57,8 +56,12 @@ final class EtcdOptions {
     if (tls && url.toLowerCase(Locale.ROOT).contains("http://")) {
       throw CommandException.usage("with certificates for etcd, begin ENDPOINT with https://");
     }
-    Settings settings = Settings.builder().endpoints(List.of(url)).timeout(timeout).build(Map.of());
-    return new Api(settings, tls ? EtcdTls.context(authority, certificate, key) : null);
+    Lockstep.Builder builder =
+        Lockstep.builder().environment(Map.of()).withoutLogging().endpoints(url).timeout(timeout);
+    ClientSettings checked = builder.settings();
+    return tls
+        ? builder.sslContext(EtcdTls.context(authority, certificate, key)).build()
+        : checked.connect();
   }
 
   /** The body of {@code auth/authenticate}; null without a user. */

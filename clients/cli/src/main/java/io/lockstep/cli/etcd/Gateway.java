@@ -2,12 +2,12 @@ package io.lockstep.cli.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lockstep.client.ApiException;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.ApiStream;
+import io.lockstep.client.HttpApi;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.internal.Api;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.ProblemException;
-import io.lockstep.client.internal.Request;
-import io.lockstep.client.internal.ResponseStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ final class Gateway {
   private static final int QUOTED_CHARS_MAX = 200;
 
   private final String name;
-  private final Api api;
+  private final HttpApi api;
   private final @Nullable Json credentials;
   private @Nullable String token;
 
@@ -28,7 +28,7 @@ final class Gateway {
    * @param name the name of the server in messages
    * @param credentials the body of {@code auth/authenticate}; null to send no password
    */
-  Gateway(String name, Api api, @Nullable Json credentials) {
+  Gateway(String name, HttpApi api, @Nullable Json credentials) {
     this.name = name;
     this.api = api;
     this.credentials = credentials;
@@ -51,7 +51,7 @@ final class Gateway {
   /** Returns the body of the response. Stops reading when it has more than {@code bytesMax}. */
   byte[] read(String method, Json message, int bytesMax) throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
-      try (ResponseStream response = open(method, message)) {
+      try (ApiStream response = open(method, message)) {
         return readBody(response, bytesMax);
       } catch (IOException e) {
         if (attempt == ATTEMPTS_MAX) {
@@ -61,7 +61,7 @@ final class Gateway {
     }
   }
 
-  private byte[] readBody(ResponseStream response, int bytesMax)
+  private byte[] readBody(ApiStream response, int bytesMax)
       throws IOException, InterruptedException {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     while (body.size() <= bytesMax) {
@@ -75,7 +75,7 @@ final class Gateway {
   }
 
   /** Begins a call, and logs in if the token is missing or has expired. */
-  ResponseStream open(String method, Json message) throws InterruptedException {
+  ApiStream open(String method, Json message) throws InterruptedException {
     Json login = credentials;
     if (login == null) {
       return send(method, message);
@@ -94,25 +94,25 @@ final class Gateway {
     return send(method, message);
   }
 
-  private ResponseStream send(String method, Json message) throws InterruptedException {
-    Request request =
-        Request.post("/v3/" + method)
+  private ApiStream send(String method, Json message) throws InterruptedException {
+    ApiRequest request =
+        ApiRequest.post("/v3/" + method)
             .body(message)
-            .retry(Request.Retry.REPEATABLE)
+            .retry(ApiRequest.Retry.REPEATABLE)
             .attemptTimeout(api.settings().timeout().dividedBy(2));
     if (token != null) {
       request.header("Authorization", token);
     }
     try {
       return api.open(request);
-    } catch (ProblemException e) {
+    } catch (ApiException e) {
       throw refusal(method, e);
     } catch (LockstepException e) {
       throw failure(GatewayException.UNAVAILABLE, e.getMessage().replaceFirst("\\.$", ""));
     }
   }
 
-  private GatewayException refusal(String method, ProblemException problem) {
+  private GatewayException refusal(String method, ApiException problem) {
     String body = new String(problem.response().body(), UTF_8).strip();
     Json error = parseOrNull(problem.response().body());
     if (error.get("code").isNumber()) {

@@ -8,8 +8,8 @@ import io.lockstep.cli.common.Text;
 import io.lockstep.cli.etcd.Mirror.Pass;
 import io.lockstep.cli.run.Signals;
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Api;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
+import io.lockstep.client.Lockstep;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
@@ -49,8 +49,8 @@ public final class ImportEtcdCommand extends ClusterCommand {
   protected int run() throws IOException, InterruptedException {
     Json credentials = source.credentials();
     KeyRange range = new KeyRange(Bytes.of(prefix));
-    try (Api etcd = source.connect(settings().timeout());
-        Mirror mirror = new Mirror(new Gateway("etcd", etcd, credentials), api(), range)) {
+    try (Lockstep etcd = source.connect(settings().timeout());
+        Mirror mirror = new Mirror(new Gateway("etcd", etcd.http(), credentials), api(), range)) {
       Pass pass;
       try (Progress progress = output().progress(mirror::progress)) {
         mirror.checkTarget(replace);

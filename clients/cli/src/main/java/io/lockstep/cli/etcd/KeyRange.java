@@ -1,7 +1,7 @@
 package io.lockstep.cli.etcd;
 
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.util.Arrays;
 
 /** The keys that begin with a prefix, in the notation of etcd's requests. */

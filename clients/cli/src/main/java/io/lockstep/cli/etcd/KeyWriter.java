@@ -1,7 +1,7 @@
 package io.lockstep.cli.etcd;
 
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.lockstep.cli.etcd;
 
 import io.lockstep.cli.common.CommandException;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,10 +1,9 @@
 package io.lockstep.cli.etcd;
 
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.HttpApi;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.internal.Api;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
-import io.lockstep.client.internal.Threads;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,14 +20,14 @@ final class LeaseKeeper implements AutoCloseable {
 
   private record Schedule(long intervalNanos, long dueNanos) {}
 
-  private final Api lockstep;
+  private final HttpApi lockstep;
   private final Map<Long, Schedule> leases = new ConcurrentHashMap<>();
   private final AtomicBoolean lost = new AtomicBoolean();
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(task -> Threads.daemon("leases", task));
+      Executors.newSingleThreadScheduledExecutor(LeaseKeeper::daemon);
 
   @SuppressWarnings("FutureReturnValueIgnored") // The task runs until the keeper is closed.
-  LeaseKeeper(Api lockstep) {
+  LeaseKeeper(HttpApi lockstep) {
     this.lockstep = lockstep;
     timer.scheduleWithFixedDelay(this::renewDue, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -71,7 +70,8 @@ final class LeaseKeeper implements AutoCloseable {
       List<Long> bulk = ids.subList(from, Math.min(ids.size(), from + BULK_MAX));
       Json body = Json.object().put("ids", bulk.stream().map("%016x0"::formatted).toList());
       long sentAt = System.nanoTime();
-      Request request = Request.post("/v1/leases:renew").body(body).retry(Request.Retry.REPEATABLE);
+      ApiRequest request =
+          ApiRequest.post("/v1/leases:renew").body(body).retry(ApiRequest.Retry.REPEATABLE);
       List<Json> results = lockstep.call(request).json().list("results");
       for (int i = 0; i < bulk.size(); i++) {
         if (results.get(i).has("expires_in_ms")) {
@@ -88,5 +88,11 @@ final class LeaseKeeper implements AutoCloseable {
   @Override
   public void close() {
     timer.shutdownNow();
+  }
+
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "lockstep-leases");
+    thread.setDaemon(true);
+    return thread;
   }
 }

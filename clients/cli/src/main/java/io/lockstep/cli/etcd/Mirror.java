@@ -2,10 +2,10 @@ package io.lockstep.cli.etcd;
 
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Text;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Api;
-import io.lockstep.client.internal.Json;
-import io.lockstep.client.internal.Request;
+import io.lockstep.client.HttpApi;
+import io.lockstep.client.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,7 +26,7 @@ final class Mirror implements AutoCloseable {
   record Pass(long etcdRevision, long keys, long differences) {}
 
   private final Gateway etcd;
-  private final Api api;
+  private final HttpApi api;
   private final Gateway lockstep;
   private final KeyRange range;
   private final KeyWriter writer;
@@ -34,7 +34,7 @@ final class Mirror implements AutoCloseable {
   private final LeaseCopies leases;
   private volatile Supplier<String> progress = () -> "reading etcd";
 
-  Mirror(Gateway etcd, Api api, KeyRange range) {
+  Mirror(Gateway etcd, HttpApi api, KeyRange range) {
     this.etcd = etcd;
     this.api = api;
     this.range = range;
@@ -103,7 +103,7 @@ final class Mirror implements AutoCloseable {
   private void raiseRevisionAbove(long etcdRevision) {
     long target = (etcdRevision / REVISION_MARGIN + 2) * REVISION_MARGIN;
     Json body = Json.object().put("at_least", target);
-    api.call(Request.post("/v1/cluster/revision").body(body).retry(Request.Retry.REPEATABLE));
+    api.call(ApiRequest.post("/v1/cluster/revision").body(body).retry(ApiRequest.Retry.REPEATABLE));
   }
 
   /** Deletes a copy before it writes the key, so that the key also gets a new create revision. */

@@ -1,6 +1,6 @@
 package io.lockstep.cli.etcd;
 
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;

@@ -5,9 +5,9 @@ import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.client.ApiException;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.internal.ProblemException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -130,7 +130,7 @@ abstract class RunCommand<G extends Grant> extends ClusterCommand {
       return skip(ExitStatus.OK, subject() + " is done for this period");
     } else if (refusal.status() == 423) {
       String owner =
-          refusal instanceof ProblemException e ? e.problem().get("holder").text("owner", "") : "";
+          refusal instanceof ApiException e ? e.problem().get("holder").text("owner", "") : "";
       String holder = owner.isEmpty() ? "" : " (held by " + owner + ")";
       return skip(conflictStatus, subject() + " is busy" + holder + ": " + remedyIfBusy());
     }

@@ -3,7 +3,7 @@ package io.lockstep.cli.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -30,10 +30,13 @@ class CommonOptionsTest {
   private Settings settings(String... arguments) {
     environment.put("HOME", home.toString());
     OutputStream none = OutputStream.nullOutputStream();
-    return CommandLine.populateCommand(new CommonOptions(), arguments)
-        .settings(
-            new Invocation(environment, InputStream.nullInputStream(), none, none, false, false))
-        .build(Map.of());
+    // The public interface does not show the credentials.
+    return (Settings)
+        CommandLine.populateCommand(new CommonOptions(), arguments)
+            .settings(
+                new Invocation(
+                    environment, InputStream.nullInputStream(), none, none, false, false))
+            .settings();
   }
 
   private Path write(String name, String text) throws IOException {

@@ -1,6 +1,8 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.AccessControl;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import io.lockstep.client.Permission;
 import java.time.Duration;
 import java.util.List;
@@ -76,11 +78,11 @@ record AccessClient(Api api) implements AccessControl {
   }
 
   private void set(Request request, String field, Object value) {
-    api.call(request.body(Json.object().put(field, value)).retry(Request.Retry.REPEATABLE));
+    api.call(request.body(Json.object().put(field, value)).retry(ApiRequest.Retry.REPEATABLE));
   }
 
   private Response callAtMostOnce(Request request) {
-    return api.call(request.retry(Request.Retry.AT_MOST_ONCE));
+    return api.call(request.retry(ApiRequest.Retry.AT_MOST_ONCE));
   }
 
   private record TokenRequest(AccessClient access, String path, Json body) implements TokenBuilder {

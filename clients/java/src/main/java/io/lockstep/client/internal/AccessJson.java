@@ -2,6 +2,7 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.AccessControl;
 import io.lockstep.client.Bytes;
+import io.lockstep.client.Json;
 import io.lockstep.client.Permission;
 import io.lockstep.client.Permission.Scope;
 import java.time.Duration;

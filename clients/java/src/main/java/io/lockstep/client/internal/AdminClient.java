@@ -5,6 +5,7 @@ import io.lockstep.client.Admin;
 import io.lockstep.client.ClusterLimit;
 import io.lockstep.client.ClusterStatus;
 import io.lockstep.client.ElectionInfo;
+import io.lockstep.client.Json;
 import io.lockstep.client.LeaseInfo;
 import io.lockstep.client.LockInfo;
 import io.lockstep.client.Lockstep;

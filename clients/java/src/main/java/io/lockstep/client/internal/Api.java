@@ -7,8 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to a cluster, with retries and failover. A status of 300 or more becomes a {@link
@@ -30,15 +28,10 @@ public final class Api implements AutoCloseable {
 
   /** Throws IllegalArgumentException if the folder of certificates is not usable. */
   public Api(Settings settings) {
-    this(settings, null);
-  }
-
-  /** Uses {@code context}, if there is one, in place of the folder of certificates. */
-  public Api(Settings settings, @Nullable SSLContext context) {
     this.settings = settings;
     this.log = new Log(settings.logger());
     this.routes = new Routes(settings, log);
-    this.credentials = new Credentials(settings, context, log);
+    this.credentials = new Credentials(settings, settings.sslContext(), log);
     this.cleanups = new Cleanups(this);
   }
 
@@ -120,7 +113,7 @@ public final class Api implements AutoCloseable {
   }
 
   /** Waits for this time, or until the client is closed. */
-  public void pause(Duration time) throws InterruptedException {
+  void pause(Duration time) throws InterruptedException {
     closed.await(time.toNanos(), TimeUnit.NANOSECONDS);
   }
 

@@ -1,8 +1,8 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest.Retry;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
-import io.lockstep.client.internal.Request.Retry;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Election;
+import io.lockstep.client.Json;
 import io.lockstep.client.Leadership;
 import io.lockstep.client.LockstepException;
 import java.nio.charset.StandardCharsets;

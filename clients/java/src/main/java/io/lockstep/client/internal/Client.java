@@ -1,13 +1,16 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Admin;
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.ClientStatistics;
 import io.lockstep.client.ClusterStatus;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.Election;
 import io.lockstep.client.Grant.Kind;
+import io.lockstep.client.HttpApi;
 import io.lockstep.client.Ids;
+import io.lockstep.client.Json;
 import io.lockstep.client.KeyValues;
 import io.lockstep.client.Latch;
 import io.lockstep.client.LockBuilder;
@@ -22,7 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The client behind {@link Lockstep}. The command line also uses its {@link #api()}. */
+/** The client behind {@link Lockstep}. */
 public final class Client implements Lockstep {
   private final Api api;
   private final LeaseClient leases;
@@ -42,9 +45,9 @@ public final class Client implements Lockstep {
     return api;
   }
 
-  /** Runs the listener, on the caller's thread, when an acquire has to wait for other holders. */
-  public void onQueued(Runnable listener) {
-    grants.onQueued = listener;
+  @Override
+  public HttpApi http() {
+    return new HttpApiClient(api);
   }
 
   @Override
@@ -136,7 +139,7 @@ public final class Client implements Lockstep {
   @Override
   public void setLeaderZone(String zone) {
     Json body = Json.object().put("leader_zone", zone);
-    api.call(Request.post("/v1/cluster:configure").body(body).retry(Request.Retry.REPEATABLE));
+    api.call(Request.post("/v1/cluster:configure").body(body).retry(ApiRequest.Retry.REPEATABLE));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.Json;
 import java.util.concurrent.TimeUnit;
 
 /** The times of a lease, in nanoseconds on the client's clock. */

@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Grant.Kind;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.internal.HeldGrant.Acquired;
 import java.io.IOException;
@@ -21,8 +22,6 @@ final class GrantClient {
 
   final Api api;
   final LeaseClient leases;
-
-  volatile Runnable onQueued = () -> {};
 
   GrantClient(Api api, LeaseClient leases) {
     this.api = api;

@@ -1,6 +1,8 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant.Kind;
+import io.lockstep.client.Json;
 import java.util.List;
 
 /** Identifies a grant, and builds the requests that concern it. */
@@ -51,6 +53,6 @@ record GrantId(Kind kind, List<String> names, long token, String lease) {
 
   /** Shared holders can have the same token, so the lease names the grant. */
   private Request byLease(String verb) {
-    return post(verb, Json.object().put("lease", lease)).retry(Request.Retry.REPEATABLE);
+    return post(verb, Json.object().put("lease", lease)).retry(ApiRequest.Retry.REPEATABLE);
   }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Grant.Kind;
+import io.lockstep.client.Json;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

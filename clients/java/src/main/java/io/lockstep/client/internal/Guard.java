@@ -3,6 +3,7 @@ package io.lockstep.client.internal;
 import io.lockstep.client.Comparison;
 import io.lockstep.client.Condition;
 import io.lockstep.client.Grant;
+import io.lockstep.client.Json;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

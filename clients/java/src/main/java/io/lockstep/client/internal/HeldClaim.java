@@ -1,6 +1,8 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Claim;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 
 /** The grant for the work of one period. */
@@ -26,7 +28,7 @@ final class HeldClaim extends HeldGrant implements Claim {
     closed.set(true);
     Request done = id.post("done", Json.object().put("token", token()));
     try {
-      cleanups.release(id.subject(), () -> done.retry(Request.Retry.REPEATABLE));
+      cleanups.release(id.subject(), () -> done.retry(ApiRequest.Retry.REPEATABLE));
     } catch (LockstepException e) {
       if (LeaseClient.hasEnded(e)) {
         timer.lostBeforeRelease(e.getMessage());

@@ -1,6 +1,8 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.FixedLock;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import java.time.Duration;
@@ -110,7 +112,7 @@ final class HeldFixedLock implements FixedLock {
     if (delay.compareTo(Duration.ZERO) > 0) {
       body.put("after", wholeMillis(delay));
     }
-    return id.post("release", body).retry(Request.Retry.REPEATABLE);
+    return id.post("release", body).retry(ApiRequest.Retry.REPEATABLE);
   }
 
   private long now() {

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.Json;
 import io.lockstep.client.Leadership;
 import io.lockstep.client.LockstepException;
 

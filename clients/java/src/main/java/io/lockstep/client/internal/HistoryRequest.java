@@ -2,15 +2,15 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.Bytes;
 import io.lockstep.client.History;
+import io.lockstep.client.Json;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the pages of {@code /v1/changes}. */
-public final class HistoryRequest implements History {
+final class HistoryRequest implements History {
   private static final int PAGE_MAX = 1_000;
 
   private final Api api;
@@ -28,28 +28,6 @@ public final class HistoryRequest implements History {
     this.api = api;
     this.consistency = consistency;
     this.selection = selection;
-  }
-
-  /**
-   * Follows the pages until it has {@code limit} changes. Returns them in the form of one page,
-   * whose field {@code more} is true only if a further change exists.
-   */
-  public static Json readPages(Api api, Supplier<Request> request, int limit) {
-    List<Json> changes = new ArrayList<>();
-    boolean complete = true;
-    String after = null;
-    Json page;
-    do {
-      long wanted = Math.min(PAGE_MAX, limit + 1L - changes.size());
-      page = api.call(request.get().query("limit", wanted).query("after", after)).json();
-      changes.addAll(page.list("changes"));
-      complete &= page.flag("complete");
-      after = page.flag("more") ? page.text("next") : null;
-    } while (after != null && changes.size() <= limit);
-    page.fields().remove("next");
-    return page.put("changes", changes.subList(0, Math.min(limit, changes.size())))
-        .put("more", changes.size() > limit)
-        .put("complete", complete);
   }
 
   @Override
@@ -86,12 +64,23 @@ public final class HistoryRequest implements History {
     if (limit < 1) {
       throw new IllegalArgumentException("A limit is at least 1, not " + limit + ".");
     }
-    Json all = readPages(api, this::request, limit);
+    List<Entry> entries = new ArrayList<>();
+    boolean complete = true;
+    String after = null;
+    Json page;
+    do {
+      // One more than the limit shows whether a further change exists.
+      long wanted = Math.min(PAGE_MAX, limit + 1L - entries.size());
+      page = api.call(request().query("limit", wanted).query("after", after)).json();
+      page.list("changes").forEach(change -> entries.add(entry(change)));
+      complete &= page.flag("complete");
+      after = page.flag("more") ? page.text("next") : null;
+    } while (after != null && entries.size() <= limit);
     return new Result(
-        all.list("changes").stream().map(HistoryRequest::entry).toList(),
-        all.flag("more"),
-        all.flag("complete"),
-        all.number("oldest_revision"));
+        entries.stream().limit(limit).toList(),
+        entries.size() > limit,
+        complete,
+        page.number("oldest_revision"));
   }
 
   private Request request() {

@@ -1,6 +1,8 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Ids;
+import io.lockstep.client.Json;
 import io.lockstep.client.WorkerId;
 import java.time.Duration;
 
@@ -12,7 +14,7 @@ record IdClient(Api api, LeaseClient leases) implements Ids {
     Request request =
         Request.post("/v1/ids/" + Request.escape(sequence) + ":next")
             .query("count", count)
-            .retry(Request.Retry.REPEATABLE);
+            .retry(ApiRequest.Retry.REPEATABLE);
     Json json = api.call(request).json();
     return new Range(Long.parseLong(json.text("first")), Long.parseLong(json.text("last")));
   }

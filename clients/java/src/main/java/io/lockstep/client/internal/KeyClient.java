@@ -1,9 +1,11 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Condition;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.History;
+import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.KeyValues;
 import io.lockstep.client.Page;
@@ -215,7 +217,7 @@ final class KeyClient implements KeyValues {
   private static Operation<Boolean> touchOperation(Bytes key) {
     // The replay of a stored response would not restart the time.
     Request request =
-        KeyJson.request(Request::post, "/v1/touch/", key).retry(Request.Retry.REPEATABLE);
+        KeyJson.request(Request::post, "/v1/touch/", key).retry(ApiRequest.Retry.REPEATABLE);
     return new Operation<>(request, NOT_FOUND, KeyClient::isSuccess);
   }
 

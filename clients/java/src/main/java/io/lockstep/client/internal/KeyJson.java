@@ -2,6 +2,7 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Change;
+import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.Stamp;
 import java.time.Instant;
@@ -12,25 +13,25 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Converts keys and values to and from their forms in the HTTP API. */
-public final class KeyJson {
+final class KeyJson {
   private KeyJson() {}
 
   /** Returns a request for a key below a route. A key that is not UTF-8 goes into the query. */
-  public static Request request(Function<String, Request> method, String route, Bytes key) {
+  static Request request(Function<String, Request> method, String route, Bytes key) {
     return key.isText()
         ? method.apply(route + Request.escape(key.text()))
         : method.apply(route).query("key_b64", key.toArray());
   }
 
   /** Reads a key or name from a field, or from the field with the suffix {@code _b64}. */
-  public static Bytes name(Json json, String field) {
+  static Bytes name(Json json, String field) {
     return json.has(field)
         ? Bytes.of(json.text(field))
         : Bytes.of(Base64.getUrlDecoder().decode(json.text(field + "_b64")));
   }
 
   /** Reads a key with its value. */
-  public static KeyValue keyValue(Json json) {
+  static KeyValue keyValue(Json json) {
     return keyValue(name(json, "key"), json);
   }
 

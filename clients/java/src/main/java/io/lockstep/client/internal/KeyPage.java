@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Bytes;
+import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.Page;
 import java.util.List;

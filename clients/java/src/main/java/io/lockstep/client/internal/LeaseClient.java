@@ -1,5 +1,7 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import io.lockstep.client.Lease;
 import io.lockstep.client.Leases;
 import io.lockstep.client.LockstepException;
@@ -92,11 +94,11 @@ public final class LeaseClient implements Leases {
 
   static Request renewal(String lease) {
     return Request.post("/v1/leases/" + Request.escape(lease) + ":renew")
-        .retry(Request.Retry.REPEATABLE);
+        .retry(ApiRequest.Retry.REPEATABLE);
   }
 
   static Request deletion(String lease) {
-    return Request.delete("/v1/leases/" + Request.escape(lease)).retry(Request.Retry.REPEATABLE);
+    return Request.delete("/v1/leases/" + Request.escape(lease)).retry(ApiRequest.Retry.REPEATABLE);
   }
 
   /** Returns whether the error says that a lease, grant or position in a queue has ended. */

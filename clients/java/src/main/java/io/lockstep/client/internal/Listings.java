@@ -2,6 +2,7 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.ElectionInfo;
 import io.lockstep.client.HolderInfo;
+import io.lockstep.client.Json;
 import io.lockstep.client.LeaseInfo;
 import io.lockstep.client.LockInfo;
 import java.time.Duration;

@@ -1,6 +1,8 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.ClusterStatus;
+import io.lockstep.client.Json;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.Members;
 import java.util.List;
@@ -16,18 +18,21 @@ record MemberClient(Api api, Lockstep client) implements Members {
 
   @Override
   public void promote(String id) {
-    api.call(Request.post(Names.path(MEMBERS, id) + ":promote").retry(Request.Retry.AT_MOST_ONCE));
+    api.call(
+        Request.post(Names.path(MEMBERS, id) + ":promote").retry(ApiRequest.Retry.AT_MOST_ONCE));
   }
 
   @Override
   public void remove(String id) {
-    api.call(Request.delete(Names.path(MEMBERS, id)).retry(Request.Retry.AT_MOST_ONCE));
+    api.call(Request.delete(Names.path(MEMBERS, id)).retry(ApiRequest.Retry.AT_MOST_ONCE));
   }
 
   @Override
   public void transferLeadership(String id) {
     Json body = Json.object().put("to", Names.required(id));
     api.call(
-        Request.post("/v1/cluster:transfer-leadership").body(body).retry(Request.Retry.REPEATABLE));
+        Request.post("/v1/cluster:transfer-leadership")
+            .body(body)
+            .retry(ApiRequest.Retry.REPEATABLE));
   }
 }

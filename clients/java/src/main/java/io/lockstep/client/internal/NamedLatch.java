@@ -1,5 +1,7 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import io.lockstep.client.Latch;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
@@ -62,7 +64,7 @@ record NamedLatch(Api api, String name) implements Latch {
   private Request arrival(String id, int parties, Duration wait) {
     return Request.post(path() + ":arrive")
         .body(Json.object().put("id", id).put("parties", parties).put("wait", wait))
-        .retry(Request.Retry.REPEATABLE);
+        .retry(ApiRequest.Retry.REPEATABLE);
   }
 
   private String path() {

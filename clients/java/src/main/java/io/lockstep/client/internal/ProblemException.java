@@ -1,18 +1,19 @@
 package io.lockstep.client.internal;
 
-import io.lockstep.client.LockstepException;
+import io.lockstep.client.ApiException;
+import io.lockstep.client.Json;
 import io.lockstep.client.Outcome;
 import java.util.StringJoiner;
 
 /** An error response, with the fields of its body. */
-public final class ProblemException extends LockstepException {
+public final class ProblemException extends ApiException {
   private static final long serialVersionUID = 1;
 
   private final transient Response response;
   private final transient Json problem;
 
   private ProblemException(Response response, Json problem, Outcome outcome, String message) {
-    super(problem.text("code", "bad-response"), outcome, response.status(), message, null);
+    super(problem.text("code", "bad-response"), outcome, response.status(), message);
     this.response = response;
     this.problem = problem;
   }
@@ -70,12 +71,12 @@ public final class ProblemException extends LockstepException {
         : new ProblemException(response, problem, outcome, getMessage());
   }
 
-  /** Returns the body, with fields such as {@code holder} or {@code needs}. */
+  @Override
   public Json problem() {
     return problem;
   }
 
-  /** Returns the response, for its headers. */
+  @Override
   public Response response() {
     return response;
   }

@@ -1,5 +1,7 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Json;
 import io.lockstep.client.Quotas;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -8,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Sends the requests for quotas and usage. */
-public record QuotaClient(Api api) implements Quotas {
+record QuotaClient(Api api) implements Quotas {
   private static final String PREFIXES = "/v1/quotas/prefixes/";
   private static final String USERS = "/v1/quotas/users/";
 
@@ -25,7 +27,7 @@ public record QuotaClient(Api api) implements Quotas {
   private void set(String path, Map<Limit, Long> limits) {
     Json body = Json.object();
     limits.forEach((limit, max) -> body.put(fieldOf(limit), max));
-    api.call(Request.put(path).body(body).retry(Request.Retry.REPEATABLE));
+    api.call(Request.put(path).body(body).retry(ApiRequest.Retry.REPEATABLE));
   }
 
   @Override
@@ -40,7 +42,7 @@ public record QuotaClient(Api api) implements Quotas {
 
   private void remove(String path) {
     try {
-      api.call(Request.delete(path).retry(Request.Retry.REPEATABLE));
+      api.call(Request.delete(path).retry(ApiRequest.Retry.REPEATABLE));
     } catch (ProblemException e) {
       if (!e.code().equals("name-not-found")) {
         throw e;
@@ -59,7 +61,7 @@ public record QuotaClient(Api api) implements Quotas {
   }
 
   /** Reads the response to {@code GET /v1/usage} or {@code GET /v1/quotas}. */
-  public static Report report(Json json) {
+  private static Report report(Json json) {
     return new Report(rows(json.list("prefixes"), "prefix"), rows(json.list("users"), "user"));
   }
 

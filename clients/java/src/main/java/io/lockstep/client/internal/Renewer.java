@@ -1,6 +1,8 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant.Kind;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,7 +138,8 @@ final class Renewer {
       return;
     }
     Json body = Json.object().put("ids", batch.stream().map(Entry::lease).toList());
-    Request request = Request.post("/v1/leases:renew").body(body).retry(Request.Retry.REPEATABLE);
+    Request request =
+        Request.post("/v1/leases:renew").body(body).retry(ApiRequest.Retry.REPEATABLE);
     try {
       Response response = send(request, Collections.min(times));
       List<Json> results = response.json().list("results");

@@ -1,14 +1,17 @@
 package io.lockstep.client.internal;
 
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Bytes;
+import io.lockstep.client.Condition;
+import io.lockstep.client.Json;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,25 +20,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code Request.post("/v1/locks/" + Request.escape(name) + ":acquire").body(json)}</pre>
  */
-public final class Request {
-  /** Says how the client may repeat a request whose response it did not get. */
-  public enum Retry {
-    /** The request changes nothing. This is the default for GET. */
-    READ,
-    /** The request gets an {@code Idempotency-Key}. This is the default for other methods. */
-    KEYED,
-    /** The request has no key, because a second application does no harm. */
-    REPEATABLE,
-    /** The request has no key, and is repeated only while it is certainly not applied. */
-    AT_MOST_ONCE,
-    /** The request has no key, and gets one attempt. */
-    NEVER
-  }
-
+public final class Request implements ApiRequest {
   /** Names the thing that a request creates, and makes the request that ends it. */
   record Undo(String subject, Function<Response, Request> request) {}
 
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
+  private static final Set<String> OWN_HEADERS =
+      Set.of("host", "content-length", "transfer-encoding");
 
   final String method;
   final Map<String, String> headers = new LinkedHashMap<>();
@@ -51,6 +42,10 @@ public final class Request {
   boolean cleanup;
 
   private Request(String method, String path, Retry retry) {
+    if (!path.startsWith("/") || !isWord(path, '#')) {
+      throw new IllegalArgumentException(
+          "The path is not valid. Begin it with a slash, and escape the names in it.");
+    }
     this.method = method;
     this.target = new StringBuilder(path);
     this.retry = retry;
@@ -83,7 +78,7 @@ public final class Request {
     return request;
   }
 
-  /** Adds a query parameter. A byte array becomes base64, and null adds nothing. */
+  @Override
   public Request query(String name, @Nullable Object value) {
     if (value == null) {
       return this;
@@ -94,13 +89,17 @@ public final class Request {
     } else {
       text = value instanceof Duration duration ? duration(duration) : value.toString();
     }
-    target.append(target.indexOf("?") < 0 ? '?' : '&').append(name);
+    target.append(target.indexOf("?") < 0 ? '?' : '&').append(escape(name));
     target.append('=').append(escape(text));
     return this;
   }
 
-  /** Adds a header. A second value of the same name is appended after a comma. */
+  @Override
   public Request header(String name, String value) {
+    if (!isWord(name, ':') || OWN_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+      throw new IllegalArgumentException(
+          "The name of the header is not valid, or the client sets this header. Omit it.");
+    }
     for (int i = 0; i < value.length(); i++) {
       char c = value.charAt(i);
       if ((c < ' ' && c != '\t') || c == 0x7f || c > 0xff) {
@@ -113,37 +112,37 @@ public final class Request {
     return this;
   }
 
-  /** Sets a JSON body. */
+  @Override
   public Request body(Json json) {
     headers.put("Content-Type", "application/json");
     return body(json.toBytes());
   }
 
-  /** Sets the bytes of the body. The caller must not change them afterwards. */
+  @Override
   public Request body(byte[] bytes) {
     this.body = bytes;
     return this;
   }
 
-  /** Sets the rule for retries. */
+  @Override
   public Request retry(Retry retry) {
-    this.retry = retry;
+    this.retry = Objects.requireNonNull(retry, "retry");
     return this;
   }
 
-  /** Declares the {@code wait} in the body or query, so that the timeouts allow for it. */
+  @Override
   public Request waits(Duration wait) {
     this.wait = wait;
     return this;
   }
 
-  /** Replaces the client's timeout for all attempts together. */
+  @Override
   public Request timeout(Duration timeout) {
     this.timeout = timeout;
     return this;
   }
 
-  /** Sets the time for one attempt, which is by default a third of the timeout. */
+  @Override
   public Request attemptTimeout(Duration timeout) {
     this.attemptTimeout = timeout;
     return this;
@@ -167,6 +166,21 @@ public final class Request {
     return this;
   }
 
+  @Override
+  public Request conditions(Condition... conditions) {
+    return RequestOption.addAll(this, conditions);
+  }
+
+  private static boolean isWord(String text, char forbidden) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c <= ' ' || c > '~' || c == forbidden) {
+        return false;
+      }
+    }
+    return !text.isEmpty();
+  }
+
   String target() {
     return target.toString();
   }
@@ -178,7 +192,7 @@ public final class Request {
     boolean keepSlashes = !name.startsWith(".") && !name.contains("/.");
     boolean keepDots = !name.equals(".") && !name.equals("..");
     StringBuilder escaped = new StringBuilder();
-    for (byte b : utf8(name)) {
+    for (byte b : Bytes.of(name).toArray()) {
       boolean plain = b > 0 && (Character.isLetterOrDigit(b) || b == '-' || b == '_' || b == '~');
       if (plain || (b == '/' && keepSlashes) || (b == '.' && keepDots)) {
         escaped.append((char) b);
@@ -187,19 +201,6 @@ public final class Request {
       }
     }
     return escaped.toString();
-  }
-
-  /** Encodes a text. Unlike {@link String#getBytes}, it refuses an unpaired surrogate. */
-  public static byte[] utf8(String text) {
-    try {
-      ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-      byte[] encoded = new byte[bytes.remaining()];
-      bytes.get(encoded);
-      return encoded;
-    } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException(
-          "The text has an unpaired surrogate, which UTF-8 cannot encode. Pass bytes instead.", e);
-    }
   }
 
   /** Formats a duration for the API. */

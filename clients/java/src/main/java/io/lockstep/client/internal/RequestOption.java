@@ -2,6 +2,7 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.Condition;
 import io.lockstep.client.Consistency;
+import io.lockstep.client.Json;
 import java.util.Objects;
 
 /** A query parameter or header that a user passes as an option, a condition or a consistency. */

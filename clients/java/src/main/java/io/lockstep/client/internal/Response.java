@@ -1,11 +1,13 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiResponse;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import java.util.Optional;
 
 /** A complete response. */
-public final class Response {
+public final class Response implements ApiResponse {
   final ResponseStream head;
   private final byte[] body;
   private final long sentAt;
@@ -16,12 +18,12 @@ public final class Response {
     this.sentAt = sentAt;
   }
 
-  /** Returns the HTTP status. */
+  @Override
   public int status() {
     return head.status();
   }
 
-  /** Returns the first value of a header. */
+  @Override
   public Optional<String> header(String name) {
     return head.header(name);
   }
@@ -41,12 +43,12 @@ public final class Response {
     return sentAt;
   }
 
-  /** Returns the bytes of the body. */
+  @Override
   public byte[] body() {
     return body;
   }
 
-  /** Parses the body. */
+  @Override
   public Json json() {
     try {
       return Json.parse(body);

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +18,7 @@ import org.apache.hc.core5.http.protocol.HttpCoreContext;
 import org.jspecify.annotations.Nullable;
 
 /** A response whose body is still arriving. One thread reads it, and any thread may close it. */
-public final class ResponseStream implements AutoCloseable {
+public final class ResponseStream implements ApiStream {
   private static final int BODY_BYTES_MAX = 64 << 20;
   private static final int BUFFER_BYTES = 32 << 10;
 
@@ -48,22 +49,17 @@ public final class ResponseStream implements AutoCloseable {
     return response.getCode();
   }
 
-  /** Returns the first value of a header. */
+  @Override
   public Optional<String> header(String name) {
     return Optional.ofNullable(response.getFirstHeader(name)).map(Header::getValue);
   }
 
-  /** Returns the endpoint that responded. */
+  @Override
   public String endpoint() {
     return route.endpoint().url;
   }
 
-  /**
-   * Returns the next bytes, or null at the end of the body.
-   *
-   * @throws SocketTimeoutException if the connection was silent for this long; it stays open
-   * @throws IOException if the connection broke or was closed
-   */
+  @Override
   public byte @Nullable [] read(Duration silence) throws IOException, InterruptedException {
     if (!fill(silence)) {
       return null;
@@ -73,11 +69,7 @@ public final class ResponseStream implements AutoCloseable {
     return bytes;
   }
 
-  /**
-   * Returns the next complete line without its line feed, or null at the end of the body.
-   *
-   * @throws IOException if the connection broke, was closed, or was silent for this long
-   */
+  @Override
   public byte @Nullable [] readLine(Duration silence) throws IOException, InterruptedException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     while (fill(silence)) {

@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
-import io.lockstep.client.Bytes;
+import io.lockstep.client.ApiWatch;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import java.io.IOException;
@@ -8,17 +9,8 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the frames of one watch across connections and nodes. One thread reads, and any thread may
- * close the watch. The field {@code event} of a frame is one of these:
- *
- * <ul>
- *   <li>{@code change} and {@code progress}, as the node sent them
- *   <li>{@code state}, with the {@code items} of the whole state and its {@code revision}
- *   <li>{@code reset}, with a {@code reason}; a {@code state} follows
- * </ul>
- */
-public final class ResumingWatch implements AutoCloseable {
+/** Continues a watch across connections and nodes. */
+final class ResumingWatch implements ApiWatch {
   /** A node that is in contact with the majority sends a frame at least every 5 s. */
   static final Duration SILENCE_MAX = Duration.ofSeconds(7);
 
@@ -27,16 +19,6 @@ public final class ResumingWatch implements AutoCloseable {
 
   /** The position of a watch that needs the whole state. */
   private static final long INITIAL = -2;
-
-  /**
-   * The objects to watch, and the start.
-   *
-   * @param kind {@code key}, {@code lock} or another kind of the HTTP API
-   * @param from the first revision; 0 for the next one. {@code initial} has priority
-   * @param previous whether the events of keys have the previous value
-   */
-  public record Target(
-      String kind, Bytes name, boolean prefix, boolean initial, long from, boolean previous) {}
 
   private final Api api;
   private final Target target;
@@ -59,13 +41,13 @@ public final class ResumingWatch implements AutoCloseable {
   }
 
   /** Opens a watch. Only this first connection fails if the cluster is unreachable. */
-  public static ResumingWatch open(Api api, Target target) throws InterruptedException {
+  static ResumingWatch open(Api api, Target target) throws InterruptedException {
     ResumingWatch watch = new ResumingWatch(api, target);
     watch.connect(false);
     return watch;
   }
 
-  /** Waits for the next frame. Throws a LockstepException if the watch cannot continue. */
+  @Override
   public Json next() throws InterruptedException {
     while (true) {
       if (closed || api.isClosed()) {

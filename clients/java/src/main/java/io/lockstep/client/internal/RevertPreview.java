@@ -1,12 +1,13 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Bytes;
+import io.lockstep.client.Json;
 import io.lockstep.client.Revert;
 import java.util.List;
 import java.util.Locale;
 
 /** The response of {@code GET /v1/revert}, which can apply itself. */
-public final class RevertPreview implements Revert {
+final class RevertPreview implements Revert {
   private static final String ROUTE = "/v1/revert/";
 
   private final Api api;
@@ -19,16 +20,11 @@ public final class RevertPreview implements Revert {
    * @param to the parameter {@code to_revision} or {@code to_time}
    * @param limit the most differences to read
    */
-  public RevertPreview(Api api, Bytes prefix, RequestOption to, int limit) {
+  RevertPreview(Api api, Bytes prefix, RequestOption to, int limit) {
     this.api = api;
     this.prefix = prefix;
     Request request = KeyJson.request(Request::get, ROUTE, prefix).query("limit", limit);
     this.body = api.call(to.addTo(request)).json();
-  }
-
-  /** Returns the response. */
-  public Json json() {
-    return body;
   }
 
   @Override
@@ -63,16 +59,13 @@ public final class RevertPreview implements Revert {
 
   @Override
   public long apply() {
-    return submit().number("revision");
-  }
-
-  /** Applies the revert, and returns the response. */
-  public Json submit() {
     Json wanted =
         Json.object()
             .put("to_revision", toRevision())
             .put("preview_revision", body.number("revision"));
     Request request = KeyJson.request(Request::post, ROUTE, prefix).body(wanted);
-    return api.call(request.query("all", prefix.size() == 0 ? true : null)).json();
+    return api.call(request.query("all", prefix.size() == 0 ? true : null))
+        .json()
+        .number("revision");
   }
 }

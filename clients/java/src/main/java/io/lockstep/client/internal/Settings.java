@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,8 @@ public record Settings(
     @Nullable Supplier<String> tokenSource,
     Duration timeout,
     @Nullable String owner,
+    @Nullable SSLContext sslContext,
+    Runnable onQueued,
     Clock clock,
     Resolver resolver,
     System.@Nullable Logger logger)
@@ -56,6 +59,8 @@ public record Settings(
         tokenSource,
         timeout,
         owner,
+        sslContext,
+        onQueued,
         clock,
         resolver,
         logger);
@@ -85,6 +90,8 @@ public record Settings(
     private @Nullable Supplier<String> tokenSupplier;
     private Duration timeout = Duration.ofSeconds(10);
     private @Nullable String owner;
+    private @Nullable SSLContext sslContext;
+    private Runnable onQueued = () -> {};
     private Clock clock = Clock.system();
     private Resolver resolver = Resolver.system();
     private System.@Nullable Logger logger;
@@ -148,6 +155,18 @@ public record Settings(
       return this;
     }
 
+    /** Sets the context that replaces the folder of certificates. */
+    public Builder sslContext(SSLContext context) {
+      this.sslContext = context;
+      return this;
+    }
+
+    /** Sets the listener for an acquire that has to wait. */
+    public Builder onQueued(Runnable listener) {
+      this.onQueued = listener;
+      return this;
+    }
+
     /** Replaces the clock, for tests. */
     public Builder clock(Clock clock) {
       this.clock = clock;
@@ -192,12 +211,14 @@ public record Settings(
         urls = listed == null ? DEFAULT_ENDPOINTS : List.of(listed);
       }
       return new Settings(
-          parseEndpoints(urls, folder == null ? "http" : "https"),
+          parseEndpoints(urls, folder == null && sslContext == null ? "http" : "https"),
           folder,
           secret == null ? null : parseToken(secret),
           file == null ? tokenSupplier : following(file),
           timeout,
           owner,
+          sslContext,
+          onQueued,
           clock,
           resolver,
           logger);

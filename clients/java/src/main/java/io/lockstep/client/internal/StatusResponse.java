@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.ClusterStatus;
+import io.lockstep.client.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** Creates the client's threads. They are daemons, so they never keep a program running. */
-public final class Threads {
+final class Threads {
   private static final Executor UNLIMITED =
       new ThreadPoolExecutor(
           0,
@@ -20,7 +20,7 @@ public final class Threads {
   private Threads() {}
 
   /** Returns a thread named {@code lockstep-NAME} that has not started. */
-  public static Thread daemon(String name, Runnable task) {
+  static Thread daemon(String name, Runnable task) {
     Thread thread = new Thread(task, "lockstep-" + name);
     thread.setDaemon(true);
     return thread;

@@ -2,6 +2,7 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Comparison;
+import io.lockstep.client.Json;
 import io.lockstep.client.PutOption;
 import io.lockstep.client.Step;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;

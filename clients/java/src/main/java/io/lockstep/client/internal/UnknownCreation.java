@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.LockstepException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ final class UnknownCreation implements Cleanups.Work {
     this.creation = creation;
     this.key = key;
     this.undo = undo;
-    creation.header("Idempotency-Key", key).retry(Request.Retry.REPEATABLE);
+    creation.header("Idempotency-Key", key).retry(ApiRequest.Retry.REPEATABLE);
     creation.outlastsOutage(Duration.ZERO);
   }
 

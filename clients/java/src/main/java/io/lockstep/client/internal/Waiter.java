@@ -2,6 +2,7 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.Grant.Kind;
 import io.lockstep.client.Grant.State;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.internal.HeldGrant.Acquired;
@@ -122,7 +123,7 @@ final class Waiter {
   private void announce() {
     if (!announced) {
       announced = true;
-      grants.onQueued.run();
+      grants.api.settings().onQueued().run();
     }
   }
 

@@ -1,11 +1,11 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiWatch.Target;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.PrefixCache;
 import io.lockstep.client.Watch;
-import io.lockstep.client.internal.ResumingWatch.Target;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.WatchEvent;

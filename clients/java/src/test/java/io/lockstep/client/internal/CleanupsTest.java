@@ -41,12 +41,14 @@ class CleanupsTest {
   private final RecordingLogger log = new RecordingLogger();
   private final AtomicLong now = new AtomicLong();
   private final List<Seen> served = new CopyOnWriteArrayList<>();
+  private final AtomicInteger queued = new AtomicInteger();
   private final Client client =
       new Client(
           node.settings()
               .timeout(Duration.ofSeconds(30))
               .clock(now::get)
               .logging(log)
+              .onQueued(queued::incrementAndGet)
               .build(Map.of()));
 
   @AfterEach
@@ -301,8 +303,6 @@ class CleanupsTest {
 
   @Test
   void listenerRunsOnlyIfTheAcquireHasToWait() throws Exception {
-    AtomicInteger queued = new AtomicInteger();
-    client.onQueued(queued::incrementAndGet);
     node.script = _ -> node.seen.size() == 2 ? BUSY : Reply.granted("l");
 
     client.lock("a").acquire(Duration.ofHours(1));

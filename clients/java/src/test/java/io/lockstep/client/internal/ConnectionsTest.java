@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.internal.ScriptedNode.Reply;
@@ -49,7 +50,7 @@ class ConnectionsTest {
   }
 
   private static Request writeOnce() {
-    return Request.put("/v1/kv/a").retry(Request.Retry.NEVER);
+    return Request.put("/v1/kv/a").retry(ApiRequest.Retry.NEVER);
   }
 
   private static LockstepException failure(Api api, Request request) {

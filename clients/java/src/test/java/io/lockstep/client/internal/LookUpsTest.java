@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.internal.ScriptedNode.Reply;
@@ -84,7 +85,7 @@ class LookUpsTest {
   void requestWithOneAttemptStillTriesTheNextAddressIfItWasNotSent() {
     resolver = _ -> addresses(2, 1);
 
-    assertEquals(200, api.call(write().retry(Request.Retry.NEVER)).status());
+    assertEquals(200, api.call(write().retry(ApiRequest.Retry.NEVER)).status());
   }
 
   @Test
@@ -99,7 +100,7 @@ class LookUpsTest {
     log.await("WARNING The client keeps the last addresses of nodes.test");
     api.connections.closeIdle();
 
-    assertEquals(200, api.call(write().retry(Request.Retry.NEVER)).status());
+    assertEquals(200, api.call(write().retry(ApiRequest.Retry.NEVER)).status());
   }
 
   @Test
@@ -110,7 +111,7 @@ class LookUpsTest {
     dropConnectionsUntilLookUp();
     api.connections.closeIdle();
 
-    assertEquals(200, api.call(write().retry(Request.Retry.NEVER)).status());
+    assertEquals(200, api.call(write().retry(ApiRequest.Retry.NEVER)).status());
     assertEquals(2, lookUps.get());
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.internal.ScriptedNode.Reply;
@@ -44,7 +45,7 @@ class RetriesTest {
   }
 
   private static Request write() {
-    return Request.put("/v1/kv/a").body(Request.utf8("v"));
+    return Request.put("/v1/kv/a").body("v".getBytes(UTF_8));
   }
 
   private Reply after(int seconds, Reply reply) {
@@ -152,7 +153,7 @@ class RetriesTest {
   void requestThatMustNotRepeatStopsAfterALostResponse() {
     first.script = _ -> Reply.DROP;
 
-    assertEquals(Outcome.UNKNOWN, failure(write().retry(Request.Retry.AT_MOST_ONCE)).outcome());
+    assertEquals(Outcome.UNKNOWN, failure(write().retry(ApiRequest.Retry.AT_MOST_ONCE)).outcome());
     assertEquals(List.of(), second.seen);
   }
 

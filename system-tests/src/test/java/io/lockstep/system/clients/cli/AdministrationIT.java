@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.Bytes;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import io.lockstep.conformance.Await;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.raft.peer.Ports;

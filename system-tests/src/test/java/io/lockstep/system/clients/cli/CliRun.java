@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.cli.Main;
 import io.lockstep.cli.common.Invocation;
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

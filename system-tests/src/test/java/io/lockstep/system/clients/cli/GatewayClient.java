@@ -2,8 +2,8 @@ package io.lockstep.system.clients.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lockstep.client.Json;
 import io.lockstep.client.internal.Api;
-import io.lockstep.client.internal.Json;
 import io.lockstep.client.internal.Request;
 import io.lockstep.client.internal.Settings;
 import java.time.Duration;

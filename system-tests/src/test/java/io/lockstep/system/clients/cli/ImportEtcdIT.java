@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.client.internal.Json;
+import io.lockstep.client.Json;
 import io.lockstep.client.internal.Request;
 import io.lockstep.client.internal.ResponseStream;
 import io.lockstep.junit.LockstepNode;

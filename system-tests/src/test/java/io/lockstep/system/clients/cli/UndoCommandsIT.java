@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.cli.Main;
 import io.lockstep.cli.common.Invocation;
+import io.lockstep.client.Json;
 import io.lockstep.client.KeyValues;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.PutOption;
-import io.lockstep.client.internal.Json;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import java.io.ByteArrayInputStream;

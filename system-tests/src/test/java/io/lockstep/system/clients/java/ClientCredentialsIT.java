@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.Grant;
+import io.lockstep.client.Json;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.internal.Api;
 import io.lockstep.client.internal.Client;
-import io.lockstep.client.internal.Json;
 import io.lockstep.client.internal.Request;
 import io.lockstep.client.internal.Settings;
 import io.lockstep.conformance.Cluster;

@@ -1,7 +1,5 @@
-package io.lockstep.client.internal;
+package io.lockstep.client;
 
-import io.lockstep.client.LockstepException;
-import io.lockstep.client.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,8 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON value. An absent field reads as {@link #NULL}. A value of an unexpected type causes a
- * {@link LockstepException} with the code {@code bad-response}.
+ * A JSON value, for {@link HttpApi}. Objects and arrays are mutable and not thread-safe. An absent
+ * field reads as {@link #NULL}. A value of an unexpected type causes a {@link LockstepException}
+ * with the code {@code bad-response}.
  */
 public final class Json {
   /** The JSON value {@code null}. */
@@ -48,7 +47,7 @@ public final class Json {
     } else if (value instanceof String || value instanceof Number || value instanceof Boolean) {
       return new Json(value);
     } else if (value instanceof Duration duration) {
-      return new Json(Request.duration(duration));
+      return new Json(duration.toMillis() + "ms");
     } else if (value instanceof byte[] bytes) {
       return new Json(Base64.getEncoder().encodeToString(bytes));
     } else if (value instanceof Iterable<?> items) {
@@ -180,7 +179,7 @@ public final class Json {
 
   /** Returns compact JSON in UTF-8. */
   public byte[] toBytes() {
-    return Request.utf8(toString());
+    return Bytes.utf8(toString());
   }
 
   /** Returns indented JSON without a final line break. */

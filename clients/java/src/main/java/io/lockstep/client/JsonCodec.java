@@ -1,4 +1,4 @@
-package io.lockstep.client.internal;
+package io.lockstep.client;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
