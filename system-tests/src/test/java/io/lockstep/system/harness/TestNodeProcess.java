@@ -51,6 +51,12 @@ public final class TestNodeProcess {
     cluster = text;
   }
 
+  /** Makes this node the only founder of its cluster. */
+  public TestNodeProcess alone() {
+    cluster(id + "=" + address + ":" + peerPort);
+    return this;
+  }
+
   public String cluster() {
     return cluster;
   }
@@ -111,6 +117,12 @@ public final class TestNodeProcess {
 
   /** Starts the process without waiting for it. */
   public TestNodeProcess start() throws IOException {
+    start(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    return this;
+  }
+
+  /** As {@link #start()}, for a test that handles the log and the end of the process itself. */
+  public Process start(ProcessBuilder.Redirect output) throws IOException {
     String listen = host == null ? address + ":" : "0.0.0.0:";
     List<String> command =
         new ArrayList<>(
@@ -138,10 +150,10 @@ public final class TestNodeProcess {
     // A new node fills two segments with zeros. Large ones would delay the fsync of other tests.
     builder.environment().put("LOCKSTEP_SEGMENT_MIB", "12");
     builder.environment().putAll(environment);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    builder.redirectOutput(output);
     endKnown = false;
     process = builder.start();
-    return this;
+    return process;
   }
 
   public boolean alive() {

@@ -8,6 +8,7 @@ import io.lockstep.ops.stall.Stalls;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.TestJvmOptions;
+import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -90,14 +91,10 @@ class PackageIT {
     int client = Ports.freeWithPeers(1);
     int peer = client + 100;
     Process node =
-        lockstep(
-            directory,
-            "node",
-            "--id=n1",
-            "--data=" + directory.resolve("data/n1"),
-            "--client=127.0.0.1:" + client,
-            "--peer=127.0.0.1:" + peer,
-            "--cluster=n1=127.0.0.1:" + peer);
+        new TestNodeProcess("n1", client, peer, directory.resolve("data"))
+            .alone()
+            .release(arguments -> command(directory, arguments))
+            .start(ProcessBuilder.Redirect.PIPE);
     try {
       URI address = URI.create("http://127.0.0.1:" + client);
       Awaitility.await("the node is ready")
@@ -194,18 +191,26 @@ class PackageIT {
   }
 
   private static Process lockstep(Path directory, String... arguments) throws IOException {
+    return command(directory, List.of(arguments)).start();
+  }
+
+  private static ProcessBuilder command(Path directory, List<String> arguments) {
     List<String> all = new ArrayList<>(List.of(directory.toString()));
-    all.addAll(List.of(arguments));
-    return bash(RUN, all.toArray(String[]::new));
+    all.addAll(arguments);
+    return script(RUN, all.toArray(String[]::new));
   }
 
   private static Process bash(String script, String... arguments) throws IOException {
+    return script(script, arguments).start();
+  }
+
+  private static ProcessBuilder script(String script, String... arguments) {
     List<String> command = new ArrayList<>(List.of("bash", "-c", script, "bash"));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().putIfAbsent("LOCKSTEP_JAVA_OPTS", TestJvmOptions.TEXT);
     builder.environment().putIfAbsent(Stalls.VARIABLE, Stalls.THRESHOLD);
-    return builder.start();
+    return builder;
   }
 
   private static String loadedLibraries(Process node) throws IOException {

@@ -1,6 +1,7 @@
 package io.lockstep.system.upgrade;
 
 import io.lockstep.raft.peer.Ports;
+import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -54,7 +55,7 @@ public final class ReleasedDataMain {
 
   private void write(String journal, String end) throws Exception {
     String name = journal + "-" + end;
-    Path data = work.resolve(name);
+    Path data = Files.createDirectories(work.resolve(name)).resolve("n1");
     Path backup = out.resolve("state.backup");
     List<String> reads = new ArrayList<>();
     List<String> past = new ArrayList<>();
@@ -83,7 +84,7 @@ public final class ReleasedDataMain {
     PackedDirectory.pack(data, out.resolve(name + ".zip"));
     past.addAll(reads);
     record(journal, data, credentials, past, name);
-    Path restored = work.resolve("restored");
+    Path restored = Files.createDirectories(work.resolve("restored")).resolve("n1");
     if (!Files.exists(restored)) {
       restore(backup, restored);
       record("chronicle", restored, credentials, reads, "state.backup");
@@ -180,24 +181,21 @@ public final class ReleasedDataMain {
 
     Node(String journal, Path data) throws IOException {
       int clientPort = Ports.free();
-      int peerPort = Ports.free();
-      String peer = "127.0.0.1:" + peerPort;
-      List<String> command =
-          List.of(
-              launcher.toString(),
-              "node",
-              "--id=n1",
-              "--data=" + data,
-              "--client=127.0.0.1:" + clientPort,
-              "--client-url=" + CLIENT_URL,
-              "--peer=" + peer,
-              "--cluster=n1=" + peer,
-              "--zone=" + ZONE,
-              "--journal=" + journal,
-              "--segment-mib=12",
-              "--quota-mib=64",
-              "--snapshot-entries=" + SNAPSHOT_ENTRIES);
-      this.process = new ProcessBuilder(command).inheritIO().start();
+      this.process =
+          new TestNodeProcess("n1", clientPort, Ports.free(), data.getParent())
+              .alone()
+              .release(
+                  arguments ->
+                      new ProcessBuilder(
+                              Stream.concat(Stream.of(launcher.toString()), arguments.stream())
+                                  .toList())
+                          .inheritIO())
+              .argument("--client-url", CLIENT_URL)
+              .argument("--zone", ZONE)
+              .argument("--journal", journal)
+              .argument("--quota-mib", "64")
+              .argument("--snapshot-entries", Long.toString(SNAPSHOT_ENTRIES))
+              .start(ProcessBuilder.Redirect.INHERIT);
       this.client = new Client(clientPort);
       Awaitility.await()
           .atMost(PATIENCE)

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.ops.stall.Stalls;
 import io.lockstep.system.harness.Http;
-import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.ProgressWait;
+import io.lockstep.system.harness.TestNodeProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -29,17 +29,10 @@ class UnreadLogIT {
   @Test
   void anUnreadLogDelaysNobody(@TempDir Path directory) throws Exception {
     List<Integer> ports = LocalCluster.freePorts(2);
-    String peer = "127.0.0.1:" + ports.get(1);
     Process node =
-        Launcher.command(
-                List.of(
-                    "node",
-                    "--id=n1",
-                    "--data=" + directory.resolve("n1"),
-                    "--client=127.0.0.1:" + ports.get(0),
-                    "--peer=" + peer,
-                    "--cluster=n1=" + peer))
-            .start();
+        new TestNodeProcess("n1", ports.get(0), ports.get(1), directory)
+            .alone()
+            .start(ProcessBuilder.Redirect.PIPE);
     URI root = URI.create("http://127.0.0.1:" + ports.get(0));
     try (BufferedReader log = node.inputReader()) {
       assertTrue(
