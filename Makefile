@@ -1,8 +1,17 @@
 # Shortcuts for common commands. The POM defines the build, and `mvn verify` runs the checks.
-.PHONY: build check check-long test lint format sim
+.PHONY: help quick one build check check-long test lint format sim
 
 build: ## compile and package without tests
 	mvn -B -DskipTests package
+
+help: ## list the targets
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-11s %s\n", $$1, $$2 }' Makefile
+
+quick: ## the tests that need no node process, browser or long simulation
+	mvn -B test -Dspring.skip -DexcludedGroups=slow
+
+one: ## one test class or method: T=FailoverIT, T=KvTest#method; ARGS go to Maven
+	@.ci/one '$(T)' $(ARGS)
 
 check: ## run the tests and checks
 	mvn -B verify

@@ -43,10 +43,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Drives the views and actions of the console in a browser. The tests share it and one cluster. */
+@Tag("slow")
 class ConsoleTest {
   private static final HttpOptions OPTIONS = HttpOptions.listen("127.0.0.1", 0);
   private static final String MARKUP = "<img src=x onerror=alert(1)>";

@@ -8,6 +8,7 @@ import io.lockstep.raft.sim.RunReport;
 import io.lockstep.raft.sim.Scenario;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * altered that run, one of the following seeds must find it. The same seed must pass without the
  * bug.
  */
+@Tag("slow")
 class SystemPlantedBugsTest {
   private static final int SEEDS_MAX = 200;
 

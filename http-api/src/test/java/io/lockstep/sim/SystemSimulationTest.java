@@ -8,9 +8,11 @@ import io.lockstep.raft.sim.RunReport;
 import io.lockstep.raft.sim.SimSuite;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the whole system with hundreds of seeds, and checks each run against the contract. */
+@Tag("slow")
 class SystemSimulationTest {
   private static final long SEEDS = Long.getLong("sim.system.seeds", 60);
   private static final int REPEATED_SEEDS = 10;

@@ -23,12 +23,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs the whole system with a preferred zone for the leader, and with {@link BookingClient}s. The
  * runs are longer than the usual ones, so that the leadership moves while faults occur.
  */
+@Tag("slow")
 class ZoneSimulationTest {
   private static final long SEEDS = Long.getLong("sim.zone.seeds", 4);
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);

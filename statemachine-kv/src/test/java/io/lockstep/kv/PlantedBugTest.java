@@ -7,6 +7,7 @@ import io.lockstep.kv.random.PlantedKvRules;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.raft.Invariant;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks that the random runs find each planted bug within a few seeds. Tests that never failed
  * would prove nothing.
  */
+@Tag("slow")
 class PlantedBugTest {
   private static final int SEEDS = 20;
 

@@ -8,6 +8,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.random.Profile;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * runs a single seed.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class RandomRunTest {
   private static final long FIRST_SEED = Long.getLong("kv.seed", 1);
   private static final long SEEDS = Long.getLong("kv.seeds", 72);

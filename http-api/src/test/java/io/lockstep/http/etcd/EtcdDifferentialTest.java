@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * different ones. {@code -Detcd.record=file} writes the file that {@link EtcdTranscriptTest} reads.
  */
 @Timeout(3_600)
+@Tag("slow")
 class EtcdDifferentialTest {
   static final int REQUESTS = 40;
   private static final long SEED = Long.getLong("etcd.seed", 1);

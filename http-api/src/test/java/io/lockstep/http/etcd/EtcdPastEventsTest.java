@@ -20,12 +20,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requires the same past events, in the same responses, from a node and from etcd 3.5. */
 @Timeout(120)
+@Tag("slow")
 class EtcdPastEventsTest {
   private static final String KV = "/etcdserverpb.KV/";
   private static final WatchResponse RESPONSE = WatchResponse.getDefaultInstance();

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * prefix {@code /v3alpha}.
  */
 @Timeout(90)
+@Tag("slow")
 class EtcdToozTest {
   private static final Path PACKAGES = Path.of("/usr/lib/python3/dist-packages");
 

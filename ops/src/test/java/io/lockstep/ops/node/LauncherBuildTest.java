@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The launcher builds a checkout when the program is missing or out of date. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class LauncherBuildTest {
   @TempDir private Path directory;
   private FakeCheckout checkout;

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Kills a real process again and again, and checks that all acknowledged entries survive. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class JournalKillTest {
   /** For a longer run, set {@code -Dlockstep.kill.rounds=1000}. */
   private static final int ROUNDS = Integer.getInteger("lockstep.kill.rounds", 5);

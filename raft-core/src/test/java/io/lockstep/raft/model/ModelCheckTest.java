@@ -3,6 +3,7 @@ package io.lockstep.raft.model;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * parallel with other tests.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ModelCheckTest {
   private static final String SPEC = "Lockstep.tla";
 

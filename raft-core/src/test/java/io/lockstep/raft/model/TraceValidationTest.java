@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * otherwise the test would prove nothing. One TLC process explains all traces.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class TraceValidationTest {
   private static final long SEEDS = Long.getLong("sim.trace.seeds", 40);
 

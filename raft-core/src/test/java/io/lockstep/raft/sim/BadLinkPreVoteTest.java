@@ -7,6 +7,7 @@ import io.lockstep.raft.core.PlantedRules;
 import io.lockstep.raft.node.CoreFactory;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * if it campaigns without a pre-vote.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class BadLinkPreVoteTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);

@@ -8,12 +8,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests that lease reads are safe within the allowed clock drift, and not beyond it. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class LeaseSimulationTest {
   private static final long SEEDS = Long.getLong("sim.lease.seeds", 30);
   private static final int THREADS = 2;

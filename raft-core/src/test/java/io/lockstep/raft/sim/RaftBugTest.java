@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the simulator finds each planted bug. A simulator that never fails proves nothing. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class RaftBugTest {
   private static final Path PAGE = Path.of("..", "docs", "internals", "simulator.md");
 

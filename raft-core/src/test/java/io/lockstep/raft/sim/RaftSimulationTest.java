@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests the protocol, the driver and the log with many seeds. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class RaftSimulationTest {
   private static final long SEEDS = Long.getLong("sim.seeds", 300);
   private static final int TWICE = 40;

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests the settings that a seed chooses. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class RunSettingsTest {
   @Test
   void theSettingsOfASeedDoNotChangeWithItsOwnPlan() {

@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the configurations of HAProxy and nginx in the documentation. */
+@Tag("slow")
 class ProxyPageTest {
   private static final Path PAGE = Path.of("..", "docs", "how-to", "put-a-proxy-in-front.md");
   private static final Path ETCDCTL = Path.of("/opt/lockstep-tests/etcd-3.5/bin/etcdctl");

@@ -3,6 +3,7 @@ package io.lockstep.system.upgrade;
 import io.lockstep.kv.random.Profile;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * -Dlevel.seeds=1} runs one seed.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class FirstLevelTest {
   private static final long FIRST_SEED = Long.getLong("level.seed", 1);
   private static final long SEEDS = Long.getLong("level.seeds", 1);

@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the Prometheus alert rules against a running node and the runbook. */
 @ExtendWith(FailOnStall.class)
+@Tag("slow")
 class AlertRulesTest {
   private static final Path RULES =
       Path.of("..", "ops", "src", "main", "prometheus", "lockstep.rules.yml");

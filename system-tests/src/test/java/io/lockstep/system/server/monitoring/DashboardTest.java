@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends the queries of the Grafana dashboard to a Prometheus that scrapes a node. */
 @ExtendWith(FailOnStall.class)
+@Tag("slow")
 class DashboardTest {
   private static final Path DASHBOARD =
       Path.of("..", "ops", "src", "main", "grafana", "lockstep.json");
