@@ -2,9 +2,9 @@ package io.lockstep.http;
 
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.NodeInfo;
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.KvView;
 import io.lockstep.raft.NodeId;
+import io.lockstep.service.Coordinator;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link NodeInfo} of a node that has found its cluster. */

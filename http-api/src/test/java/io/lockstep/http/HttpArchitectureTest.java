@@ -19,10 +19,11 @@ class HttpArchitectureTest {
   void serviceDoesNotDependOnHttp() {
     noClasses()
         .that()
-        .resideInAPackage("io.lockstep.http.service..")
+        .resideInAPackage("io.lockstep.service..")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("io.vertx.core.http..", "io.netty..", "com.fasterxml.jackson..")
+        .resideInAnyPackage(
+            "io.lockstep.http..", "io.vertx.core.http..", "io.netty..", "com.fasterxml.jackson..")
         .allowEmptyShould(true)
         .check(MAIN);
   }

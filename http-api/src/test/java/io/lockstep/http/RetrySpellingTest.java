@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient.Response;
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Label;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result.LeaseGranted;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.SubmissionResult;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.TestMachine;
 import io.lockstep.kv.command.Bounds;
 import io.lockstep.kv.command.Command;
@@ -10,6 +9,7 @@ import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.sim.Chance;
+import io.lockstep.service.SubmissionResult;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;

@@ -1,11 +1,5 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.LocalState;
-import io.lockstep.http.service.ReadCallback;
-import io.lockstep.http.service.RequestRefusal;
-import io.lockstep.http.service.SubmissionCallback;
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
@@ -23,6 +17,12 @@ import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.sim.Chance;
 import io.lockstep.raft.sim.SimNode;
 import io.lockstep.raft.sim.Simulation;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.LocalState;
+import io.lockstep.service.ReadCallback;
+import io.lockstep.service.RequestRefusal;
+import io.lockstep.service.SubmissionCallback;
+import io.lockstep.service.SubmissionResult;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.sim.Chance;
 import io.lockstep.raft.sim.check.Violation;
+import io.lockstep.service.SubmissionResult;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

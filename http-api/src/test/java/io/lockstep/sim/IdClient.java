@@ -1,11 +1,11 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.sim.Chance;
+import io.lockstep.service.SubmissionResult;
 import org.jspecify.annotations.Nullable;
 
 /** A client that requests ids, one call after the other, through different nodes. */

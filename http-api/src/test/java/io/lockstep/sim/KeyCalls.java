@@ -1,6 +1,5 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.Failure;
@@ -20,6 +19,7 @@ import io.lockstep.linearizability.VersionedModel.Condition;
 import io.lockstep.linearizability.VersionedModel.Response;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.sim.Chance;
+import io.lockstep.service.SubmissionResult;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,5 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.service.RequestRefusal;
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.AcquireRequests;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.LeaseId;
@@ -10,6 +8,8 @@ import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.sim.Chance;
+import io.lockstep.service.RequestRefusal;
+import io.lockstep.service.SubmissionResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,5 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.GrantReference;
@@ -18,6 +17,7 @@ import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.SubmissionResult;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
@@ -13,6 +12,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.sim.Chance;
 import io.lockstep.raft.sim.SimNode;
+import io.lockstep.service.SubmissionResult;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,9 +1,7 @@
 package io.lockstep.sim;
 
-import static io.lockstep.http.service.RequestRefusal.OVERLOADED;
+import static io.lockstep.service.RequestRefusal.OVERLOADED;
 
-import io.lockstep.http.service.RequestRefusal;
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.KeyCondition;
@@ -18,6 +16,8 @@ import io.lockstep.linearizability.VersionedModel.Call;
 import io.lockstep.linearizability.VersionedModel.Condition;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.sim.Chance;
+import io.lockstep.service.RequestRefusal;
+import io.lockstep.service.SubmissionResult;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

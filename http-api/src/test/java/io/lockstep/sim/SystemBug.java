@@ -1,7 +1,5 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.service.IdRules;
-import io.lockstep.http.service.ReadCallback;
 import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Result;
@@ -16,6 +14,8 @@ import io.lockstep.raft.node.RaftHandle;
 import io.lockstep.raft.sim.PlantedBug;
 import io.lockstep.raft.spi.SnapshotSource;
 import io.lockstep.raft.spi.Transport;
+import io.lockstep.service.IdRules;
+import io.lockstep.service.ReadCallback;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,5 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.CoordinatorOptions;
-import io.lockstep.http.service.CoordinatorParts;
-import io.lockstep.http.service.HostInfo;
 import io.lockstep.http.watch.WatchHub;
 import io.lockstep.kv.KvStateMachine;
 import io.lockstep.kv.KvView;
@@ -26,6 +22,10 @@ import io.lockstep.raft.spi.ChunkSource;
 import io.lockstep.raft.spi.StateHash;
 import io.lockstep.raft.spi.StateMachine;
 import io.lockstep.raft.spi.StateSnapshot;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.CoordinatorOptions;
+import io.lockstep.service.CoordinatorParts;
+import io.lockstep.service.HostInfo;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,5 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.GrantReference;
@@ -14,6 +13,7 @@ import io.lockstep.kv.command.RenewalResult.Alive;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.SubmissionResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,5 @@
 package io.lockstep.sim;
 
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.AcquireRequests;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.LeaseId;
@@ -8,6 +7,7 @@ import io.lockstep.kv.command.LeaseSource;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.SubmissionResult;
 import java.util.List;
 import java.util.function.Consumer;
 

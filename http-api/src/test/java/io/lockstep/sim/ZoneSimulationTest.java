@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
@@ -17,6 +16,7 @@ import io.lockstep.raft.sim.RunSettings;
 import io.lockstep.raft.sim.SimCluster;
 import io.lockstep.raft.sim.SimNode;
 import io.lockstep.raft.sim.SimRun;
+import io.lockstep.service.SubmissionResult;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;

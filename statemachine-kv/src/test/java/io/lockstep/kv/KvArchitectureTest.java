@@ -37,7 +37,8 @@ class KvArchitectureTest {
 
   @Test
   void noClassUsesAHigherModule() {
-    Architecture.never("io.lockstep.http..", "io.lockstep.ops..").check(MAIN);
+    Architecture.never("io.lockstep.service..", "io.lockstep.http..", "io.lockstep.ops..")
+        .check(MAIN);
   }
 
   @Test

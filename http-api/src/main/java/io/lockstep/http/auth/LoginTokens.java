@@ -1,6 +1,5 @@
 package io.lockstep.http.auth;
 
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AccessToken;
@@ -11,6 +10,7 @@ import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.User;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,5 @@
 package io.lockstep.http.auth;
 
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.AccessToken;
@@ -8,6 +7,7 @@ import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.raft.RaftStatus;
+import io.lockstep.service.Coordinator;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

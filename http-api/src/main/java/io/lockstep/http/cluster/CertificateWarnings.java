@@ -1,7 +1,7 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.service.MemberReport;
 import io.lockstep.raft.NodeId;
+import io.lockstep.service.MemberReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -9,11 +9,11 @@ import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.command.Command.SetLeaderZone;
 import io.lockstep.kv.command.Zones;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.MembershipChange;
+import io.lockstep.service.Coordinator;
 
 /** {@code POST /v1/cluster:configure}: changes settings that all members share. */
 public final class ClusterSettingsResource implements Resource {

@@ -6,14 +6,14 @@ import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.LocalState;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.StateAgreement;
 import io.lockstep.raft.StateDigest;
 import io.lockstep.raft.spi.LogStore.Room;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.LocalState;
 import java.util.List;
 import java.util.stream.Collectors;
 

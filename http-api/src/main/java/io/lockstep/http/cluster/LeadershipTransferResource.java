@@ -10,11 +10,11 @@ import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.NodeId;
+import io.lockstep.service.Coordinator;
 import org.jspecify.annotations.Nullable;
 
 /** {@code POST /v1/cluster:transfer-leadership}: makes another voter the leader. */

@@ -14,7 +14,6 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limit;
@@ -23,6 +22,7 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.service.Coordinator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

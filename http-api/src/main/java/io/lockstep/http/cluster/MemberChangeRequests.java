@@ -6,13 +6,13 @@ import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.ChangeOutcome;
 import io.lockstep.raft.ChangeRefusal;
 import io.lockstep.raft.MembershipChange;
+import io.lockstep.service.Coordinator;
 import java.util.function.Consumer;
 
 /** Submits membership changes to the leader, and responds to the client if they fail. */

@@ -1,8 +1,8 @@
 package io.lockstep.http.cluster;
 
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.service.MemberReport;
-import io.lockstep.http.service.MemberReports;
+import io.lockstep.service.MemberReport;
+import io.lockstep.service.MemberReports;
 import java.time.Instant;
 
 /** Writes a member's report about itself into responses. */

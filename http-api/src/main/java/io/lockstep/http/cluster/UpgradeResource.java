@@ -12,15 +12,15 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.MemberReports;
-import io.lockstep.http.service.MemberReports.Blocking;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.MemberReports;
+import io.lockstep.service.MemberReports.Blocking;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -5,7 +5,6 @@ import io.lockstep.http.auth.Login;
 import io.lockstep.http.auth.LoginTokens;
 import io.lockstep.http.etcd.proto.AuthenticateRequest;
 import io.lockstep.http.etcd.proto.AuthenticateResponse;
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.AuthMode;
@@ -14,6 +13,7 @@ import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.User;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.Timing;
+import io.lockstep.service.SubmissionResult;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

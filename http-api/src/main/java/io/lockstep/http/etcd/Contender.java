@@ -1,9 +1,6 @@
 package io.lockstep.http.etcd;
 
 import io.lockstep.http.resource.Mutations;
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.EtcdEnqueue;
-import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.KeyRange;
@@ -20,6 +17,9 @@ import io.lockstep.kv.command.Result.Success;
 import io.lockstep.kv.command.Result.TxnDone;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.EtcdEnqueue;
+import io.lockstep.service.RequestRefusal;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

@@ -5,7 +5,6 @@ import static io.lockstep.http.etcd.Conversions.toKeyValue;
 
 import io.lockstep.http.etcd.proto.LeaderRequest;
 import io.lockstep.http.etcd.proto.LeaderResponse;
-import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.http.watch.CallbackWatch;
 import io.lockstep.http.watch.WatchCallback;
 import io.lockstep.http.watch.WatchQueue;
@@ -14,6 +13,7 @@ import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.WatchStep;
+import io.lockstep.service.RequestRefusal;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,8 +4,8 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.QuotaProblems;
 import io.lockstep.http.request.RecoveryProblem;
-import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.service.RequestRefusal;
 
 /**
  * An error in etcd's format. Clients recognize an error by its message or its code.

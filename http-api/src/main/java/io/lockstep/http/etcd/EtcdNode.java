@@ -2,8 +2,8 @@ package io.lockstep.http.etcd;
 
 import io.lockstep.http.etcd.proto.ResponseHeader;
 import io.lockstep.http.server.ClusterDirectory;
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.raft.NodeId;
+import io.lockstep.service.Coordinator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

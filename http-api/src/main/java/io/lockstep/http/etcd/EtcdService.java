@@ -5,8 +5,8 @@ import io.lockstep.http.cluster.Backups;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.watch.WatchHub;
+import io.lockstep.service.Coordinator;
 
 /** Starts the calls of etcd's API that the transports of one event loop receive. */
 public final class EtcdService {

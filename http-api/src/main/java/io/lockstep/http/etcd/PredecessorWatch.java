@@ -1,8 +1,5 @@
 package io.lockstep.http.etcd;
 
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.ReadCallback;
-import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.http.watch.CallbackWatch;
 import io.lockstep.http.watch.WatchCallback;
 import io.lockstep.http.watch.WatchQueue;
@@ -11,6 +8,9 @@ import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.WatchStep;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.ReadCallback;
+import io.lockstep.service.RequestRefusal;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

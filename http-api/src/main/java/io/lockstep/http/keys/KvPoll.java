@@ -9,7 +9,6 @@ import io.lockstep.http.resource.Keys;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.server.ClusterCheck;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.LocalState;
 import io.lockstep.http.watch.LongPoll;
 import io.lockstep.http.watch.WatchHub;
 import io.lockstep.kv.KvView;
@@ -18,6 +17,7 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.LocalState;
 import io.vertx.core.http.HttpHeaders;
 import java.util.List;
 

@@ -7,8 +7,8 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.http.watch.WatchHub;
+import io.lockstep.service.Coordinator;
 
 /** {@code /v1/kv}: reads, writes and deletes keys. */
 public final class KvResource implements Resource {

@@ -7,8 +7,6 @@ import io.lockstep.http.resource.AnswerTask;
 import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.RequestKeys;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.LockForce;
 import io.lockstep.kv.command.Failure;
@@ -16,6 +14,8 @@ import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.SubmissionResult;
 
 /**
  * {@code DELETE /v1/locks/{name}?force=true&reason=...}: forcibly releases a lock for all its

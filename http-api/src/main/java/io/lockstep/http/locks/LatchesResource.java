@@ -17,8 +17,6 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.ReadTask;
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
@@ -29,6 +27,8 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.primitive.Latch;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.RequestRefusal;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

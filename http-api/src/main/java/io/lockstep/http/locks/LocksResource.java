@@ -9,12 +9,12 @@ import io.lockstep.http.resource.PathVerb;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
 
 /** Serves all locks of one kind: locks, elections or semaphores. */
 public final class LocksResource implements Resource {

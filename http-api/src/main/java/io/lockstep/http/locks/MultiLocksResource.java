@@ -6,7 +6,7 @@ import io.lockstep.http.resource.PathVerb;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
+import io.lockstep.service.Coordinator;
 
 /**
  * {@code /v1/locks:acquire}, or {@code /v1/locks?verb=acquire}: acquires several locks together, or

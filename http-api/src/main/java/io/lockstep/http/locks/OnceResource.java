@@ -14,7 +14,6 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Limits;
@@ -24,6 +23,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
 
 /** {@code /v1/once/{name}}: claims and finishes work that is done once in each period. */
 public final class OnceResource implements Resource {

@@ -1,13 +1,13 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.service.SubmissionResult;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -8,15 +8,15 @@ import io.lockstep.http.request.Problems;
 import io.lockstep.http.resource.AnswerTask;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.ResponseStream;
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.RequestRefusal;
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Permits;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.TicketId;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.RequestRefusal;
+import io.lockstep.service.SubmissionResult;
 import org.jspecify.annotations.Nullable;
 
 /**

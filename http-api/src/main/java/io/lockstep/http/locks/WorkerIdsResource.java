@@ -14,12 +14,12 @@ import io.lockstep.http.resource.PathVerb;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
 
 /**
  * {@code /v1/worker-ids/{pool}}: a POST with {@code :lease} leases the smallest free number of the

@@ -1,10 +1,10 @@
 package io.lockstep.http.request;
 
-import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.KeyMeta;
 import io.lockstep.raft.Entry;
+import io.lockstep.service.RequestRefusal;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.lockstep.http.resource;
 
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.LoopTask;
-import io.lockstep.http.service.SubmissionCallback;
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.service.SubmissionCallback;
+import io.lockstep.service.SubmissionResult;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,8 +8,6 @@ import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.SubmissionResult;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
@@ -20,6 +18,8 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.Timing;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.SubmissionResult;
 import org.jspecify.annotations.Nullable;
 
 /** Submits the commands of requests, and writes their results as responses. */

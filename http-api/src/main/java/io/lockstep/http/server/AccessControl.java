@@ -20,8 +20,6 @@ import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.request.Utf8;
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.kv.KnownRequest;
 import io.lockstep.kv.KvView;
@@ -36,6 +34,8 @@ import io.lockstep.kv.command.User;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.RecoveryStatus;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.RequestRefusal;
 import org.jspecify.annotations.Nullable;
 
 /**

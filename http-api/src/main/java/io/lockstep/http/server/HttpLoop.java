@@ -4,7 +4,7 @@ import io.lockstep.http.connection.SendQueue;
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.request.DateText;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.http.service.SlicedWalk;
+import io.lockstep.service.SlicedWalk;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.internal.ContextInternal;

@@ -1,7 +1,7 @@
 package io.lockstep.http.server;
 
-import io.lockstep.http.service.ReadCallback;
-import io.lockstep.http.service.RequestRefusal;
+import io.lockstep.service.ReadCallback;
+import io.lockstep.service.RequestRefusal;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,14 +2,14 @@ package io.lockstep.http.watch;
 
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.LocalState;
-import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.WatchCursor;
 import io.lockstep.kv.watch.WatchStep;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.LocalState;
+import io.lockstep.service.RequestRefusal;
 import io.vertx.core.Vertx;
 
 /**

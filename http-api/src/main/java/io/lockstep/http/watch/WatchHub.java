@@ -1,12 +1,12 @@
 package io.lockstep.http.watch;
 
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.LocalState;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.watch.EventBlocks;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.WatchCursor;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.LocalState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

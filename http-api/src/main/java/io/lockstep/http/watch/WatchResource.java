@@ -16,12 +16,12 @@ import io.lockstep.http.resource.SelectionParser;
 import io.lockstep.http.server.ClusterCheck;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
-import io.lockstep.http.service.RequestRefusal;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Needs;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.RequestRefusal;
 import io.vertx.core.http.HttpHeaders;
 
 /** {@code /v1/watch}: streams of changes. */

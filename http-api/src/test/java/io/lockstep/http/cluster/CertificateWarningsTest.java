@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.http.fixture.TestCertificates;
-import io.lockstep.http.service.MemberReport;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
+import io.lockstep.service.MemberReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

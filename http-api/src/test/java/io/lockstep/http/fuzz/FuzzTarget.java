@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.lockstep.http.etcd.EtcdJsonFuzzing;
 import io.lockstep.http.etcd.grpc.GrpcFuzzing;
 import io.lockstep.http.keys.TxnBodyFuzzing;
-import io.lockstep.http.service.ServiceCodecFuzzing;
+import io.lockstep.service.ServiceCodecFuzzing;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;

@@ -10,7 +10,7 @@ import io.lockstep.http.connection.RequestChannel;
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.fixture.RawHttp2Client;
 import io.lockstep.http.fixture.Waiting;
-import io.lockstep.http.service.SlicedWalk;
+import io.lockstep.service.SlicedWalk;
 import io.netty.channel.Channel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

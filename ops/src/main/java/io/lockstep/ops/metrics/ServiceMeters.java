@@ -1,9 +1,9 @@
 package io.lockstep.ops.metrics;
 
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.kv.KvMetrics;
 import io.lockstep.kv.KvView;
 import io.lockstep.raft.peer.PeerStats;
+import io.lockstep.service.Coordinator;
 import java.util.function.Supplier;
 
 /** The metrics of the state machine, the connections to peers, and the requests of clients. */

@@ -1,9 +1,9 @@
 package io.lockstep.ops.node;
 
-import io.lockstep.http.service.HostInfo;
 import io.lockstep.ops.metrics.NodeMetrics;
 import io.lockstep.raft.storage.Disk;
 import io.lockstep.raft.tls.TlsIdentity;
+import io.lockstep.service.HostInfo;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -53,7 +53,9 @@ class ArchitectureTest {
 
   @Test
   void nothingKnowsAHigherModule() {
-    Architecture.never("io.lockstep.kv..", "io.lockstep.http..", "io.lockstep.ops..").check(MAIN);
+    Architecture.never(
+            "io.lockstep.kv..", "io.lockstep.service..", "io.lockstep.http..", "io.lockstep.ops..")
+        .check(MAIN);
   }
 
   @Test

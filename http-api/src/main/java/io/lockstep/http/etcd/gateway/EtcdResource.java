@@ -13,8 +13,8 @@ import io.lockstep.http.resource.Resource;
 import io.lockstep.http.resource.UnsupportedHeaders;
 import io.lockstep.http.server.ErrorFormat;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.http.service.Coordinator;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.lockstep.http.etcd.proto.HealthCheckRequest;
 import io.lockstep.http.etcd.proto.HealthCheckResponse;
 import io.lockstep.http.etcd.proto.HealthCheckResponse.ServingStatus;
 import io.lockstep.http.server.HttpLoop;
-import io.lockstep.http.service.Coordinator;
+import io.lockstep.service.Coordinator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

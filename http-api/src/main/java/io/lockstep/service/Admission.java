@@ -1,0 +1,94 @@
+package io.lockstep.service;
+
+import io.lockstep.kv.command.RequestPriority;
+import io.lockstep.raft.node.RaftHandle;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Limits the number and the total size of outstanding requests. Thread-safe. */
+final class Admission {
+  /**
+   * A request up to this size that cannot grow the state is exempt from the byte limit, so that
+   * single renewals and releases pass under any load. The limit on the count bounds their memory.
+   */
+  private static final int SMALL_BYTES = 4 << 10;
+
+  /** A lease id has 11 bytes in a request, and many times more as objects with its result. */
+  private static final int BULK_RENEWAL_FACTOR = 16;
+
+  private final int outstandingMax;
+  private final long bytesMax;
+  private final AtomicInteger outstanding = new AtomicInteger();
+  private final AtomicLong outstandingBytes = new AtomicLong();
+  private volatile boolean stalled;
+  private volatile boolean shuttingDown;
+
+  Admission(int outstandingMax, long bytesMax) {
+    this.outstandingMax = outstandingMax;
+    this.bytesMax = bytesMax;
+  }
+
+  /**
+   * Admits a request if the limits allow it. Call {@link #leave} once for each admitted request.
+   * Requests that cannot grow the state may exceed the byte limit by half, so that writes do not
+   * crowd them out.
+   */
+  boolean enter(RequestPriority priority, int bytes) {
+    if (stalled && priority.growsState()) {
+      return false;
+    }
+    boolean fits = outstanding.incrementAndGet() <= priority.limit(outstandingMax);
+    long total = outstandingBytes.addAndGet(weight(priority, bytes));
+    fits &=
+        priority.growsState()
+            ? total <= bytesMax
+            : bytes <= SMALL_BYTES || total <= bytesMax + bytesMax / 2;
+    if (!fits) {
+      leave(priority, bytes);
+    }
+    return fits;
+  }
+
+  void leave(RequestPriority priority, int bytes) {
+    outstanding.decrementAndGet();
+    outstandingBytes.addAndGet(-weight(priority, bytes));
+  }
+
+  private static long weight(RequestPriority priority, int bytes) {
+    boolean isBulkRenewal = priority == RequestPriority.RENEW && bytes > SMALL_BYTES;
+    return isBulkRenewal ? (long) bytes * BULK_RENEWAL_FACTOR : bytes;
+  }
+
+  int outstanding() {
+    return outstanding.get();
+  }
+
+  /**
+   * Sets whether this node is a leader that cannot commit. While it is, {@link #enter} refuses
+   * requests that may grow the state.
+   */
+  void setStalled(boolean commitsNothing) {
+    stalled = commitsNothing;
+  }
+
+  boolean isStalled() {
+    return stalled;
+  }
+
+  void shutDown() {
+    shuttingDown = true;
+  }
+
+  boolean isShuttingDown() {
+    return shuttingDown;
+  }
+
+  /** Whether the log disk of {@code raft} has room for a request of this priority. */
+  static boolean hasRoom(RaftHandle<?> raft, RequestPriority priority) {
+    return !priority.growsState()
+        || switch (raft.room()) {
+          case AMPLE -> true;
+          case RESERVE, NONE -> false;
+        };
+  }
+}

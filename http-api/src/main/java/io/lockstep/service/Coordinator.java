@@ -1,0 +1,380 @@
+package io.lockstep.service;
+
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.Command.LockAcquire;
+import io.lockstep.kv.command.GrantReference;
+import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.Renewal;
+import io.lockstep.kv.command.Request;
+import io.lockstep.kv.command.RequestPriority;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Server;
+import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.lease.LeaseView;
+import io.lockstep.kv.lock.Waiter;
+import io.lockstep.raft.MembershipChange;
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.RecoveryStatus;
+import io.lockstep.raft.StateAgreement;
+import io.lockstep.raft.bytes.ByteReader.Malformed;
+import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.node.AppliedSnapshot;
+import io.lockstep.raft.node.ChangeCompletion;
+import io.lockstep.raft.node.NodeClock;
+import io.lockstep.raft.spi.LogStore.Room;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The service of one node, without HTTP: submits commands, confirms reads, forwards requests to the
+ * leader, and waits for locks. It also starts the periodic work of the node, such as compaction on
+ * a leader.
+ *
+ * <p>All methods are callable from any thread and return at once. The results depend only on the
+ * {@link CoordinatorParts} and the calls, so that the simulator can reproduce a run.
+ */
+public final class Coordinator {
+  private static final String SERVICE_PRINCIPAL = "lockstep";
+
+  private final CoordinatorParts parts;
+  private final Admission admission;
+  private final PendingForwards forwards;
+  private final ForwardedProposals forwardedProposals;
+  private final ProposalRouter router;
+  private final LinearizableReads reads;
+  private final RevisionWaits revisionWaits;
+  private final LatchWaits latchWaits;
+  private final LockWaits lockWaits;
+  private final TicketWaits ticketWaits;
+  private final DisconnectReports disconnectReports;
+  private final Housekeeping housekeeping;
+  private final MembershipRequests membership;
+  private final MemberReports memberReports;
+  private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+  public Coordinator(CoordinatorParts parts, CoordinatorOptions options) {
+    this.parts = parts;
+    admission = new Admission(options.outstandingMax(), options.outstandingBytesMax());
+    Sweeper sweeper = new Sweeper(parts.service(), parts.clock(), options.sweepMillis());
+    forwards = new PendingForwards(parts.transport(), parts.startNumber());
+    RenewalBatcher renewals =
+        new RenewalBatcher(parts, this::endsWithin, options, SERVICE_PRINCIPAL);
+    reads = new LinearizableReads(parts.raft(), parts.clock(), sweeper, options);
+    IdAllocator ids = new IdAllocator(parts, reads, SERVICE_PRINCIPAL);
+    HandOverCoalescer handOvers = new HandOverCoalescer(parts, this::confirmEarly);
+    router = new ProposalRouter(parts, admission, sweeper, renewals, ids, handOvers, forwards);
+    forwardedProposals = new ForwardedProposals(parts, admission, router, sweeper);
+    revisionWaits = new RevisionWaits(parts.views(), sweeper, options);
+    latchWaits = new LatchWaits(parts.service(), parts.views(), sweeper, options);
+    lockWaits = new LockWaits(parts, options, router, sweeper, SERVICE_PRINCIPAL);
+    ticketWaits = new TicketWaits(parts, options, router, reads, sweeper, SERVICE_PRINCIPAL);
+    membership = new MembershipRequests(parts, sweeper);
+    disconnectReports = new DisconnectReports(parts, router, SERVICE_PRINCIPAL);
+    memberReports = new MemberReports(parts);
+    housekeeping =
+        new Housekeeping(
+            parts,
+            options,
+            router,
+            admission,
+            membership,
+            disconnectReports,
+            memberReports,
+            SERVICE_PRINCIPAL);
+  }
+
+  /** Starts the periodic work. Called once. */
+  public void start() {
+    housekeeping.scheduleNextRun();
+  }
+
+  /**
+   * Submits a command to the log. If the command was proposed or forwarded, but has no result by
+   * the deadline, its outcome is unknown.
+   */
+  public void submit(Request request, long deadlineNanos, SubmissionCallback callback) {
+    if (mayServe()) {
+      router.submit(request, deadlineNanos, callback);
+    } else {
+      callback.answer(new SubmissionResult.NotApplied(RequestRefusal.DIVERGED));
+    }
+  }
+
+  /**
+   * Acquires a lock, and waits for it as long as {@code acquire} allows.
+   *
+   * @param acquire the command of {@code request}
+   * @param deadlineNanos the latest time of the answer; it must leave time for the whole wait
+   * @return the wait, to be cancelled if the client disconnects
+   */
+  public LockWait acquire(
+      Request request, LockAcquire acquire, long deadlineNanos, SubmissionCallback callback) {
+    return lockWaits.acquire(request, acquire, deadlineNanos, callback);
+  }
+
+  /**
+   * Polls a ticket that was requested with {@code keep}, and waits at most {@code waitMillis} until
+   * the ticket is granted or ends.
+   *
+   * @param known a recent result for the ticket, used in place of the first poll; null to poll at
+   *     once
+   * @param deadlineNanos the latest time of the answer; it must leave time for the whole wait
+   * @param callback receives {@link Result.LockGranted}, {@link Result.LockQueued} or a failure
+   * @return the wait, to be cancelled if the client disconnects; the ticket stays in the queue
+   */
+  public TicketWait poll(
+      LockName name,
+      TicketId ticket,
+      SubmissionResult.@Nullable Done known,
+      long waitMillis,
+      long deadlineNanos,
+      SubmissionCallback callback) {
+    return ticketWaits.poll(name, ticket, known, waitMillis, deadlineNanos, callback);
+  }
+
+  /** Confirms by {@code deadlineNanos} that {@link #view} is current: a linearizable read. */
+  public void read(long deadlineNanos, ReadCallback callback) {
+    if (admission.isShuttingDown()) {
+      callback.refused(RequestRefusal.SHUTTING_DOWN);
+    } else if (!mayServe()) {
+      callback.refused(RequestRefusal.DIVERGED);
+    } else {
+      reads.read(deadlineNanos, callback);
+    }
+  }
+
+  /** Waits until {@link #view} is at {@code revision} or later. */
+  public void awaitRevision(long revision, long deadlineNanos, ReadCallback callback) {
+    if (admission.isShuttingDown()) {
+      callback.refused(RequestRefusal.SHUTTING_DOWN);
+    } else {
+      revisionWaits.await(revision, deadlineNanos, callback);
+    }
+  }
+
+  /** Waits until a latch is open in {@link #view}. */
+  public void awaitLatch(Bytes latch, long deadlineNanos, ReadCallback callback) {
+    latchWaits.await(latch, deadlineNanos, callback);
+  }
+
+  /** Returns this node's own state and an upper bound on its age. Contacts no other node. */
+  public LocalState local() {
+    // Read the status first, so that the view is at least as new as the status.
+    RaftStatus status = parts.raft().status();
+    KvView view = parts.views().get();
+    return LocalState.of(status, view, parts.clock().nanoTime());
+  }
+
+  /**
+   * Requests a membership change from the leader.
+   *
+   * @param completion receives the outcome once, on any thread
+   */
+  public void changeMembership(
+      MembershipChange change, long deadlineNanos, ChangeCompletion completion) {
+    membership.change(change, deadlineNanos, completion);
+  }
+
+  /** Transfers leadership to {@code to}, or to a member that the leader chooses if null. */
+  public void transferLeadership(
+      @Nullable NodeId to, long deadlineNanos, TransferCompletion completion) {
+    membership.transfer(to, deadlineNanos, completion);
+  }
+
+  /** The latest published state of this node. */
+  public KvView view() {
+    return parts.views().get();
+  }
+
+  /**
+   * Passes the state that this node has applied to {@code taken}: see {@code RaftHandle.capture}.
+   */
+  public void capture(Consumer<@Nullable AppliedSnapshot> taken) {
+    parts.raft().capture(taken);
+  }
+
+  public RaftStatus status() {
+    return parts.raft().status();
+  }
+
+  public NodeId self() {
+    return parts.self();
+  }
+
+  /**
+   * Identifies this run of the node. An acquire command contains it to show on which node the
+   * client waits.
+   */
+  public Server server() {
+    return new Server(parts.self(), parts.startNumber());
+  }
+
+  /** The clock of all deadlines. */
+  public NodeClock clock() {
+    return parts.clock();
+  }
+
+  /** The wall clock, in milliseconds since 1970. */
+  public long wallMillis() {
+    return WallClock.millis(parts.wallMillis());
+  }
+
+  /** A random number for an id that the service creates. */
+  public long nonce() {
+    return parts.nonces().getAsLong();
+  }
+
+  /** Whether this node seems to be connected to {@code peer}. */
+  public boolean connected(NodeId peer) {
+    return parts.transport().connected(peer);
+  }
+
+  /** The latest reports of the members about themselves. */
+  public MemberReports reports() {
+    return memberReports;
+  }
+
+  /** Whether the log disk of this node has more free space than its reserve, as writes require. */
+  public boolean hasRoom() {
+    return Admission.hasRoom(parts.raft(), RequestPriority.WRITE);
+  }
+
+  /** The free space on the log disk of this node. */
+  public Room room() {
+    return parts.raft().room();
+  }
+
+  /** Whether this node may answer requests from its state: see {@link StateAgreement}. */
+  public boolean mayServe() {
+    return status().state().mayServe();
+  }
+
+  /** Whether this node may serve data after its start. */
+  public RecoveryStatus recovery() {
+    return parts.raft().recovery();
+  }
+
+  /** Whether this node is the leader but cannot commit its pending entries. */
+  public boolean stalled() {
+    return admission.isStalled();
+  }
+
+  /** Adds a listener that is called on the apply thread after each publish. It must be fast. */
+  public void onPublish(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /** Removes a listener of {@link #onPublish}. */
+  public void removePublishListener(Runnable listener) {
+    listeners.remove(listener);
+  }
+
+  /** The state machine has published a new state. Called on the apply thread. */
+  public void published() {
+    lockWaits.published();
+    ticketWaits.published();
+    revisionWaits.published();
+    latchWaits.published();
+    for (Runnable listener : listeners) {
+      listener.run();
+    }
+  }
+
+  /** Handles a message from the service of another node. A malformed one is dropped. */
+  public void onService(NodeId from, Bytes payload) {
+    ServiceMessage message;
+    try {
+      message = ServiceCodec.decode(payload);
+    } catch (Malformed e) {
+      return;
+    }
+    switch (message) {
+      case ServiceMessage.Forward forward -> forwardedProposals.accept(from, forward);
+      case ServiceMessage.Answered answered -> forwards.answered(from, answered);
+      case ServiceMessage.Refused refused -> forwards.refused(from, refused);
+      case ServiceMessage.OutcomeUnknown unknown -> forwards.unknown(from, unknown);
+      case ServiceMessage.RequestConfirmation request ->
+          lockWaits.confirmEarly(request.lease(), request.ticket());
+      case ServiceMessage.RequestChange request -> membership.changeRequested(from, request);
+      case ServiceMessage.ChangeAnswered answered -> membership.changeAnswered(from, answered);
+      case ServiceMessage.RequestTransfer request -> parts.raft().transferLeadership(request.to());
+      case ServiceMessage.Report report -> memberReports.arrived(from, report.report());
+    }
+  }
+
+  /** A connection to {@code peer} was closed. */
+  public void onDisconnected(NodeId peer) {
+    forwards.disconnected(peer);
+    membership.disconnected(peer);
+    memberReports.disconnected(peer);
+  }
+
+  /** The process of {@code peer} seems to have ended. */
+  public void onGone(NodeId peer) {
+    disconnectReports.processEnded(peer);
+  }
+
+  /** Refuses new requests and ends all waits. Submitted commands continue. */
+  public void beginShutdown() {
+    admission.shutDown();
+    lockWaits.shutDown();
+    ticketWaits.shutDown();
+    revisionWaits.shutDown();
+    latchWaits.shutDown();
+  }
+
+  /** The current numbers of unfinished requests, for metrics. */
+  public OpenRequests openRequests() {
+    return new OpenRequests(
+        admission.outstanding(),
+        reads.outstanding() + revisionWaits.outstanding() + latchWaits.outstanding(),
+        lockWaits.count() + ticketWaits.count());
+  }
+
+  /**
+   * Numbers of unfinished requests.
+   *
+   * @param outstanding submitted commands without a result, including those that other nodes
+   *     forwarded to this one
+   * @param reads reads without a result, including waits for a revision or a latch
+   * @param lockWaits clients that wait for a lock
+   */
+  public record OpenRequests(int outstanding, int reads, int lockWaits) {}
+
+  private void confirmEarly(Waiter next) {
+    lockWaits.confirmEarly(next.futureLease(), next.ticket());
+  }
+
+  /** See {@link RenewalBatcher.ExpiryCheck#endsWithin}. */
+  private boolean endsWithin(Renewal renewal, long millis) {
+    KvView view = view();
+    return switch (renewal) {
+      case Renewal.OfLease(LeaseId lease) -> endsWithin(view, lease, millis);
+      case Renewal.OfKey(Bytes key) -> {
+        KeyRecord record = view.get(key);
+        LeaseId lease = record == null ? null : record.meta().lease();
+        yield lease != null && endsWithin(view, lease, millis);
+      }
+      case Renewal.OfGrant(LockName name, GrantReference grant) -> {
+        LeaseId lease =
+            switch (grant) {
+              case GrantReference.ByToken(long token) -> view.leaseOfGrant(name, token);
+              case GrantReference.ByLease(LeaseId id) -> id;
+            };
+        yield lease != null && endsWithin(view, lease, millis);
+      }
+      case Renewal.OfTicket(LockName name, TicketId ticket) ->
+          view.ticket(ticket) instanceof Result.LockQueued queued
+              && queued.remainingWaitMillis() <= millis;
+    };
+  }
+
+  private static boolean endsWithin(KvView view, LeaseId lease, long millis) {
+    LeaseView found = view.lease(lease, 0);
+    return found != null && found.expiresInMillis() <= millis;
+  }
+}

@@ -1,0 +1,184 @@
+package io.lockstep.service;
+
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Request;
+import io.lockstep.kv.watch.RevisionClock;
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.TransferCause;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The periodic work of a node, on the service loop.
+ *
+ * <p>Every node sends its {@link MemberReport} and announces its addresses and public key. A leader
+ * also sets the level and quota of a new cluster, compacts the history, removes the waiters of
+ * ended processes, detects when its commits stall, and returns the leadership to the preferred
+ * zone.
+ */
+final class Housekeeping {
+  /**
+   * The interval between runs until a new cluster has its quota. It is short because the cluster
+   * already serves clients while it has no quota.
+   */
+  private static final long SETUP_MILLIS = 20;
+
+  /**
+   * How long the leader of a new cluster waits for all members to report that they support the
+   * newest level. If some have not reported by then, the cluster stays at the first level.
+   */
+  private static final long REPORTS_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final long SUBMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** More than the second between the empty entries of an idle leader. */
+  private static final long CLOCK_LAG_MILLIS_MAX = 3_000;
+
+  private final CoordinatorParts parts;
+  private final CoordinatorOptions options;
+  private final ProposalRouter router;
+  private final Admission admission;
+  private final String principal;
+  private final MemberAnnouncer announcer;
+  private final DisconnectReports disconnectReports;
+  private final MemberReports memberReports;
+  private final CompactionSchedule compactions;
+  private final LeaderPlacement placement;
+  private boolean commandInFlight;
+  private final CommitProgress progress;
+
+  /** The last time at which this node was not the leader. */
+  private long leaderSinceNanos;
+
+  Housekeeping(
+      CoordinatorParts parts,
+      CoordinatorOptions options,
+      ProposalRouter router,
+      Admission admission,
+      MembershipRequests membership,
+      DisconnectReports disconnectReports,
+      MemberReports memberReports,
+      String principal) {
+    this.parts = parts;
+    this.options = options;
+    this.router = router;
+    this.admission = admission;
+    this.principal = principal;
+    this.disconnectReports = disconnectReports;
+    this.memberReports = memberReports;
+    this.announcer = new MemberAnnouncer(parts, router, membership, principal);
+    this.progress = new CommitProgress(options.stallMillisMax());
+    this.leaderSinceNanos = parts.clock().nanoTime();
+    this.compactions = new CompactionSchedule(leaderSinceNanos);
+    this.placement = new LeaderPlacement(parts.self(), this::reportIfConnected);
+  }
+
+  /** Schedules the next run, which schedules the one after it, until this node shuts down. */
+  void scheduleNextRun() {
+    long millis = isNew(parts.views().get()) ? SETUP_MILLIS : options.housekeepingMillis();
+    parts.service().executeAfter(TimeUnit.MILLISECONDS.toNanos(millis), this::run);
+  }
+
+  private void run() {
+    if (admission.isShuttingDown()) {
+      return;
+    }
+    RaftStatus status = parts.raft().status();
+    long now = parts.clock().nanoTime();
+    boolean commitsNothing =
+        progress.isStalled(status.lastLog().index(), status.commitIndex(), now);
+    admission.setStalled(status.isLeader() && commitsNothing);
+    disconnectReports.submitDue(now);
+    memberReports.sendDue(status, now);
+    if (!status.isLeader()) {
+      leaderSinceNanos = now;
+    }
+    KvView view = parts.views().get();
+    compactions.recordQuota(view);
+    placeLeader(status, view, now);
+    boolean upToDate =
+        status.firstIndexOfTerm() > 0 && view.appliedIndex() >= status.firstIndexOfTerm();
+    if (status.isLeader() && upToDate && !commandInFlight) {
+      submitDue(view, now);
+    }
+    if (view.appliedIndex() >= status.commitIndex()) {
+      announcer.announceChanges(status, view, now);
+    }
+    scheduleNextRun();
+  }
+
+  private void placeLeader(RaftStatus status, KvView view, long now) {
+    NodeId target =
+        placement.due(
+            view.members().leaderZone(), status.leader(), status.membership().voters(), now);
+    if (target != null) {
+      parts.raft().transferLeadership(target, TransferCause.ZONE);
+    }
+  }
+
+  private MemberReports.@Nullable Known reportIfConnected(NodeId member) {
+    boolean connected = member.equals(parts.self()) || parts.transport().connected(member);
+    return connected ? memberReports.of(member) : null;
+  }
+
+  private void submitDue(KvView view, long now) {
+    Command due = isNew(view) ? setupDue(view, now) : compactions.due(view, now);
+    if (due == null && isRevisionClockBehind(view)) {
+      // This compaction removes nothing. Like every command, it carries the wall clock.
+      due = new Command.Compact(view.compactedRevision());
+    }
+    if (due != null) {
+      submit(due, now);
+    }
+  }
+
+  /**
+   * Whether an expiry would get too early a time. Without commands, the times of revisions follow
+   * cluster time, which stops while the cluster has no leader.
+   */
+  private boolean isRevisionClockBehind(KvView view) {
+    RevisionClock clock = view.events().clock();
+    return clock.isSet()
+        && view.metrics().nextDueMillis() != Long.MAX_VALUE
+        && parts.raft().status().lastLog().index() == view.appliedIndex()
+        && WallClock.millis(parts.wallMillis()) - clock.wallMillisAt(view.clusterTimeMillis())
+            > CLOCK_LAG_MILLIS_MAX;
+  }
+
+  /**
+   * Whether the cluster has no quota yet. Setting the quota is the last setup step of a new
+   * cluster. Later the quota can be changed, but not removed.
+   */
+  private boolean isNew(KvView view) {
+    return view.limits().quotaBytes() == 0 && parts.quotaBytes() > 0;
+  }
+
+  /**
+   * The next command that sets up a new cluster: first the newest level, then the quota. Null while
+   * the leader waits for reports of the members. An existing cluster stays at its level until an
+   * operator raises it, so that the operator can still return to the earlier version of the
+   * program.
+   */
+  private @Nullable Command setupDue(KvView view, long now) {
+    if (view.level() < Level.NEWEST) {
+      if (memberReports.blocking(Level.NEWEST).isEmpty()) {
+        return new Command.RaiseLevel(Level.NEWEST);
+      }
+      if (now - leaderSinceNanos < REPORTS_NANOS) {
+        return null;
+      }
+    }
+    return new Command.FirstQuota(parts.quotaBytes());
+  }
+
+  private void submit(Command command, long now) {
+    commandInFlight = true;
+    router.submitAlways(
+        new Request(principal, null, command),
+        now + SUBMIT_NANOS,
+        result -> parts.service().execute(() -> commandInFlight = false));
+  }
+}

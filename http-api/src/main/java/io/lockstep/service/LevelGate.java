@@ -1,0 +1,34 @@
+package io.lockstep.service;
+
+import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.raft.Outcome;
+import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.node.ProposalCompletion;
+
+/**
+ * The only way for a request into the log. It keeps out requests that the cluster's level does not
+ * allow, because a member with an earlier program would stop at such an entry. It adds the leader's
+ * wall clock to each request, for the times of revisions and for worker ids. Thread-safe.
+ */
+final class LevelGate {
+  private final CoordinatorParts parts;
+
+  LevelGate(CoordinatorParts parts) {
+    this.parts = parts;
+  }
+
+  /**
+   * Proposes {@code payload} if the level allows it. Otherwise the proposal fails as if this node
+   * did not lead, so that its sender tries again: a follower may apply a new level before the
+   * leader does.
+   */
+  void propose(Bytes payload, ProposalCompletion<AppliedResult> completion) {
+    if (RequestCodec.isAllowedAt(parts.views().get().level(), payload)) {
+      long wallMillis = Math.max(1, WallClock.millis(parts.wallMillis()));
+      parts.raft().propose(RequestCodec.withWallMillis(payload, wallMillis), completion);
+    } else {
+      completion.failed(new Outcome.NotLeader(null));
+    }
+  }
+}

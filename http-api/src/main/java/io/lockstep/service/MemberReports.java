@@ -1,0 +1,179 @@
+package io.lockstep.service;
+
+import io.lockstep.kv.command.Level;
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends this node's {@link MemberReport} to each other member every second, and keeps the latest
+ * report of each member. Members that run the first release of Lockstep neither send nor read
+ * reports. Thread-safe.
+ */
+public final class MemberReports {
+  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /**
+   * How long a report stays valid. After that, the member may have restarted with another version.
+   */
+  private static final long CURRENT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final CoordinatorParts parts;
+  private final ConcurrentHashMap<NodeId, Long> sentAtNanos = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<NodeId, Received> received = new ConcurrentHashMap<>();
+
+  /**
+   * A received report.
+   *
+   * @param connected whether the connection has stayed open since the report arrived; if not, the
+   *     member may have restarted
+   * @param commitIndex the commit index of this node when the report arrived
+   */
+  private record Received(MemberReport report, long atNanos, boolean connected, long commitIndex) {
+    boolean isCurrent(long nowNanos) {
+      return connected && nowNanos - atNanos < CURRENT_NANOS;
+    }
+  }
+
+  /**
+   * The latest report of a member.
+   *
+   * @param ageMillis the time since it arrived
+   * @param lag the number of committed entries that the member had not applied
+   */
+  public record Known(MemberReport report, long ageMillis, long lag) {
+    /**
+     * The maximum age of the member's state now; negative if no leader has confirmed the state. The
+     * member may have learned nothing since its report.
+     */
+    public long stalenessMillis() {
+      return report.stalenessMillis() < 0 ? -1 : report.stalenessMillis() + ageMillis;
+    }
+  }
+
+  /** A member that is not known to support a level, and the reason. */
+  public record Blocking(NodeId member, String reason) {}
+
+  MemberReports(CoordinatorParts parts) {
+    this.parts = parts;
+  }
+
+  /** Sends the reports that are due. A member gets its first one as soon as it is connected. */
+  void sendDue(RaftStatus status, long nowNanos) {
+    @Nullable Bytes report = null;
+    for (NodeId member : status.membership().members()) {
+      Long sentAt = sentAtNanos.get(member);
+      if (member.equals(parts.self()) || sentAt != null && nowNanos - sentAt < PERIOD_NANOS) {
+        continue;
+      }
+      if (report == null) {
+        report =
+            ServiceCodec.encode(
+                new ServiceMessage.Report(
+                    parts.startNumber(), 0, MemberReport.of(parts, status, nowNanos)));
+      }
+      if (parts.transport().sendService(member, report)) {
+        sentAtNanos.put(member, nowNanos);
+        forgetEarlierConnection(member);
+      }
+    }
+  }
+
+  /**
+   * Drops a report from before the current connection. The member may have restarted since, with a
+   * version of Lockstep that sends no reports.
+   */
+  private void forgetEarlierConnection(NodeId member) {
+    received.computeIfPresent(
+        member, (id, last) -> isFromEarlierConnection(id, last) ? null : last);
+  }
+
+  private boolean isFromEarlierConnection(NodeId member, Received last) {
+    return !last.connected() && parts.transport().connected(member);
+  }
+
+  /** Stores a report that has arrived. */
+  void arrived(NodeId from, MemberReport report) {
+    long commitIndex = parts.raft().status().commitIndex();
+    received.put(from, new Received(report, parts.clock().nanoTime(), true, commitIndex));
+  }
+
+  /**
+   * A connection to {@code peer} was closed. The member may restart with another version of the
+   * program.
+   */
+  void disconnected(NodeId peer) {
+    sentAtNanos.remove(peer);
+    received.computeIfPresent(
+        peer, (id, last) -> new Received(last.report(), last.atNanos(), false, last.commitIndex()));
+  }
+
+  /**
+   * The latest report of a member. Null if none has arrived since this node started, or since it
+   * last connected to the member.
+   */
+  public @Nullable Known of(NodeId member) {
+    long now = parts.clock().nanoTime();
+    RaftStatus status = parts.raft().status();
+    if (member.equals(parts.self())) {
+      return new Known(
+          MemberReport.of(parts, status, now), 0, status.commitIndex() - status.appliedIndex());
+    }
+    Received last = received.get(member);
+    if (last == null || isFromEarlierConnection(member, last)) {
+      return null;
+    }
+    // A disconnected member applies nothing, so it also lacks the entries committed since then.
+    long commitIndex = last.isCurrent(now) ? last.commitIndex() : status.commitIndex();
+    return new Known(
+        last.report(),
+        Math.max(0, TimeUnit.NANOSECONDS.toMillis(now - last.atNanos())),
+        Math.max(0, commitIndex - last.report().appliedIndex()));
+  }
+
+  /** The newest level that all members support, according to their reports. */
+  public int levelOfAll() {
+    int level = Level.NEWEST;
+    while (level > Level.FIRST && !blocking(level).isEmpty()) {
+      level--;
+    }
+    return level;
+  }
+
+  /** The members that have not reported that they support {@code level}. */
+  public List<Blocking> blocking(int level) {
+    long now = parts.clock().nanoTime();
+    List<Blocking> blocking = new ArrayList<>();
+    for (NodeId member : parts.raft().status().membership().members()) {
+      String reason = member.equals(parts.self()) ? ownReason(level) : reasonOf(member, level, now);
+      if (reason != null) {
+        blocking.add(new Blocking(member, reason));
+      }
+    }
+    return blocking;
+  }
+
+  private static @Nullable String ownReason(int level) {
+    return level <= Level.NEWEST ? null : knowsUpTo(Level.NEWEST);
+  }
+
+  private @Nullable String reasonOf(NodeId member, int level, long nowNanos) {
+    Received last = received.get(member);
+    if (last != null && last.isCurrent(nowNanos)) {
+      int known = last.report().levelMax();
+      return known >= level ? null : knowsUpTo(known);
+    }
+    return parts.transport().connected(member)
+        ? "its version of Lockstep does not report which levels it knows, or it has just started"
+        : "it is not connected";
+  }
+
+  private static String knowsUpTo(int level) {
+    return "its version of Lockstep knows levels up to " + level;
+  }
+}

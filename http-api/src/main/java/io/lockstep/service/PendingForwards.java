@@ -1,0 +1,91 @@
+package io.lockstep.service;
+
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.spi.Transport;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requests that this node has forwarded to the leader and that have no answer. If the connection is
+ * closed or the leader does not answer, the outcome is unknown. A request may be sent again only
+ * after a definite refusal, or if the transport certainly did not send it. Thread-safe.
+ */
+final class PendingForwards {
+  private record Sent(NodeId to, Submission submission) {}
+
+  private final Transport transport;
+  private final long startNumber;
+  private final AtomicLong ids = new AtomicLong();
+  private final ConcurrentHashMap<Long, Sent> pending = new ConcurrentHashMap<>();
+
+  PendingForwards(Transport transport, long startNumber) {
+    this.transport = transport;
+    this.startNumber = startNumber;
+  }
+
+  /** Forwards a submission whose {@link Submission#begin} has returned true. */
+  void send(NodeId leader, Submission submission) {
+    long id = ids.incrementAndGet();
+    submission.setForwardId(id);
+    pending.put(id, new Sent(leader, submission));
+    ServiceMessage message =
+        new ServiceMessage.Forward(startNumber, id, submission.priority, submission.payload);
+    if (!transport.sendService(leader, ServiceCodec.encode(message))
+        && pending.remove(id) != null) {
+      submission.allowRetry(RequestRefusal.NO_LEADER);
+    }
+  }
+
+  /** The submission has a result, so a later answer is ignored. */
+  void forget(long id) {
+    pending.remove(id);
+  }
+
+  void answered(NodeId from, ServiceMessage.Answered message) {
+    Submission submission = take(from, message.startNumber(), message.id());
+    if (submission != null) {
+      submission.applied(message.applied().index(), message.applied(), message.timing());
+    }
+  }
+
+  void refused(NodeId from, ServiceMessage.Refused message) {
+    Submission submission = take(from, message.startNumber(), message.id());
+    if (submission == null) {
+      return;
+    }
+    switch (message.refusal()) {
+      case NO_LEADER, SHUTTING_DOWN, DIVERGED -> submission.allowRetry(RequestRefusal.NO_LEADER);
+      case OVERLOADED, NO_SPACE, TOO_LARGE, NOT_CONFIRMED, NOT_REACHED ->
+          submission.refused(message.refusal());
+    }
+  }
+
+  void unknown(NodeId from, ServiceMessage.OutcomeUnknown message) {
+    Submission submission = take(from, message.startNumber(), message.id());
+    if (submission != null) {
+      submission.unknown();
+    }
+  }
+
+  /** A connection to {@code peer} was closed. Unanswered requests may or may not have arrived. */
+  void disconnected(NodeId peer) {
+    for (Map.Entry<Long, Sent> entry : pending.entrySet()) {
+      if (entry.getValue().to().equals(peer) && pending.remove(entry.getKey()) != null) {
+        entry.getValue().submission().unknown();
+      }
+    }
+  }
+
+  /** Removes and returns the submission that an answer is for; null if none expects it. */
+  private @Nullable Submission take(NodeId from, long start, long id) {
+    if (start != startNumber) {
+      return null;
+    }
+    Sent sent = pending.get(id);
+    return sent != null && sent.to().equals(from) && pending.remove(id) != null
+        ? sent.submission()
+        : null;
+  }
+}

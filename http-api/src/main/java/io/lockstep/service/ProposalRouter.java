@@ -1,0 +1,161 @@
+package io.lockstep.service;
+
+import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.ConfirmWaiter;
+import io.lockstep.kv.command.Command.LockAcquire;
+import io.lockstep.kv.command.Command.LockRelease;
+import io.lockstep.kv.command.Command.Renew;
+import io.lockstep.kv.command.Command.TakeIds;
+import io.lockstep.kv.command.CommandTraits;
+import io.lockstep.kv.command.Request;
+import io.lockstep.kv.command.RequestCodec;
+import io.lockstep.kv.command.RequestPriority;
+import io.lockstep.raft.Entry;
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.RaftStatus;
+import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.node.RaftHandle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposes requests to this node's log if it leads, or forwards them to the leader. Thread-safe.
+ */
+final class ProposalRouter {
+  private final RaftHandle<AppliedResult> raft;
+  private final LevelGate gate;
+  private final Admission admission;
+  private final Sweeper sweeper;
+  private final RenewalBatcher renewals;
+  private final IdAllocator ids;
+  private final HandOverCoalescer handOvers;
+  private final PendingForwards forwards;
+
+  ProposalRouter(
+      CoordinatorParts parts,
+      Admission admission,
+      Sweeper sweeper,
+      RenewalBatcher renewals,
+      IdAllocator ids,
+      HandOverCoalescer handOvers,
+      PendingForwards forwards) {
+    raft = parts.raft();
+    this.gate = new LevelGate(parts);
+    this.admission = admission;
+    this.sweeper = sweeper;
+    this.renewals = renewals;
+    this.ids = ids;
+    this.handOvers = handOvers;
+    this.forwards = forwards;
+  }
+
+  /** Submits a client's request, unless this node is shutting down. */
+  void submit(Request request, long deadlineNanos, SubmissionCallback callback) {
+    if (admission.isShuttingDown()) {
+      callback.answer(new SubmissionResult.NotApplied(RequestRefusal.SHUTTING_DOWN));
+    } else {
+      submitAlways(request, deadlineNanos, callback);
+    }
+  }
+
+  /**
+   * Submits a request, even while this node is shutting down.
+   *
+   * @return null if the request was refused at once
+   */
+  @Nullable Submission submitAlways(
+      Request request, long deadlineNanos, SubmissionCallback callback) {
+    // The leader decodes a forwarded request only if its priority allows a command to inspect.
+    RequestPriority priority =
+        EtcdEnqueue.of(request.command()) == null
+            ? CommandTraits.of(request.command()).priority()
+            : RequestPriority.ACQUIRE;
+    Bytes payload = RequestCodec.encode(request);
+    if (payload.length() > Entry.PAYLOAD_BYTES_MAX) {
+      callback.answer(new SubmissionResult.NotApplied(RequestRefusal.TOO_LARGE));
+      return null;
+    }
+    if (!admission.enter(priority, payload.length())) {
+      callback.answer(new SubmissionResult.NotApplied(RequestRefusal.OVERLOADED));
+      return null;
+    }
+    Request decoded = inspects(request.command()) ? request : null;
+    Submission submission =
+        new Submission(this, payload, priority, decoded, deadlineNanos, callback);
+    trySend(submission);
+    sweeper.add(submission);
+    return submission;
+  }
+
+  /**
+   * Whether the leader inspects this command before proposing it. The leader batches renewals,
+   * allocates ids from memory, and commits a lock's release together with the handover to the next
+   * waiter.
+   */
+  static boolean inspects(Command command) {
+    return command instanceof Renew
+        || command instanceof LockAcquire
+        || command instanceof LockRelease
+        || command instanceof ConfirmWaiter
+        || command instanceof TakeIds
+        || EtcdEnqueue.of(command) != null;
+  }
+
+  /**
+   * Whether a renewal may share an entry with others. A renewal with an idempotency key may not,
+   * because its result is stored with the key. A renewal with conditions may not, because the
+   * conditions apply to the whole entry.
+   */
+  private static boolean mayShareEntry(Request request, Renew renew) {
+    return request.key() == null && renew.guards().isEmpty();
+  }
+
+  /** Sends a submission if a leader is known. Otherwise the next sweep tries again. */
+  void trySend(Submission submission) {
+    RaftStatus status = raft.status();
+    if (status.isLeader()) {
+      propose(submission);
+      return;
+    }
+    NodeId leader = status.leader();
+    if (leader != null && !leader.equals(status.self()) && submission.begin()) {
+      forwards.send(leader, submission);
+    }
+  }
+
+  /** Proposes a request to this node's own log. */
+  void propose(Proposal proposal) {
+    Request request = proposal.decoded;
+    EtcdEnqueue enqueue = request == null ? null : EtcdEnqueue.of(request.command());
+    if (!Admission.hasRoom(raft, proposal.priority)) {
+      if (proposal.begin()) {
+        proposal.refused(RequestRefusal.NO_SPACE);
+      }
+    } else if (request != null
+        && request.command() instanceof Renew renew
+        && mayShareEntry(request, renew)) {
+      renewals.add(proposal, request, renew);
+    } else if (request != null && request.command() instanceof TakeIds take) {
+      ids.allocate(proposal, request, take);
+    } else if (request != null && request.command() instanceof LockAcquire acquire) {
+      handOvers.acquire(proposal, acquire);
+    } else if (request != null && request.command() instanceof LockRelease release) {
+      handOvers.release(proposal, release);
+    } else if (request != null && request.command() instanceof ConfirmWaiter confirmation) {
+      handOvers.confirm(proposal, confirmation);
+    } else if (enqueue != null) {
+      handOvers.enqueue(proposal, enqueue);
+    } else if (proposal.begin()) {
+      gate.propose(proposal.payload, proposal);
+    }
+  }
+
+  /** Stops tracking a submission that has completed. */
+  void completed(Submission submission) {
+    admission.leave(submission.priority, submission.payload.length());
+    long id = submission.forwardId();
+    if (id != 0) {
+      forwards.forget(id);
+    }
+  }
+}

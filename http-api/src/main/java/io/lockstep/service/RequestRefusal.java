@@ -1,0 +1,24 @@
+package io.lockstep.service;
+
+/** Why a request was refused. It was not applied and never will be. */
+public enum RequestRefusal {
+  /** No leader accepted the request before its deadline, or no leader was known. */
+  NO_LEADER,
+  /** A limit on outstanding requests is reached, or the leader's commits have stalled. */
+  OVERLOADED,
+  /** The leader's log disk has only its reserve left, and the request may grow the state. */
+  NO_SPACE,
+  /** The encoded request does not fit into one log entry. */
+  TOO_LARGE,
+  /** The node is shutting down. */
+  SHUTTING_DOWN,
+  /** This node's state differs from that of the other voters, or no state has a majority. */
+  DIVERGED,
+  /** For reads only. No majority confirmed by the deadline that the state is current. */
+  NOT_CONFIRMED,
+  /**
+   * For waits on a revision or a latch only. By the deadline, this node's state had not reached the
+   * revision, or the latch was not open.
+   */
+  NOT_REACHED
+}

@@ -1,0 +1,82 @@
+package io.lockstep.service;
+
+import static io.lockstep.service.CoordinatorFixture.OTHER;
+import static io.lockstep.service.CoordinatorFixture.SELF;
+import static io.lockstep.service.CoordinatorFixture.THIRD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Level;
+import io.lockstep.raft.Membership;
+import io.lockstep.raft.NodeId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The leader raises the level of a new cluster only. */
+class ClusterLevelTest {
+  private static final long QUOTA_BYTES = 64 << 20;
+
+  private final CoordinatorFixture node =
+      new CoordinatorFixture(CoordinatorOptions.DEFAULT, QUOTA_BYTES);
+
+  @Test
+  void newClusterWaitsUntilAllMembersReportTheNewestLevel() {
+    startNewCluster();
+    report(OTHER, Level.NEWEST);
+    node.time.advance(1_000);
+    assertTrue(node.proposed.isEmpty(), "n3 has not reported");
+    report(THIRD, Level.FIRST);
+    node.time.advance(1_000);
+    assertTrue(node.proposed.isEmpty(), "n3 runs an earlier program");
+    node.coordinator.onDisconnected(OTHER);
+    report(THIRD, Level.NEWEST);
+    node.time.advance(1_000);
+    assertTrue(node.proposed.isEmpty(), "n2 may have restarted with another program");
+    report(OTHER, Level.NEWEST);
+    report(THIRD, Level.NEWEST);
+    node.time.advance(100);
+    assertEquals(new Command.RaiseLevel(Level.NEWEST), node.proposed.getFirst().command());
+  }
+
+  @Test
+  void newClusterWithAnEarlierProgramStaysAtTheFirstLevel() {
+    startNewCluster();
+    report(OTHER, Level.NEWEST);
+    node.time.advance(31_000);
+    assertInstanceOf(Command.FirstQuota.class, node.proposed.getFirst().command());
+    node.commit();
+    report(OTHER, Level.NEWEST);
+    report(THIRD, Level.NEWEST);
+    node.time.advance(1_000);
+    assertTrue(node.proposed.isEmpty());
+    assertEquals(Level.FIRST, node.states.view().level());
+  }
+
+  @Test
+  void clusterWithDataStaysAtItsLevel() {
+    node.applyElsewhere(new Command.FirstQuota(QUOTA_BYTES));
+    startNewCluster();
+    report(OTHER, Level.NEWEST);
+    report(THIRD, Level.NEWEST);
+    node.time.advance(1_000);
+    assertTrue(node.proposed.isEmpty());
+  }
+
+  private void startNewCluster() {
+    node.membership = new Membership(List.of(SELF, OTHER, THIRD));
+    node.advanceClusterTime(1);
+    node.coordinator.start();
+    node.time.advance(1_000);
+    assertTrue(node.proposed.isEmpty());
+  }
+
+  private void report(NodeId from, int levelMax) {
+    node.arrive(from, new ServiceMessage.Report(1, 0, reportOf(levelMax)));
+  }
+
+  private static MemberReport reportOf(int levelMax) {
+    return new MemberReport(levelMax, 1, 1, 1, "1.0", 1 << 30, false, 5, -1, List.of(), null, "");
+  }
+}

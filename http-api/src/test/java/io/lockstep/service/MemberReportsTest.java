@@ -1,0 +1,162 @@
+package io.lockstep.service;
+
+import static io.lockstep.service.CoordinatorFixture.OTHER;
+import static io.lockstep.service.CoordinatorFixture.SELF;
+import static io.lockstep.service.CoordinatorFixture.THIRD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.TestCertificates;
+import io.lockstep.http.fixture.TestNetwork;
+import io.lockstep.http.fixture.Waiting;
+import io.lockstep.http.server.HttpOptions;
+import io.lockstep.raft.Membership;
+import io.lockstep.raft.bytes.ByteWriter;
+import io.lockstep.raft.bytes.Bytes;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The encoding of the members' reports, and how a node shows old reports. */
+class MemberReportsTest {
+  /** {@link #report} without a certificate, as the release of level 2 sends it. */
+  private static final String RELEASED =
+      "020900000000000000070000000000000000310201141305302e322e30000000004000"
+          + "000000000000000000002c00000000713fb300010c434e3d70726f642043412031";
+
+  /** The bytes of a message before those of its report: a head, and the length of the report. */
+  private static final int HEAD_BYTES = 19;
+
+  private static final MemberReport.Certificate CERTIFICATE =
+      MemberReport.Certificate.of(TestCertificates.PROD.node());
+
+  private final CoordinatorFixture node = new CoordinatorFixture();
+
+  @BeforeEach
+  void start() {
+    node.membership = new Membership(List.of(SELF, OTHER, THIRD));
+    node.leader = THIRD;
+    node.coordinator.start();
+  }
+
+  private static MemberReport report(long stalenessMillis, MemberReport.@Nullable Certificate own) {
+    return new MemberReport(
+        2,
+        1,
+        20,
+        19,
+        "0.2.0",
+        1 << 30,
+        false,
+        stalenessMillis,
+        1_900_000_000,
+        List.of("CN=prod CA 1"),
+        own,
+        "");
+  }
+
+  private void arrive(MemberReport report) {
+    node.arrive(OTHER, new ServiceMessage.Report(7, 0, report));
+  }
+
+  private MemberReports.Known known() {
+    MemberReports.Known known = node.coordinator.reports().of(OTHER);
+    assertNotNull(known);
+    return known;
+  }
+
+  @Test
+  void reportOfTheReleaseIsRead() {
+    ServiceMessage read = ServiceCodec.decode(Bytes.wrap(HexFormat.of().parseHex(RELEASED)));
+    assertEquals(new ServiceMessage.Report(7, 0, report(44, null)), read);
+  }
+
+  /** The release reads its own fields of a report, and ignores the bytes after them. */
+  @Test
+  void reportBeginsWithTheBytesOfTheRelease() {
+    String written = HexFormat.of().formatHex(report(44, CERTIFICATE).encode().toArray());
+    assertTrue(written.startsWith(RELEASED.substring(2 * HEAD_BYTES)), written);
+  }
+
+  @Test
+  void fieldsOfLaterVersionsAreIgnored() {
+    for (MemberReport report : List.of(report(44, null), report(44, CERTIFICATE))) {
+      ByteWriter later = new ByteWriter(256);
+      for (byte each : report.encode().toArray()) {
+        later.u8(each & 0xff);
+      }
+      assertEquals(report, MemberReport.decode(later.text("a new field").toBytes()));
+    }
+  }
+
+  @Test
+  void stalenessOfASilentMemberGrows() {
+    arrive(report(44, null));
+    assertEquals(44, known().stalenessMillis());
+    node.time.advance(20_000);
+    assertEquals(20_044, known().stalenessMillis());
+  }
+
+  @Test
+  void unknownStalenessStaysUnknown() {
+    arrive(report(-1, null));
+    node.time.advance(20_000);
+    assertEquals(-1, known().stalenessMillis());
+  }
+
+  @Test
+  void memberThatReturnsWithoutReportsLosesItsVersion() {
+    arrive(report(44, null));
+    disconnect();
+    assertEquals("0.2.0", known().report().version(), "the last report of a stopped member");
+    node.connected = true;
+    assertNull(node.coordinator.reports().of(OTHER));
+    node.time.advance(1_000);
+    disconnect();
+    assertNull(node.coordinator.reports().of(OTHER), "the old report does not come back");
+    node.connected = true;
+    arrive(report(44, null));
+    node.time.advance(1_000);
+    assertEquals("0.2.0", known().report().version());
+  }
+
+  private void disconnect() {
+    node.connected = false;
+    node.coordinator.onDisconnected(OTHER);
+    node.time.advance(2_000);
+  }
+
+  @Test
+  void clusterPageShowsCurrentStalenessAndIssuersAndWarnings() throws IOException {
+    HttpOptions options = HttpOptions.listen("127.0.0.1", 0);
+    try (HttpTestNode n1 =
+        new HttpTestNode(SELF, List.of(SELF, OTHER, THIRD), new TestNetwork(), options).start()) {
+      MemberReports reports = n1.coordinator.reports();
+      reports.arrived(OTHER, report(44, CERTIFICATE));
+      reports.arrived(
+          THIRD, report(44, MemberReport.Certificate.of(new TestCertificates("test").node())));
+      Waiting.until(
+          "the report has an age",
+          () -> n1.client().get("/v1/cluster").json().at("/members/1/report_age_ms").asLong() > 0);
+      JsonNode page = n1.client().get("/v1/cluster").json();
+      JsonNode n2 = page.at("/members/1");
+      assertEquals(44 + n2.get("report_age_ms").asLong(), n2.get("staleness_ms").asLong());
+      assertEquals("CN=prod CA 1", n2.path("certificate_issuer").asText());
+      assertEquals("2030-03-17T17:46:40Z", n2.path("certificate_expires").asText());
+      assertFalse(page.at("/members/0").has("certificate_issuer"), "n1 has no TLS");
+      assertTrue(
+          page.get("warnings")
+              .toString()
+              .contains("n3 is from CN=test CA 1, which is not trusted by n2"),
+          page::toString);
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.lockstep.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+/** The slices of a periodic walk. */
+class SlicedWalkTest {
+  @Test
+  void heavyItemsFillASliceAndWalksDoNotOverlap() {
+    Queue<Runnable> turns = new ArrayDeque<>();
+    List<String> seen = new ArrayList<>();
+    SlicedWalk<String> walk =
+        new SlicedWalk<>(() -> List.of("a", "b", "c"), _ -> SlicedWalk.SLICE_ITEMS / 2, turns::add);
+    walk.start(seen::add, () -> seen.add("done"));
+    walk.start(seen::add);
+    assertEquals(List.of("a", "b"), seen);
+    turns.remove().run();
+    assertTrue(turns.isEmpty());
+    walk.start(seen::add);
+    assertEquals(List.of("a", "b", "c", "done", "a", "b"), seen);
+  }
+}
