@@ -2,7 +2,7 @@ package io.lockstep.http.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.lockstep.http.ApiExamples;
+import io.lockstep.http.openapi.ApiExamples;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

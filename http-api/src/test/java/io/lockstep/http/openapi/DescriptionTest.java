@@ -1,0 +1,282 @@
+package io.lockstep.http.openapi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SpecVersion.VersionFlag;
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.RawHttpClient;
+import io.lockstep.http.fixture.RawHttpClient.Response;
+import io.lockstep.http.openapi.Description.Operation;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.server.HttpOptions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests that the OpenAPI document is valid and complete, and that it documents the routes of the
+ * service.
+ */
+class DescriptionTest {
+  private static final Path SOURCES = Path.of("src/main/java/io/lockstep/http");
+  private static final Pattern ROUTE =
+      Pattern.compile("\\.route\\(\\s*\"(GET|PUT|POST|DELETE) ([^\"?]*)");
+  private static final Pattern SERVED_PATH =
+      Pattern.compile("\\.(?:exact|prefix)\\(\\s*(?:\"([^\"]+)\"|(\\w+Resource)\\.(\\w+)),");
+
+  private static final Description DESCRIPTION = new Description();
+  private static HttpTestNode node;
+  private static RawHttpClient http;
+
+  @BeforeAll
+  static void start() {
+    node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0));
+    http = node.client();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @Test
+  void documentIsValidOpenApi() throws Exception {
+    JsonSchemaFactory schemas = JsonSchemaFactory.getInstance(VersionFlag.V202012);
+    JsonNode openApiSchema;
+    try (var in = DescriptionTest.class.getResourceAsStream("/openapi-3.1-schema.json")) {
+      openApiSchema = new ObjectMapper().readTree(in);
+    }
+    assertEquals(
+        List.of(), Description.messages(schemas.getSchema(openApiSchema), DESCRIPTION.document));
+    JsonNode broken = DESCRIPTION.document.deepCopy();
+    ((com.fasterxml.jackson.databind.node.ObjectNode) broken.at("/paths/~1v1~1txn/post"))
+        .put("sumary", "misspelt");
+    assertFalse(
+        Description.messages(schemas.getSchema(openApiSchema), broken).isEmpty(),
+        "the schema detects a misspelt field");
+    var metaSchema =
+        schemas.getSchema(SchemaLocation.of("https://json-schema.org/draft/2020-12/schema"));
+    for (JsonNode schema : DESCRIPTION.document.at("/components/schemas")) {
+      assertEquals(List.of(), Description.messages(metaSchema, schema), schema.toString());
+    }
+  }
+
+  @Test
+  void eachReferenceHasATargetAndEachComponentIsReferenced() {
+    Set<String> referenced = new TreeSet<>();
+    DESCRIPTION.document.findValuesAsText("$ref").forEach(referenced::add);
+    Set<String> components = new TreeSet<>();
+    for (Map.Entry<String, JsonNode> kind : DESCRIPTION.document.path("components").properties()) {
+      for (Map.Entry<String, JsonNode> component : kind.getValue().properties()) {
+        components.add("#/components/" + kind.getKey() + "/" + component.getKey());
+      }
+    }
+    Set<String> unused = new TreeSet<>(components);
+    unused.removeAll(referenced);
+    referenced.removeAll(components);
+    assertEquals(Set.of(), unused, "components without a reference");
+    assertEquals(Set.of(), referenced, "references without a target");
+  }
+
+  @Test
+  void eachRouteIsDocumented() throws Exception {
+    Set<String> missing = new TreeSet<>();
+    List<String> routes = routes();
+    assertTrue(routes.size() > 40, "routes are found: " + routes.size());
+    for (String route : routes) {
+      String method = route.substring(0, route.indexOf(' '));
+      String path = route.substring(route.indexOf(' ') + 1);
+      boolean documented =
+          DESCRIPTION.operations().stream()
+              .anyMatch(
+                  operation ->
+                      operation.method().equals(method)
+                          && (withoutParameterNames(operation.path())
+                                  .equals(withoutParameterNames(path))
+                              || operation.path().startsWith(path + "/{")));
+      if (!documented) {
+        missing.add(route);
+      }
+    }
+    for (String path : paths()) {
+      if (DESCRIPTION.operations().stream()
+          .noneMatch(operation -> operation.path().startsWith(path))) {
+        missing.add(path);
+      }
+    }
+    assertEquals(Set.of(), missing);
+  }
+
+  @Test
+  void eachOperationIsServedAndItsExampleMatchesItsSchema() throws Exception {
+    Set<String> ids = new TreeSet<>();
+    for (Operation operation : DESCRIPTION.operations()) {
+      assertTrue(ids.add(operation.id()), operation + " has a unique id");
+      String target = DESCRIPTION.example(operation);
+      assertFalse(target.contains("{"), operation + " has an example for each part of its path");
+      assertEquals(operation, DESCRIPTION.operationFor(operation.method(), target));
+      String body = DESCRIPTION.exampleBody(operation);
+      JsonNode schema = operation.node().at("/requestBody/content/application~1json/schema");
+      if (!schema.isMissingNode()) {
+        JsonNode example = new ObjectMapper().readTree(body);
+        assertEquals(List.of(), DESCRIPTION.faults(schema, example), operation.toString());
+      }
+      Response response = request(operation, target, body);
+      boolean documented = !DESCRIPTION.response(operation, response.status()).isMissingNode();
+      assertTrue(documented, operation + " returned " + response.status() + " " + response.text());
+      assertTrue(response.status() != 400 && response.status() < 500, operation + response.text());
+    }
+  }
+
+  @Test
+  void eachDocumentedCodeBelongsToItsStatus() {
+    Set<String> documented = new TreeSet<>();
+    for (Operation operation : DESCRIPTION.operations()) {
+      for (Map.Entry<String, JsonNode> response : operation.node().path("responses").properties()) {
+        for (String text : Description.codes(DESCRIPTION.resolve(response.getValue()))) {
+          ProblemCode code = ProblemCode.ofText(text);
+          assertTrue(code != null, text + " is a code");
+          documented.add(text);
+          boolean fence = code == ProblemCode.STALE_TOKEN && response.getKey().equals("409");
+          assertTrue(
+              fence || response.getKey().equals(Integer.toString(code.status())),
+              operation + ": " + text + " has status " + code.status());
+        }
+      }
+    }
+    // No operation documents these codes: two refuse requests that belong to no operation, and one
+    // reports a bug.
+    documented.addAll(List.of("method-not-allowed", "unknown-verb", "internal"));
+    List<String> undocumented = new ArrayList<>();
+    for (ProblemCode code : ProblemCode.values()) {
+      if (!documented.contains(code.text())) {
+        undocumented.add(code.text());
+      }
+    }
+    assertEquals(List.of(), undocumented, "codes that no operation documents");
+  }
+
+  @Test
+  void documentIsServed() throws Exception {
+    Response response = http.get("/openapi.json");
+    assertEquals(200, response.status());
+    assertEquals("application/json", response.header("Content-Type"));
+    assertEquals(DESCRIPTION.document, response.json());
+    assertEquals(response.text(), http.get("/openapi.json").text(), "the text does not change");
+    assertEquals(405, http.post("/openapi.json", "{}").status());
+    assertEquals(400, http.get("/openapi.json?pretty").status());
+  }
+
+  @Test
+  void documentationPageLoadsOnlyFilesOfThisNode() throws Exception {
+    Response page = http.get("/docs");
+    assertEquals(200, page.status());
+    assertEquals(page.text(), http.get("/docs/").text());
+    List<String> loaded =
+        Pattern.compile("(?:src|href|url)[=:] ?\"([^\"]*)\"")
+            .matcher(page.text() + http.get("/docs/start.js").text())
+            .results()
+            .map(match -> match.group(1))
+            .toList();
+    assertEquals(5, loaded.size(), "files that the page loads: " + loaded);
+    for (String file : loaded) {
+      Response part = http.get(file);
+      assertEquals(200, part.status(), file);
+      assertTrue(part.body().length > 100, file);
+    }
+    for (String file : List.of("/docs", "/docs/start.js", "/docs/swagger-ui-bundle.js")) {
+      String policy = http.get(file).header("Content-Security-Policy");
+      assertTrue(policy != null && policy.startsWith("default-src 'none'; script-src 'self';"));
+      assertEquals("nosniff", http.get(file).header("X-Content-Type-Options"));
+    }
+    assertEquals(404, http.get("/docs/../pom.xml").status());
+    assertEquals(404, http.get("/docs/swagger-ui-bundle.js.map").status());
+  }
+
+  private static Response request(Operation operation, String target, String body)
+      throws IOException {
+    if (operation.id().startsWith("watch")) {
+      try (RawHttpClient.Connection connection = http.connect()) {
+        connection.send(operation.method(), target, body.getBytes(StandardCharsets.UTF_8));
+        return connection.head();
+      }
+    }
+    return http.call(operation.method(), target, body);
+  }
+
+  /**
+   * Removes the names of the path parameters, because they differ between the metrics and the
+   * document.
+   */
+  private static String withoutParameterNames(String path) {
+    return path.replaceAll("\\{[^}]*}", "{}");
+  }
+
+  /** Returns the route labels that the resources report in metrics. */
+  private static List<String> routes() throws IOException {
+    List<String> routes = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(SOURCES)) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
+        if (!file.toString().contains("/etcd/")) {
+          for (MatchResult match : ROUTE.matcher(Files.readString(file)).results().toList()) {
+            routes.add(match.group(1) + " " + match.group(2));
+          }
+        }
+      }
+    }
+    // The metrics use this route until the verb of a request is known. The document has one path
+    // for each verb.
+    routes.remove("POST /v1/once/{name}");
+    return routes;
+  }
+
+  /** Returns the paths that the router serves. */
+  private static Set<String> paths() throws Exception {
+    Set<String> paths = new TreeSet<>();
+    String service = Files.readString(SOURCES.resolve("HttpService.java"));
+    for (MatchResult match : SERVED_PATH.matcher(service).results().toList()) {
+      if (match.group(1) != null) {
+        paths.add(match.group(1));
+      } else if (!match.group(2).equals("EtcdResource")) {
+        String className = match.group(2);
+        ImportedClass resource = new ImportedClass(service, className);
+        paths.add((String) Class.forName(resource.name()).getField(match.group(3)).get(null));
+      }
+    }
+    assertTrue(paths.size() > 20, "paths are found: " + paths);
+    return paths;
+  }
+
+  /**
+   * Resolves a simple class name using the imports of a source file. A class without an import is
+   * in the package of the service.
+   */
+  private record ImportedClass(String source, String simpleName) {
+    String name() {
+      return Pattern.compile("import (io\\.lockstep\\.[\\w.]+\\." + simpleName + ");")
+          .matcher(source)
+          .results()
+          .findFirst()
+          .map(match -> match.group(1))
+          .orElse("io.lockstep.http." + simpleName);
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package io.lockstep.http.openapi;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.RawHttpClient;
+import io.lockstep.http.fixture.RawHttpClient.Response;
+import io.lockstep.http.fixture.TestUsers;
+import io.lockstep.http.openapi.Description.Operation;
+import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Permission;
+import io.lockstep.kv.command.Verb;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Sends the example request of each operation without credentials, with a wrong token, with one
+ * required permission missing, and with exactly the required permissions. The document lists these
+ * in {@code x-needs}.
+ */
+final class PermissionMatrix {
+  private static final String WRONG = "Authorization: Bearer lockstep_0123_wrong";
+
+  private final Contract contract;
+  private final HttpTestNode node;
+  private final TestUsers users;
+  private final String administrator;
+
+  PermissionMatrix(Contract contract, HttpTestNode node) {
+    this.contract = contract;
+    this.node = node;
+    users = new TestUsers(node);
+    administrator = users.administrator();
+    users.mode(AuthMode.ENFORCE);
+  }
+
+  void run() throws IOException {
+    for (Operation operation : contract.description.operations()) {
+      JsonNode needs = operation.node().path("x-needs");
+      if (needs.isMissingNode()) {
+        contract.fault(operation + " does not declare its permissions in x-needs");
+      } else if (needs.asText().equals("nothing")) {
+        expectAllowed(operation, "", WRONG);
+      } else {
+        String lease =
+            node.client().post("/v1/leases", "", administrator).json().get("id").asText();
+        expect(401, operation, lease);
+        expect(401, operation, lease, WRONG);
+        check(operation, lease, needs);
+        // One of the examples changes the mode.
+        users.mode(AuthMode.ENFORCE);
+      }
+    }
+  }
+
+  private void check(Operation operation, String lease, JsonNode needs) throws IOException {
+    List<Permission> all = new ArrayList<>();
+    needs.forEach(need -> all.add(permission(need)));
+    for (Permission missing : all) {
+      List<Permission> others = new ArrayList<>(all);
+      others.remove(missing);
+      others.add(
+          permission(ObjectKind.FENCE == missing.on() ? ObjectKind.LATCH : ObjectKind.FENCE));
+      String user = users.user("low-" + operation.id(), others.toArray(Permission[]::new));
+      Response response = expect(403, operation, lease, user);
+      if (response.status() != 403) {
+        continue; // The contract has recorded the error.
+      }
+      JsonNode named = response.json().path("needs");
+      if (!named.path("on").asText().equals(missing.on().text())
+          || !named.path("may").asText().equals(verb(missing).text())) {
+        contract.fault(operation + " names another permission: " + response.text());
+      }
+    }
+    expectAllowed(
+        operation, lease, users.user("user-" + operation.id(), all.toArray(Permission[]::new)));
+  }
+
+  private static Permission permission(JsonNode need) {
+    ObjectKind kind = ObjectKind.ofText(need.path("on").asText());
+    Verb verb = Verb.ofText(need.path("may").asText());
+    return new Permission(
+        kind, Permission.ALL_NAMES, verb == Verb.READ, verb == Verb.WRITE, verb == Verb.ADMIN);
+  }
+
+  private static Permission permission(ObjectKind kind) {
+    return new Permission(kind, Permission.ALL_NAMES, true, true, true);
+  }
+
+  private static Verb verb(Permission permission) {
+    return permission.admin() ? Verb.ADMIN : permission.write() ? Verb.WRITE : Verb.READ;
+  }
+
+  private Response expect(int status, Operation operation, String lease, String... headers)
+      throws IOException {
+    String target = target(operation, lease);
+    Response response = send(operation, lease, headers);
+    contract.expect(status, operation.method(), target, response);
+    return response;
+  }
+
+  private void expectAllowed(Operation operation, String lease, String... headers)
+      throws IOException {
+    Response response = send(operation, lease, headers);
+    contract.check(operation.method(), target(operation, lease), response);
+    if (response.status() == 401 || response.status() == 403) {
+      contract.fault(operation + " refuses a sufficient permission: " + response.text());
+    }
+  }
+
+  /** The target of the example, with a lease that another user owns. */
+  private String target(Operation operation, String lease) {
+    return operation.path().startsWith("/v1/leases/{id}") && !lease.isEmpty()
+        ? operation.path().replace("{id}", lease)
+        : contract.description.example(operation);
+  }
+
+  private Response send(Operation operation, String lease, String... headers) throws IOException {
+    String body =
+        operation.id().equals("renewLeases")
+            ? "{\"ids\":[\"" + lease + "\"]}"
+            : contract.description.exampleBody(operation).replaceAll(",\"wait\":\"\\d+s\"", "");
+    try (RawHttpClient.Connection connection = node.client().connect()) {
+      connection.send(operation.method(), target(operation, lease), body.getBytes(UTF_8), headers);
+      return connection.answerOrStreamHead(false);
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.lockstep.http.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.LoneNode;
+import io.lockstep.http.fixture.RawHttpClient;
+import io.lockstep.http.fixture.RawHttpClient.Response;
+import io.lockstep.http.fixture.TestNetwork;
+import io.lockstep.http.request.HeaderNames;
+import io.lockstep.raft.NodeId;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests that responses name the cluster and its epoch, and that watches can demand them. */
+class ClusterCheckTest {
+  @RegisterExtension static final LoneNode NODE = LoneNode.standard();
+
+  private static final String OTHER = "0123456789abcdef0123456789abcdef";
+
+  @Test
+  void successesErrorsAndStreamsNameClusterAndEpoch() throws IOException {
+    RawHttpClient http = NODE.http();
+    for (Response response :
+        List.of(
+            http.put("/v1/kv/a", "1"),
+            http.get("/no/such/route"),
+            http.get("/livez"),
+            http.post("/v3/kv/range", "{\"key\":\"YQ==\"}"),
+            head(http, "GET", "/v1/watch/a", ""))) {
+      assertEquals("c-test", response.header("Lockstep-Cluster"));
+      assertEquals("0", response.header("Lockstep-Epoch"));
+    }
+    assertTrue(HeaderNames.EXPOSED.toString().contains("Lockstep-Cluster, Lockstep-Epoch"));
+  }
+
+  @Test
+  void watchesAndLongPollsStartOnTheDemandedCluster() throws IOException {
+    for (String query : List.of("cluster=c-test&epoch=0", "cluster=C-TEST+", "epoch=0")) {
+      assertEquals(
+          List.of(200, 200, 200, 204), resume(query).stream().map(Response::status).toList());
+    }
+  }
+
+  @Test
+  void watchesAndLongPollsRefuseAnotherClusterOrEpoch() throws IOException {
+    for (String query : List.of("cluster=" + OTHER, "epoch=2", "cluster=c-test&epoch=2")) {
+      for (Response response : resume(query)) {
+        assertEquals(410, response.status(), query);
+        assertEquals("cluster-mismatch", response.json().path("code").asText());
+      }
+    }
+  }
+
+  @Test
+  void malformedDemandIsABadParameter() throws IOException {
+    for (String query : List.of("cluster=", "cluster=prod", "epoch=-1", "epoch=first")) {
+      for (Response response : resume(query)) {
+        assertEquals("bad-parameter", response.json().path("code").asText(), query);
+      }
+    }
+  }
+
+  @Test
+  void memberWithoutStateNamesNoEpochAndConfirmsNone() throws IOException {
+    List<NodeId> members = List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
+    HttpOptions options = HttpOptions.listen("127.0.0.1", 0);
+    try (HttpTestNode node =
+        new HttpTestNode(members.getFirst(), members, new TestNetwork(), options).start()) {
+      Response response = head(node.client(), "GET", "/v1/watch/a?from=5&epoch=0", "");
+
+      assertEquals(503, response.status());
+      assertEquals("c-test", response.header("Lockstep-Cluster"));
+      assertNull(response.header("Lockstep-Epoch"));
+    }
+  }
+
+  /** Resumes at a revision that the cluster has not reached, in each of the four ways. */
+  private static List<Response> resume(String query) throws IOException {
+    RawHttpClient http = NODE.http();
+    String watches = "{\"watches\":[{\"id\":\"w\",\"key\":\"b\",\"from\":900}]}";
+    return List.of(
+        head(http, "GET", "/v1/watch/b?from=900&" + query, ""),
+        head(http, "GET", "/v1/watch/b?" + query, "", "Last-Event-ID: 900"),
+        head(http, "POST", "/v1/watch?" + query, watches),
+        http.get("/v1/kv/b?since=900&" + query));
+  }
+
+  private static Response head(
+      RawHttpClient http, String method, String target, String body, String... headers)
+      throws IOException {
+    try (RawHttpClient.Connection connection = http.connect()) {
+      connection.send(method, target, body.getBytes(UTF_8), headers);
+      return connection.answerOrStreamHead(false);
+    }
+  }
+}
