@@ -80,7 +80,9 @@ class ReferenceExamplesIT {
             "PUT flags/search",
             "off",
             "worker 0",
-            "leader (?!unknown).+");
+            "leader (?!unknown).+",
+            "[1-9]\\d+",
+            "\\[.*]");
     List<String> lines = Files.readAllLines(output);
     assertLinesMatch(
         ofReferencePage,
