@@ -37,6 +37,8 @@ class StartupPriorityTest {
   private final SchedulingPolicy policy =
       Objects.requireNonNull(SchedulingPolicy.find(), "Linux has such calls");
 
+  private volatile boolean wasLowered;
+
   @BeforeEach
   void requireTheRight() throws Exception {
     FutureTask<Boolean> thereAndBack =
@@ -62,7 +64,7 @@ class StartupPriorityTest {
           }
           return seen.size() * EVER.toNanos();
         };
-    priority.set(new StartupPriority(EVER, INTERVAL, wholeCore));
+    priority.set(create(EVER, INTERVAL, wholeCore));
     run(priority.get());
     assertEquals(List.of(1, 1, 1), seen, "the threads with the usual priority at each measurement");
   }
@@ -70,18 +72,18 @@ class StartupPriorityTest {
   @Test
   void thePriorityIsRestoredAfterTheTimeLimit() {
     AtomicLong used = new AtomicLong();
-    run(new StartupPriority(Duration.ZERO, INTERVAL, () -> used.addAndGet(EVER.toNanos())));
+    run(create(Duration.ZERO, INTERVAL, () -> used.addAndGet(EVER.toNanos())));
   }
 
   @Test
   void thePriorityIsRestoredIfTheNodeGetsATenthOfACore() {
     long begin = System.nanoTime();
-    run(new StartupPriority(EVER, INTERVAL, () -> (System.nanoTime() - begin) / 10));
+    run(create(EVER, INTERVAL, () -> (System.nanoTime() - begin) / 10));
   }
 
   @Test
   void thePriorityIsRestoredIfTheNodeIsReadyAtOnce() {
-    StartupPriority priority = new StartupPriority(EVER, EVER, () -> 0);
+    StartupPriority priority = create(EVER, EVER, () -> 0);
     priority.end();
     run(priority);
   }
@@ -90,7 +92,7 @@ class StartupPriorityTest {
   void theThreadThatRestoresThePriorityKeepsItsOwn() {
     Set<Integer> own = ConcurrentHashMap.newKeySet();
     run(
-        new StartupPriority(
+        create(
             EVER,
             INTERVAL,
             () -> {
@@ -98,6 +100,17 @@ class StartupPriorityTest {
               return 0;
             }));
     assertEquals(USUAL, own);
+  }
+
+  /** The priority is low at each measurement of the processor time, and there is always one. */
+  private StartupPriority create(Duration longest, Duration interval, LongSupplier processorNanos) {
+    return new StartupPriority(
+        longest,
+        interval,
+        () -> {
+          wasLowered = policies().contains(SchedulingPolicy.IDLE);
+          return processorNanos.getAsLong();
+        });
   }
 
   /** Lowers the priority, and waits until all threads have the usual one again. */
@@ -110,6 +123,7 @@ class StartupPriorityTest {
             () ->
                 Thread.getAllStackTraces().keySet().stream()
                     .noneMatch(thread -> thread.getName().equals(MONITOR)));
+    assertTrue(wasLowered, "the priority was low in between");
     assertEquals(USUAL, Set.copyOf(policies()));
   }
 
