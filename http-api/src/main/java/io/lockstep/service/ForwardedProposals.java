@@ -61,7 +61,7 @@ final class ForwardedProposals {
     }
     try {
       Request request = RequestCodec.decode(message.payload());
-      return ProposalRouter.inspects(request.command()) ? request : null;
+      return ProposalRouter.inspects(request) ? request : null;
     } catch (Malformed e) {
       // The state machine refuses the request when it is applied.
       return null;

@@ -16,6 +16,7 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.RaftHandle;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +80,7 @@ final class ProposalRouter {
       callback.answer(new SubmissionResult.NotApplied(RequestRefusal.OVERLOADED));
       return null;
     }
-    Request decoded = inspects(request.command()) ? request : null;
+    Request decoded = inspects(request) ? request : null;
     Submission submission =
         new Submission(this, payload, priority, decoded, deadlineNanos, callback);
     trySend(submission);
@@ -92,13 +93,27 @@ final class ProposalRouter {
    * allocates ids from memory, and commits a lock's release together with the handover to the next
    * waiter.
    */
-  static boolean inspects(Command command) {
-    return command instanceof Renew
-        || command instanceof LockAcquire
-        || command instanceof LockRelease
-        || command instanceof ConfirmWaiter
-        || command instanceof TakeIds
-        || EtcdEnqueue.of(command) != null;
+  static boolean inspects(Request request) {
+    return specialRoute(request) != null;
+  }
+
+  /** The step that proposes a request; null for a request that goes straight to the log. */
+  private static @Nullable BiConsumer<ProposalRouter, Proposal> specialRoute(Request request) {
+    return switch (request.command()) {
+      case Renew renew when mayShareEntry(request, renew) ->
+          (router, proposal) -> router.renewals.add(proposal, request, renew);
+      case TakeIds take -> (router, proposal) -> router.ids.allocate(proposal, request, take);
+      case LockAcquire acquire -> (router, proposal) -> router.handOvers.acquire(proposal, acquire);
+      case LockRelease release -> (router, proposal) -> router.handOvers.release(proposal, release);
+      case ConfirmWaiter confirmation ->
+          (router, proposal) -> router.handOvers.confirm(proposal, confirmation);
+      case Command other -> {
+        EtcdEnqueue enqueue = EtcdEnqueue.of(other);
+        yield enqueue == null
+            ? null
+            : (router, proposal) -> router.handOvers.enqueue(proposal, enqueue);
+      }
+    };
   }
 
   /**
@@ -126,25 +141,13 @@ final class ProposalRouter {
   /** Proposes a request to this node's own log. */
   void propose(Proposal proposal) {
     Request request = proposal.decoded;
-    EtcdEnqueue enqueue = request == null ? null : EtcdEnqueue.of(request.command());
+    BiConsumer<ProposalRouter, Proposal> special = request == null ? null : specialRoute(request);
     if (!Admission.hasRoom(raft, proposal.priority)) {
       if (proposal.begin()) {
         proposal.refused(RequestRefusal.NO_SPACE);
       }
-    } else if (request != null
-        && request.command() instanceof Renew renew
-        && mayShareEntry(request, renew)) {
-      renewals.add(proposal, request, renew);
-    } else if (request != null && request.command() instanceof TakeIds take) {
-      ids.allocate(proposal, request, take);
-    } else if (request != null && request.command() instanceof LockAcquire acquire) {
-      handOvers.acquire(proposal, acquire);
-    } else if (request != null && request.command() instanceof LockRelease release) {
-      handOvers.release(proposal, release);
-    } else if (request != null && request.command() instanceof ConfirmWaiter confirmation) {
-      handOvers.confirm(proposal, confirmation);
-    } else if (enqueue != null) {
-      handOvers.enqueue(proposal, enqueue);
+    } else if (special != null) {
+      special.accept(this, proposal);
     } else if (proposal.begin()) {
       gate.propose(proposal.payload, proposal);
     }
