@@ -147,6 +147,7 @@ public final class RequestAccess {
 
   /** Runs {@code then} if the client has the permission {@code need}. May run it asynchronously. */
   public void whenAllowed(Need need, Runnable then) {
+    quota().countOpen();
     control().whenAllowed(exchange, new AccessCheck.ForNeed(need), then);
   }
 
@@ -165,6 +166,7 @@ public final class RequestAccess {
    * applied, because it is not a state machine command.
    */
   public void whenAllowedNow(Need need, Runnable then) {
+    quota().countOpen();
     control().whenAllowedNow(exchange, new AccessCheck.ForNeed(need), then);
   }
 

@@ -118,8 +118,20 @@ public final class RequestQuota {
 
   /** Counts a request whose large body is arriving. Throws if the user has too many of them. */
   void countUpload() {
+    countOpen(NodeQuotas.RequestGroup.UPLOADS);
+  }
+
+  /**
+   * Counts a request as open, but not against the rate. For example, the poll of a ticket is
+   * neither a read nor a command, and can wait. Throws if the user has too many open requests.
+   */
+  void countOpen() {
+    countOpen(NodeQuotas.RequestGroup.OTHERS);
+  }
+
+  private void countOpen(NodeQuotas.RequestGroup group) {
     if (!counted && slot == null && !control.view().usage().quotas().isEmpty()) {
-      occupy(control.identify(exchange).principal().user(), NodeQuotas.RequestGroup.UPLOADS);
+      occupy(control.identify(exchange).principal().user(), group);
     }
   }
 
