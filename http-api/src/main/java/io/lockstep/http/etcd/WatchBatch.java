@@ -85,6 +85,10 @@ final class WatchBatch {
   }
 
   void start() {
+    // The watch can be cancelled before the batch writes, and its permission is not checked then.
+    if (!call.access().recheck()) {
+      return;
+    }
     out.readsFrom(log.latest().number());
     out.enqueue(
         () -> {
