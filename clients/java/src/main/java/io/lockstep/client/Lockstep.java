@@ -116,7 +116,8 @@ public interface Lockstep extends AutoCloseable {
 
   /** The settings of a client. Its methods throw IllegalArgumentException for invalid values. */
   final class Builder {
-    private final Settings.Builder settings = Settings.builder().logging();
+    private final Settings.Builder settings = Settings.builder();
+    private boolean logging = true;
     private Map<String, String> environment = System.getenv();
 
     private Builder() {}
@@ -209,13 +210,13 @@ public interface Lockstep extends AutoCloseable {
 
     /** Keeps the client from writing to the logger {@code io.lockstep.client}. */
     public Builder withoutLogging() {
-      settings.withoutLogging();
+      logging = false;
       return this;
     }
 
     /** Checks the settings and reads the token file, but creates no client. */
     public ClientSettings settings() {
-      return settings.build(environment);
+      return (logging ? settings.logging() : settings.withoutLogging()).build(environment);
     }
 
     /** Creates the client. */

@@ -49,11 +49,19 @@ record HttpApiClient(Api api) implements HttpApi {
     return ResumingWatch.open(api, target);
   }
 
-  private static Request checked(ApiRequest request) {
+  private Request checked(ApiRequest request) {
     if (!(request instanceof Request own)) {
       throw new IllegalArgumentException("Create requests with the static methods of ApiRequest.");
     }
     for (String header : own.headers.keySet()) {
+      if (header.equalsIgnoreCase("Request-Timeout")) {
+        throw new IllegalArgumentException("The client sets Request-Timeout. Use timeout instead.");
+      }
+      if (header.equalsIgnoreCase("Authorization")
+          && (api.settings().token() != null || api.settings().tokenSource() != null)) {
+        throw new IllegalArgumentException(
+            "The client's token would replace your Authorization. Use a client without a token.");
+      }
       if (own.retry == ApiRequest.Retry.KEYED && header.equalsIgnoreCase("Idempotency-Key")) {
         throw new IllegalArgumentException(
             "The rule KEYED would replace your Idempotency-Key. Choose REPEATABLE.");

@@ -40,6 +40,16 @@ class HttpApiTest {
   }
 
   @Test
+  void clientWithATokenRefusesAnotherAuthorization() {
+    try (Lockstep withToken = node.settings().token("own").build(Map.of()).connect()) {
+      assertThrows(
+          IllegalArgumentException.class,
+          () -> withToken.http().call(ApiRequest.get("/").header("authorization", "Bearer other")));
+    }
+    assertEquals(List.of(), node.lines());
+  }
+
+  @Test
   void invalidRequestIsNotSent() {
     List<Executable> calls =
         List.of(
@@ -49,6 +59,7 @@ class HttpApiTest {
             () -> http.call(ApiRequest.put("/").header("Content-Length", "1")),
             () -> http.call(ApiRequest.put("/").header("idempotency-key", "mine")),
             () -> http.call(ApiRequest.get("/").timeout(Duration.ofSeconds(Long.MAX_VALUE))),
+            () -> http.call(ApiRequest.get("/").header("request-timeout", "1s")),
             () -> http.open(ApiRequest.post("/")),
             () -> http.watch(new ApiWatch.Target("lock", Bytes.of("a"), false, false, -1, false)));
 
