@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups as scripts and failed downloads leave them. Each script turns the file b into f. */
 class BackupReaderTest {
-  private static final Path BACKUP = Path.of("src/test/resources/released/first/state.backup");
+  private static final Path BACKUP =
+      Path.of("../system-tests/src/test/resources/released/first/state.backup");
 
   @TempDir Path directory;
 
