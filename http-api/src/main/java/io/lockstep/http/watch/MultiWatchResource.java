@@ -20,9 +20,11 @@ import io.lockstep.service.Coordinator;
 import io.lockstep.service.RequestRefusal;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * {@code POST /v1/watch}: several watches on one stream, each with an id. {@code GET} on the same
@@ -89,20 +91,36 @@ public final class MultiWatchResource implements Resource {
               requests.stream().map(request -> Needs.of(request.selection())).toList();
           if (requests.stream().allMatch(request -> request.from() > 0)) {
             whenAllowed(
-                exchange, needs, () -> open(exchange, format, coordinator.view(), requests));
+                exchange,
+                needs.iterator(),
+                () -> open(exchange, format, coordinator.view(), requests));
           } else {
             reads.currentIfAllowed(exchange, needs, (x, view) -> open(x, format, view, requests));
           }
         });
   }
 
-  private static void whenAllowed(Exchange exchange, List<Need> needs, Runnable then) {
-    if (needs.isEmpty()) {
-      then.run();
-    } else {
-      List<Need> others = needs.subList(1, needs.size());
-      exchange.access().whenAllowed(needs.getFirst(), () -> whenAllowed(exchange, others, then));
+  /**
+   * Loops while the checks pass at once, because a recursion over all needs overflows the stack.
+   */
+  private static void whenAllowed(Exchange exchange, Iterator<Need> needs, Runnable then) {
+    while (needs.hasNext()) {
+      // The callback and this loop both set the flag. The second one to do so continues.
+      AtomicBoolean reached = new AtomicBoolean();
+      exchange
+          .access()
+          .whenAllowed(
+              needs.next(),
+              () -> {
+                if (reached.getAndSet(true)) {
+                  whenAllowed(exchange, needs, then);
+                }
+              });
+      if (!reached.getAndSet(true)) {
+        return;
+      }
     }
+    then.run();
   }
 
   private void open(Exchange exchange, WatchFormat format, KvView view, List<Requested> requests) {
