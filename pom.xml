@@ -1,26 +1,45 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.lockstep</groupId>
   <artifactId>lockstep</artifactId>
-  <version>0.4.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>Lockstep</name>
   <description>A strongly consistent coordination service over plain HTTP.</description>
+  <url>${release.url}</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <developers>
+    <developer>
+      <name>Lockstep developers</name>
+      <email>${release.email}</email>
+      <url>${release.url}</url>
+    </developer>
+  </developers>
+  <scm child.scm.url.inherit.append.path="false"
+       child.scm.connection.inherit.append.path="false"
+       child.scm.developerConnection.inherit.append.path="false">
+    <url>${release.url}</url>
+    <connection>scm:git:${release.url}.git</connection>
+    <developerConnection>scm:git:${release.url}.git</developerConnection>
+  </scm>
 
   <modules>
     <module>raft-core</module>
     <module>statemachine-kv</module>
     <module>http-api</module>
+    <module>clients</module>
+    <module>clients/bom</module>
     <module>clients/java</module>
     <module>clients/cli</module>
     <module>ops</module>
@@ -31,6 +50,14 @@
   </modules>
 
   <properties>
+    <!-- The version of the server, all clients and all packages. -->
+    <revision>0.4.0</revision>
+    <!-- The public repository and the maintainers' address. Replace both placeholders before you publish: see RELEASING.md. -->
+    <release.url>https://lockstep.invalid/lockstep</release.url>
+    <release.email>developers@lockstep.invalid</release.email>
+    <!-- `make release` collects the files to publish. No module uploads itself. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -639,6 +666,27 @@
               </artifactItems>
               <outputDirectory>${format.directory}</outputDirectory>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- An installed POM must name its version instead of the property. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+          <flattenedPomFilename>flattened.pom</flattenedPomFilename>
+        </configuration>
+        <executions>
+          <execution>
+            <id>flatten</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>

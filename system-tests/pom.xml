@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.lockstep</groupId>
     <artifactId>lockstep</artifactId>
-    <version>0.4.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>system-tests</artifactId>
@@ -194,7 +194,7 @@
         <dependency>
           <groupId>io.lockstep</groupId>
           <artifactId>lockstep-spring-boot-example</artifactId>
-          <version>${project.version}</version>
+          <version>1.0</version>
           <type>pom</type>
           <scope>test</scope>
           <exclusions>

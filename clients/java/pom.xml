@@ -6,9 +6,8 @@
 
   <parent>
     <groupId>io.lockstep</groupId>
-    <artifactId>lockstep</artifactId>
-    <version>0.4.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <artifactId>lockstep-libraries</artifactId>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>lockstep-client</artifactId>
@@ -16,7 +15,7 @@
   <description>A client library for Java 17 and newer.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <module.name>io.lockstep.client</module.name>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 
@@ -31,12 +30,6 @@
       <artifactId>httpcore5</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Only the compiler needs the annotations. -->
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-      <scope>provided</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -47,14 +40,6 @@
         <configuration>
           <!-- Otherwise a second build would shade the shaded jar. -->
           <forceCreation>true</forceCreation>
-          <archive>
-            <manifest>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-            </manifest>
-            <manifestEntries>
-              <Automatic-Module-Name>io.lockstep.client</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
         </configuration>
       </plugin>
       <plugin>

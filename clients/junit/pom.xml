@@ -6,9 +6,8 @@
 
   <parent>
     <groupId>io.lockstep</groupId>
-    <artifactId>lockstep</artifactId>
-    <version>0.4.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <artifactId>lockstep-libraries</artifactId>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>lockstep-junit</artifactId>
@@ -16,7 +15,7 @@
   <description>A client library that starts Lockstep nodes for JUnit 5 tests.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <module.name>io.lockstep.junit</module.name>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 
@@ -30,30 +29,5 @@
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- Only the compiler needs the annotations. -->
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-      <scope>provided</scope>
-    </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifest>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-            </manifest>
-            <manifestEntries>
-              <Automatic-Module-Name>io.lockstep.junit</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -6,9 +6,8 @@
 
   <parent>
     <groupId>io.lockstep</groupId>
-    <artifactId>lockstep</artifactId>
-    <version>0.4.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <artifactId>lockstep-libraries</artifactId>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>lockstep-shedlock</artifactId>
@@ -16,7 +15,7 @@
   <description>A lock provider for ShedLock 7.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <module.name>io.lockstep.shedlock</module.name>
   </properties>
 
   <dependencies>
@@ -29,27 +28,5 @@
       <artifactId>shedlock-core</artifactId>
       <version>${shedlock.version}</version>
     </dependency>
-    <!-- Only the compiler needs the annotations. -->
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-      <scope>provided</scope>
-    </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.lockstep.shedlock</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -6,9 +6,8 @@
 
   <parent>
     <groupId>io.lockstep</groupId>
-    <artifactId>lockstep</artifactId>
-    <version>0.4.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <artifactId>lockstep-libraries</artifactId>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>lockstep-spring-boot-starter</artifactId>
@@ -16,7 +15,7 @@
   <description>Configures the Lockstep client and its adapters in Spring Boot 4.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <module.name>io.lockstep.spring.boot</module.name>
   </properties>
 
   <dependencies>
@@ -95,17 +94,6 @@
               <version>${spring-boot.version}</version>
             </path>
           </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.lockstep.spring.boot</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
         </configuration>
       </plugin>
     </plugins>

@@ -6,9 +6,8 @@
 
   <parent>
     <groupId>io.lockstep</groupId>
-    <artifactId>lockstep</artifactId>
-    <version>0.4.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <artifactId>lockstep-libraries</artifactId>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>lockstep-spring-integration</artifactId>
@@ -16,7 +15,7 @@
   <description>A lock registry for Spring Integration 7.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <module.name>io.lockstep.spring.integration</module.name>
   </properties>
 
   <dependencies>
@@ -30,20 +29,4 @@
       <version>${spring-integration.version}</version>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.lockstep.spring.integration</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -13,7 +13,7 @@
 
   <groupId>io.lockstep</groupId>
   <artifactId>lockstep-spring-boot-example</artifactId>
-  <version>0.4.0</version>
+  <version>1.0</version>
   <name>Lockstep Spring Boot example</name>
   <description>A scheduled job and a leader, for several instances of one application.</description>
 

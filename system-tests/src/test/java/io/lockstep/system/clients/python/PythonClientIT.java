@@ -66,7 +66,7 @@ class PythonClientIT {
     Python.assumeWheelBuilder();
     pip("wheel", "--wheel-dir=wheels", copyOfClient().toString());
     String version =
-        Pattern.compile("<version>(.*?)</version>")
+        Pattern.compile("<revision>(.*?)</revision>")
             .matcher(Files.readString(HOME.resolve("pom.xml")))
             .results()
             .map(match -> match.group(1).replace("-SNAPSHOT", ".dev0"))
