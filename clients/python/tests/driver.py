@@ -189,8 +189,9 @@ class DrivenClient:
             now, left = boot_ms(), grant.remaining * 1000
             if boot_ms() - now < 2:
                 break
+        # Reading `lease_id` would keep the client from using the lease again.
         times = {"at_ms": int(now), "deadline_ms": int(now + left)}
-        self.report(handle, event, **times, lease=grant.lease_id)
+        self.report(handle, event, **times, lease=grant._acquired.lease_id)
 
     def report(self, handle, event, **fields):
         source = {"client": self.name, "handle": handle}

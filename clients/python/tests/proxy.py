@@ -22,6 +22,8 @@ class Proxy(http.server.ThreadingHTTPServer):
         delay: the proxy closes the connection, and forwards these requests after `deliver` is set.
         latency: the seconds before each response.
         user: the only token, or common name of a certificate, that does not get 401.
+        forbid: these requests get 403.
+        rewrite: gets the line of each request and the body of its response, and returns a body.
     """
 
     request_queue_size = 64
@@ -34,9 +36,12 @@ class Proxy(http.server.ThreadingHTTPServer):
         self.user = None
         self.latency = 0
         self.users = []
-        self.refuse = self.drop_response = self.delay = None
+        self.refuse = self.drop_response = self.delay = self.forbid = None
+        self.rewrite = lambda _line, body: body
+        self.response_headers = {}
         self.deliver = threading.Event()
         self.requests = []
+        self.details = []
         self.forwarded = []
         self.connections = []
         self.forgotten = []
@@ -74,11 +79,14 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         )
         user = self.user()
         proxy.users.append(user)
+        proxy.details.append((line, self.headers, body))
         proxy.requests.append(line)
         if self in proxy.forgotten:
             proxy.swallowed.append(line)
         elif proxy.user not in (None, user):
             self.reply(401, b'{"code":"unauthenticated","outcome":"not_applied"}')
+        elif _matches(proxy.forbid, line):
+            self.reply(403, b'{"code":"forbidden","outcome":"not_applied"}')
         elif refuse:
             self.reply(503, b'{"code":"no-leader","outcome":"not_applied"}')
         elif drop or delay:
@@ -102,11 +110,13 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             node.request(self.command, self.path, body or None, dict(self.headers))
             response = node.getresponse()
             self.server.forwarded.append(line)
-            return response.status, response.read()
+            return response.status, self.server.rewrite(line, response.read())
 
     def reply(self, status, content):
         time.sleep(self.server.latency)
         self.send_response_only(status)
+        for name, value in self.server.response_headers.items():
+            self.send_header(name, value)
         self.send_header("Content-Length", str(len(content)))
         self.end_headers()
         self.wfile.write(content)

@@ -27,15 +27,20 @@ def node_url():
     return os.environ["LOCKSTEP_TEST_ENDPOINT"]
 
 
-def send(method, target, body=None):
+def send(method, target, body=None, headers=None):
     connection = HTTPConnection(urlsplit(node_url()).netloc, timeout=BOUND)
     try:
-        connection.request(method, target, body and json.dumps(body))
+        connection.request(method, target, body and json.dumps(body), headers or {})
         response = connection.getresponse()
         assert response.status == 200, response.read()
         return json.load(response)
     finally:
         connection.close()
+
+
+def lease_of(grant):
+    """Reading `lease_id` would keep the client from using the lease again."""
+    return grant._acquired.lease_id
 
 
 def wait_until(condition):

@@ -12,10 +12,11 @@ import sys
 import threading
 import traceback
 import warnings
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 import lockstep
-from support import BOUND, TTL, LeasesTestCase, TestCase, acquires, wait_until
+from support import BOUND, TTL, LeasesTestCase, TestCase, acquires, send, wait_until
 
 # With 1, the tests interrupt each call at every place.
 STEP = int(os.environ.get("LOCKSTEP_TEST_STEP", "47"))
@@ -117,6 +118,21 @@ class InterruptsTest(LeasesTestCase):
             for _, interruption in self.interruptions():
                 interruption.run(wait)
             wait_until(lambda: self.leases() == {grant.lease_id})
+
+    def test_interrupted_cycle_on_an_idle_lease_leaves_nothing(self):
+        def cycle():
+            self.ls.lock(self.name, wait=TTL, ttl=TTL).release()
+
+        with ThreadPoolExecutor(1) as thread:
+            for _, interruption in self.interruptions():
+                # This wait leaves an idle lease.
+                with self.ls.lock(f"{self.name}-busy", ttl=TTL):
+                    wait = thread.submit(self.ls.lock, f"{self.name}-busy", wait=TTL, ttl=TTL)
+                    wait_until(lambda: send("GET", f"/v1/locks/{self.name}-busy")["queue"])
+                wait.result(BOUND).release()
+                interruption.run(cycle)
+        self.jumped += BOUND
+        wait_until(lambda: not self.leases())
 
     def test_interrupted_release_is_finished(self):
         for kind in ("lock", "lease"):

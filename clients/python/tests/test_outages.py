@@ -63,7 +63,7 @@ class LogTest(OutageTestCase):
             line = self.client.lock(self.name, ttl=TTL) and inspect.currentframe().f_lineno
             gc.collect()
             self.jumped += 0.7 * TTL
-            wait_until(lambda: self.proxy.count("locks/.*:renew"))
+            wait_until(lambda: self.proxy.count(":renew"))
         (warning,) = (text for text in lines if self.name in text)
         self.assertRegex(warning, f"^WARNING.*The lock .*test_outages.py:{line}")
         kept.release()

@@ -17,6 +17,7 @@ from ._errors import (
 )
 from ._expiry import Expiry
 from ._grant import Acquired, Target
+from ._idle_leases import OwnLease
 from ._leases import Leases, Take, lease_deletion, lease_renewal
 from ._request import Receipt, Request, Response
 from ._timer import LeaseTimer
@@ -33,6 +34,7 @@ class Acquisition:
 
     It waits with a lease and a durable ticket, so its position survives failed nodes and any
     length of wait. Deleting the lease cancels the wait, also for a request that arrives late.
+    With the idle lease of an earlier grant, it enters the queue in its first request.
     """
 
     def __init__(
@@ -51,11 +53,11 @@ class Acquisition:
         self._cancel = cancel
         self._cancelled = cancel.is_set if cancel else None
         self._deadline = math.inf
-        self._is_busy = False
+        self._is_waiting = False
         self._is_in_outage = False
         self._was_unknown = False
         self._cleanups: list[Cleanup] = []
-        self._position: tuple[str, LeaseTimer] | None = None
+        self._position: tuple[OwnLease, LeaseTimer] | None = None
         self._ticket: str | None = None
 
     def take(self, grant: Callable[[Leases, Acquired], G], wait: Duration = 0) -> Take[G]:
@@ -68,7 +70,8 @@ class Acquisition:
         end = self._api.clock() + wait
         self._deadline = end + self._api.settings.timeout
         try:
-            return self._acquire_if_free(end, wait) or self._wait(end)
+            acquired = self._wait_with_idle_lease(end) if wait else None
+            return acquired or self._acquire_if_free(end, wait) or self._wait(end)
         except LockstepError as error:
             # The clean-up of an earlier attempt may still be open.
             is_refusal = isinstance(error, BusyError) or error.outcome == "applied"
@@ -76,18 +79,41 @@ class Acquisition:
                 error.outcome = "unknown"
             raise
 
+    def _wait_with_idle_lease(self, end: float) -> Acquired | None:
+        """Returns None if the client has no idle lease that the cluster accepts."""
+        idle = self._leases.idle.get().take(self._ttl, self._cleanups)
+        if idle is None:
+            return None
+        idle.cleanup.subject = self._target.subject()
+        self._position = self._start_renewing(idle.lease, idle.expiry)
+        self._is_waiting = True
+        try:
+            if acquired := self._step(end):
+                return acquired
+            self._check_time(end)
+        except UnavailableError as error:
+            if not self._await_retry(error, end):
+                raise
+        except LockstepError as error:
+            # The lease belongs to another user if the credentials have changed.
+            if not isinstance(error, GrantLostError) and error.code != "forbidden":
+                raise
+            self._leave()
+            self._is_waiting = False
+            return None
+        return self._wait(end)
+
     def _acquire_if_free(self, end: float, wait: float) -> Acquired | None:
         """Needs only one request, and no permission for leases. Returns None to wait."""
         request = self._target.acquisition({**self._fields, "ttl": self._ttl})
         while True:
             try:
                 response = self._create(request, self._target.release)
-                return self._hold(response, Expiry.of(response), separate_lease=False)
+                return self._hold(response, Expiry.of(response), None)
             except (BusyError, GrantLostError) as error:
                 if wait == 0:
                     error.message = f"{self._target.subject()} was not granted: {error.message}"
                     raise
-                self._is_busy = True
                 return None
             except UnavailableError as error:
                 self._leave()
@@ -95,6 +121,7 @@ class Acquisition:
                     raise
 
     def _wait(self, end: float) -> Acquired:
+        self._is_waiting = True
         while True:
             try:
                 if acquired := self._step(end):
@@ -106,9 +133,12 @@ class Acquisition:
                     raise
                 continue
             self._is_in_outage = False
-            if self._api.clock() >= end:
-                message = f"{self._target.subject()} did not become free in time. Wait longer."
-                raise BusyError("lock-held", message, status=423)
+            self._check_time(end)
+
+    def _check_time(self, end: float) -> None:
+        if self._api.clock() >= end:
+            message = f"{self._target.subject()} did not become free in time. Wait longer."
+            raise BusyError("lock-held", message, status=423)
 
     def _await_retry(self, error: LockstepError, end: float) -> bool:
         """Returns False if the wait is over."""
@@ -128,38 +158,52 @@ class Acquisition:
         """Enters the queue or polls the ticket. Returns None while the grant is not there."""
         if self._position is None or not self._position[1].is_live():
             self._position = self._grant_lease()
-        lease_id, timer = self._position
+        lease, timer = self._position
         if self._ticket is None:
-            request = self._target.acquisition({**self._fields, "lease": lease_id, "keep": True})
+            request = self._target.acquisition({**self._fields, "lease": lease.id, "keep": True})
         else:
-            wait = max(0.0, min(end - self._api.clock(), _POLL_MAX))
-            request = Request("GET", self._target.path(), {"ticket": self._ticket}, wait=wait)
-        response = self._call(request)
+            request = Request("GET", self._target.path(), {"ticket": self._ticket})
+        wait = max(0.0, min(end - self._api.clock(), _POLL_MAX))
+        try:
+            response = self._call(replace(request, wait=wait))
+        except LockstepError:
+            lease.is_reusable = False
+            raise
+        if response.is_retry or timer.had_trouble():
+            lease.is_reusable = False
         if response.status == 202:
             self._ticket = response.body["ticket"]
             return None
-        return self._hold(response, timer.expiry, separate_lease=True)
+        return self._hold(response, timer.expiry, lease)
 
-    def _grant_lease(self) -> tuple[str, LeaseTimer]:
+    def _grant_lease(self) -> tuple[OwnLease, LeaseTimer]:
         self._leave()
         request = Request("POST", "/v1/leases", body={"ttl": self._ttl})
         granted = self._create(request, lease_deletion)
-        lease_id, expiry = granted.body["id"], Expiry.of(granted)
-        subject = f"The position in the queue of {self._target.names[0]!r}"
-        renewal = lease_renewal(lease_id)
-        return lease_id, self._leases.start_renewing(self._cleanups[-1], subject, expiry, renewal)
+        return self._start_renewing(OwnLease(granted.body["id"], self._ttl), Expiry.of(granted))
 
-    def _hold(self, granted: Response, expiry: Expiry, separate_lease: bool) -> Acquired:
+    def _start_renewing(self, lease: OwnLease, expiry: Expiry) -> tuple[OwnLease, LeaseTimer]:
+        subject = f"The position in the queue of {self._target.names[0]!r}"
+        renewal = lease_renewal(lease.id)
+        return lease, self._leases.start_renewing(self._cleanups[-1], subject, expiry, renewal)
+
+    def _hold(self, granted: Response, expiry: Expiry, own_lease: OwnLease | None) -> Acquired:
         target, token, lease_id = self._target, granted.body["token"], granted.body["lease"]
         shares_token = target.kind == "semaphore"
-        if separate_lease and self._fields.get("mode") == "shared":
-            # Guards accept a lease from level 3 on, which is also when renewals report "lost".
-            shares_token = "lost" in self._call(lease_renewal(lease_id)).body
+        if own_lease and self._fields.get("mode") == "shared":
+            shares_token = self._guards_accept_leases(lease_id)
         cleanup, renewal = self._cleanups[-1], target.renewal(lease_id)
         timer = self._leases.start_renewing(
             cleanup, target.subject(), expiry, renewal, self._cancel
         )
-        return Acquired(target, token, lease_id, timer, cleanup, separate_lease, shares_token)
+        return Acquired(target, token, lease_id, timer, cleanup, own_lease, shares_token)
+
+    def _guards_accept_leases(self, lease_id: str) -> bool:
+        """They do from level 3 on, which is also when renewals report "lost"."""
+        if not self._leases.guards_accept_leases:
+            renewed = self._call(lease_renewal(lease_id).request)
+            self._leases.guards_accept_leases = "lost" in renewed.body
+        return self._leases.guards_accept_leases
 
     def _create(self, request: Request, ending: Callable[[str], Request]) -> Response:
         """Sends a request that creates a lease."""
@@ -171,7 +215,7 @@ class Acquisition:
         request = replace(
             request,
             deadline=self._deadline,
-            awaits_credentials=self._is_busy,
+            awaits_credentials=self._is_waiting,
             cancelled=self._cancelled,
         )
         return self._api.call(request, receipt)

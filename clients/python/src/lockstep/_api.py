@@ -1,14 +1,23 @@
 """Sends requests to a cluster."""
 
 import os
+import time
+from functools import partial
 
+from ._attempt import Attempt
 from ._call import Call
+from ._channel import NetworkError
 from ._connection import Connection
+from ._deadline import Deadline
 from ._encoding import parse_json
+from ._errors import LockstepError
 from ._process import PerProcess
 from ._request import Receipt, Request, Response
+from ._routes import Route
 from ._settings import Settings
 from ._transport import Transport
+
+_LEADER_QUESTION_MAX = 2.0
 
 
 class Api(Transport):
@@ -25,7 +34,7 @@ class Api(Transport):
         With a receipt, the cluster keeps the response that a failed call has missed.
         """
         if not request.needs_key:
-            return Call(self, request, Receipt()).run(self._read)
+            return self._run(request, Receipt())
         sessions = self._sessions.get()
         try:
             session, number = sessions.pop()
@@ -34,7 +43,7 @@ class Api(Transport):
         progress = receipt or Receipt()
         progress.key = f"lockstep-session:{session}:{number}"
         try:
-            progress.response = Call(self, request, progress).run(self._read)
+            progress.response = self._run(request, progress)
             return progress.response
         finally:
             if receipt is None or receipt.response or not receipt.maybe_applied:
@@ -44,5 +53,30 @@ class Api(Transport):
         """Retries until the head of a successful response arrives. The caller reads the body."""
         return Call(self, request, Receipt()).run(lambda connection, _status, _sent_at: connection)
 
-    def _read(self, connection: Connection, status: int, sent_at: float) -> Response:
-        return Response(status, parse_json(connection.read_body()), sent_at)
+    def ask_if_leader(self, route: Route) -> tuple[Route, str] | None:
+        """Makes one attempt, whose failure moves no call to another route."""
+        limit = min(self.settings.timeout, _LEADER_QUESTION_MAX)
+        request = Request("GET", "/livez", attempt_timeout=limit)
+        try:
+            self.check_open()
+            credentials = self.credentials.get(Deadline(time.monotonic() + limit, self.check_open))
+            end = self.clock() + limit
+            attempt = Attempt(self, request, Receipt(), route, credentials, 0, end, self.check_open)
+            node = attempt.run(_read_name_of_leader)
+        except (NetworkError, LockstepError):
+            return None
+        return (attempt.route, node) if isinstance(node, str) else None
+
+    def _run(self, request: Request, receipt: Receipt) -> Response:
+        return Call(self, request, receipt).run(partial(_read, receipt))
+
+
+def _read(receipt: Receipt, connection: Connection, status: int, sent_at: float) -> Response:
+    return Response(status, parse_json(connection.read_body()), sent_at, receipt.attempts > 1)
+
+
+def _read_name_of_leader(connection: Connection, _status: int, _sent_at: float) -> str | None:
+    """Returns the name of the node that responds, if it leads."""
+    connection.read_body()
+    node = connection.header("Lockstep-Node")
+    return node if node == connection.header("Lockstep-Leader") else None

@@ -51,7 +51,7 @@ class Attempt:
         timeout = request.timeout or self.transport.settings.timeout
         left = self.end - self.transport.clock()
         limit = max(_LIMIT_MIN, min(request.attempt_timeout or timeout / 3, left, _LIMIT_MAX))
-        wait = max(0.0, self.wait_end - self.transport.clock())
+        wait = request.wait if request.body else max(0.0, self.wait_end - self.transport.clock())
         deadline = Deadline(now + min(limit + wait, max(left, limit)) + _GRACE, self.check)
         # Addresses that accept no connection must leave time for the last one.
         connect_limit = request.attempt_timeout or max(_LIMIT_MIN, timeout / routes.count())
@@ -77,6 +77,8 @@ class Attempt:
         request, applied_before = self.request, self.receipt.maybe_applied
         sent_at = self.transport.clock()
         status = connection.send(request.method, request.target(wait), headers, request.content())
+        node, leader = connection.header("Lockstep-Node"), connection.header("Lockstep-Leader")
+        self.transport.leader.responded(self.route, request.method != "GET", node, leader)
         if status < 300:
             return read(connection, status, sent_at)
         problem = read_problem(self.route.endpoint.url, status, connection.read_body())

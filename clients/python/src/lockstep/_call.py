@@ -39,7 +39,8 @@ class Call:
         self._end = min(
             now + (min(total, _KEYED_CALL_MAX) if request.needs_key else total), request.deadline
         )
-        self._route = transport.routes.current
+        leader = transport.leader.get() if request.needs_leader else None
+        self._route = leader or transport.routes.current
         self._round: set[Route] = set()
         self._rounds = self._rate_refusals = 0
         self._rejected: set[Credentials] = set()
@@ -53,6 +54,7 @@ class Call:
             if self._clock() >= self._end:
                 raise self._timed_out()
             attempt = self._next_attempt()
+            self._receipt.attempts += 1
             result: T | LockstepError | str
             try:
                 result = attempt.run(read)
@@ -66,6 +68,8 @@ class Call:
             else:
                 self._served(attempt.credentials)
                 return result
+            if self._request.single_attempt:
+                raise self._unavailable()
 
     def _next_attempt(self) -> Attempt:
         source = self._transport.credentials
@@ -112,7 +116,7 @@ class Call:
         if reason != TIMED_OUT or self._clock() < self._end or str(failed) not in self._failures:
             self._failures[str(failed)] = reason
         self._round.add(failed)
-        self._route = self._transport.routes.fail_over(failed, reason)
+        self._route = self._transport.fail_over(failed, reason)
         if self._route in self._round:
             if set(self._failures.values()) == {UNTRUSTED}:
                 raise self._unavailable(UntrustedError)
@@ -147,8 +151,7 @@ class Call:
 
     def _check(self) -> None:
         if self._transport.closed and not self._request.after_close:
-            message = "The client is closed. Create a new one."
-            raise LockstepError("closed", message, self._outcome())
+            self._transport.check_open(self._outcome())
         if self._request.cancelled and self._request.cancelled():
             raise CancelledError("cancelled", "The wait was cancelled.", self._outcome())
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from ._api import Api
 from ._cleanup import Cleanup
 from ._encoding import Json
-from ._errors import LockstepError, UnavailableError
+from ._errors import LockstepError, is_temporary
 from ._process import Flag, PerProcess, start_thread
 from ._request import Request
 
@@ -126,7 +126,7 @@ class Cleaner:
             job.failures += 1
             if self._is_late(job):
                 self._give_up(job, "The client was closed.")
-            elif not _may_pass(error):
+            elif not is_temporary(error):
                 self._give_up(job, str(error))
             elif job.failures == 1:
                 message = "%s may still be held. The client keeps trying to release it. %s"
@@ -141,11 +141,6 @@ class Cleaner:
             message = "%s may stay held until its ttl ends, because the clean-up failed. %s"
             self._api.log.warning(message, job.cleanup.subject, reason)
             self._jobs.discard(job)
-
-
-def _may_pass(error: LockstepError) -> bool:
-    """After 401, the program may renew its credentials."""
-    return isinstance(error, UnavailableError) or error.status in (401, 429) or error.status >= 500
 
 
 def _finish_at_exit() -> None:

@@ -36,6 +36,12 @@ class Cleanup:
         self._lease_id: str | None = None
         self._arrival_end = math.inf
 
+    def copy(self, subject: str) -> "Cleanup":
+        """Returns a clean-up for the same lease, which can take the place of this one."""
+        copy = Cleanup(subject, self.creation, self.ending)
+        copy.receipt = Receipt(self.receipt.key, True, self.receipt.response)
+        return copy
+
     def dismiss(self) -> None:
         """Records that the lease or grant has ended."""
         self.receipt.maybe_applied = False

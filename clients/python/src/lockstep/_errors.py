@@ -73,6 +73,11 @@ def error_type(code: str) -> type[LockstepError]:
     return LockstepError
 
 
+def is_temporary(error: LockstepError) -> bool:
+    """Returns whether the same call may succeed later. After 401, new credentials may arrive."""
+    return isinstance(error, UnavailableError) or error.status in (401, 429) or error.status >= 500
+
+
 def bad_response(fault: str) -> LockstepError:
     message = f"{fault}. Check that each endpoint is a Lockstep node."
     return LockstepError("bad-response", message, "unknown")

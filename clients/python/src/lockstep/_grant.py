@@ -1,14 +1,16 @@
 """Grants: locks, permits, leaderships and claims."""
 
 import threading
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Literal
 
 from ._cleanup import Cleanup
 from ._encoding import Json, escape, without_none
-from ._errors import GrantLostError
+from ._errors import GrantLostError, LockstepError
+from ._idle_leases import OwnLease
 from ._lease import Held
 from ._leases import Leases, lease_deletion, lease_renewal
+from ._renewer import Renewal
 from ._request import Request
 from ._timer import GrantState, LeaseTimer
 
@@ -45,11 +47,11 @@ class Target:
             return Request("POST", "/v1/locks:acquire", body={**fields, "names": self.names})
         return Request("POST", f"{self.path()}:{_WORDS[self.kind][1]}", body=fields)
 
-    def renewal(self, lease_id: str) -> Request:
+    def renewal(self, lease_id: str) -> Renewal:
         """Renews the grant itself, because its lease can outlive a forced release."""
         if self.kind == "once":
             return lease_renewal(lease_id)
-        return self.repeatable("renew", {"lease": lease_id})
+        return Renewal(lease_id, self.repeatable("renew", {"lease": lease_id}), checks_grant=True)
 
     def release(self, lease_id: str) -> Request:
         """Shared holders can have the same token, so the lease names the grant."""
@@ -67,7 +69,7 @@ class Acquired:
     """The result of an acquire.
 
     Attributes:
-        separate_lease: the client has granted the lease itself, so a release does not end it.
+        own_lease: the lease, if the client has created it. A release then does not end it.
         shares_token: other holders can have the same token, so a guard names the lease too.
     """
 
@@ -76,23 +78,39 @@ class Acquired:
     lease_id: str
     timer: LeaseTimer
     cleanup: Cleanup
-    separate_lease: bool
+    own_lease: OwnLease | None
     shares_token: bool
 
 
-class Grant(Held):
-    """A grant belongs to no thread and is not re-entrant.
+class Guard:
+    """The part of a grant that identifies it. A write takes it as `if_held`.
 
     Attributes:
         token: the fencing token, which is greater than that of every earlier grant of the name.
     """
 
-    def __init__(self, leases: Leases, acquired: Acquired) -> None:
-        super().__init__(leases, acquired.timer, acquired.cleanup)
+    def __init__(self, acquired: Acquired) -> None:
         self.name = acquired.target.names[0]
         self.token = acquired.token
-        self.lease_id = acquired.lease_id
         self._acquired = acquired
+
+    @property
+    def lease_id(self) -> str:
+        """The lease of the grant. The keys that you put on it end with the release."""
+        self._prevent_reuse()
+        return self._acquired.lease_id
+
+    def _prevent_reuse(self) -> None:
+        if self._acquired.own_lease:
+            self._acquired.own_lease.is_reusable = False
+
+
+class Grant(Held, Guard):
+    """A grant belongs to no thread and is not re-entrant."""
+
+    def __init__(self, leases: Leases, acquired: Acquired) -> None:
+        Held.__init__(self, leases, acquired.timer, acquired.cleanup)
+        Guard.__init__(self, acquired)
         self._first_end = threading.Lock()
 
     def _release(self) -> None:
@@ -105,30 +123,55 @@ class Grant(Held):
             self._leases.clean_up(self._cleanup, wait=True)
             raise self._timer.lost_error()
         try:
-            self._send_end(self._acquired.target.release(self.lease_id))
+            self._send_release()
         except GrantLostError as error:
             # After an attempt without a response, that attempt may have ended the grant.
             if error.outcome != "unknown" or error.code == "grant-lost":
                 self._timer.lost_before_release(error.message)
-        if self._acquired.separate_lease:
+        if self._acquired.own_lease:
             self._leases.clean_up(self._cleanup, wait=True)
         else:
             self._cleanup.dismiss()
         if self.state is GrantState.LOST:
             raise self._timer.lost_error()
 
+    def _send_release(self) -> None:
+        """Makes the lease idle if the first attempt succeeds. That dismisses the clean-up."""
+        api, lease, timer = self._leases.api, self._acquired.own_lease, self._timer
+        request = self._acquired.target.release(self._acquired.lease_id)
+        if lease is None or not lease.is_reusable or timer.had_trouble():
+            self._send_end(request)
+            return
+        deadline = api.clock() + api.settings.timeout
+        try:
+            # The key keeps a late duplicate from ending a later grant on the lease.
+            api.call(replace(request, repeatable=False, single_attempt=True))
+        except GrantLostError:
+            raise
+        except LockstepError as error:
+            maybe_applied = error.outcome != "not_applied"
+        else:
+            self._leases.idle.get().keep(lease, timer.expiry, self._cleanup)
+            return
+        self._send_end(replace(request, deadline=deadline), maybe_applied)
 
-def guard_headers(grant: Grant | None) -> dict[str, str]:
+    def _abandon(self) -> None:
+        # Another thread may be making the lease idle while the clean-up deletes it.
+        self._prevent_reuse()
+        super()._abandon()
+
+
+def guard_headers(grant: Guard | None) -> dict[str, str]:
     """An older node would ignore If-Leader and write, but it refuses an If-Lock with a kind."""
     if grant is None:
         return {}
-    if not isinstance(grant, Grant):
+    if not isinstance(grant, Guard):
         raise TypeError(f"if_held is of the type {type(grant).__name__}. Give a Grant.")
     acquired = grant._acquired
     kind = acquired.target.kind
     parameters = {
         "token": grant.token,
-        "lease": grant.lease_id if acquired.shares_token else None,
+        "lease": acquired.lease_id if acquired.shares_token else None,
         "kind": None if kind == "lock" else kind,
     }
     suffix = "".join(f";{name}={value}" for name, value in without_none(parameters).items())

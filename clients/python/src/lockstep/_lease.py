@@ -119,12 +119,15 @@ class Held(ABC):
         """Ends a `with` block that has raised no exception."""
         self._release()
 
-    def _send_end(self, request: Request) -> None:
+    def _send_end(self, request: Request, maybe_applied: bool = False) -> None:
+        """`maybe_applied` says that an earlier call may have ended it."""
         try:
             self._leases.api.call(request)
         except LockstepError as error:
-            if not isinstance(error, GrantLostError) and error.outcome == "not_applied":
-                error.outcome = "unknown"  # The clean-up may still apply it.
+            # Unless it has ended, the clean-up may still apply the request.
+            is_open = maybe_applied or not isinstance(error, GrantLostError)
+            if is_open and error.outcome == "not_applied":
+                error.outcome = "unknown"
             raise
 
     def _abandon(self) -> None:

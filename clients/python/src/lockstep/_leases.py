@@ -10,8 +10,9 @@ from ._cleanup import Cleanup
 from ._encoding import escape
 from ._errors import GrantLostError, LockstepError, UnavailableError
 from ._expiry import Expiry
+from ._idle_leases import IdleLeases
 from ._process import PerProcess
-from ._renewer import Renewer
+from ._renewer import Renewal, Renewer
 from ._request import Request
 from ._timer import LeaseTimer
 
@@ -22,8 +23,9 @@ Take = Callable[[list[Cleanup]], T]
 _RENEWALS_BEFORE_USE_MAX = 3
 
 
-def lease_renewal(lease_id: str) -> Request:
-    return Request("POST", f"/v1/leases/{escape(lease_id)}:renew", repeatable=True)
+def lease_renewal(lease_id: str) -> Renewal:
+    path = f"/v1/leases/{escape(lease_id)}:renew"
+    return Renewal(lease_id, Request("POST", path, repeatable=True))
 
 
 def lease_deletion(lease_id: str) -> Request:
@@ -31,12 +33,18 @@ def lease_deletion(lease_id: str) -> Request:
 
 
 class Leases:
-    """The renewals and clean-ups of one client."""
+    """The renewals, clean-ups and idle leases of one client.
+
+    Attributes:
+        guards_accept_leases: the client has seen that the cluster has at least level 3.
+    """
 
     def __init__(self, api: Api) -> None:
         self.api = api
         self._renewer = PerProcess(lambda: Renewer(api))
         self._cleaner = PerProcess(lambda: Cleaner(api))
+        self.idle = PerProcess(lambda: IdleLeases(api.clock, self._cleaner.get()))
+        self.guards_accept_leases = False
 
     def acquire(self, take: Take[T]) -> T:
         """Returns the result of `take`, or leaves nothing behind, whatever exception ends it.
@@ -69,7 +77,7 @@ class Leases:
         cleanup: Cleanup,
         subject: str,
         expiry: Expiry,
-        renewal: Request,
+        renewal: Renewal,
         cancel: threading.Event | None = None,
     ) -> LeaseTimer:
         """Returns a timer in the state HELD. After a slow response, that needs a renewal first."""
@@ -79,7 +87,7 @@ class Leases:
                 if renewals == _RENEWALS_BEFORE_USE_MAX:
                     message = f"{subject} expires before the responses arrive. Use a longer ttl."
                     raise GrantLostError("grant-lost", message)
-                expiry = Expiry.of(self.api.call(renewal))
+                expiry = Expiry.of(self.api.call(renewal.request))
                 renewals += 1
         except LockstepError as error:
             error.outcome = "applied"
@@ -100,4 +108,5 @@ class Leases:
 
     def close(self) -> None:
         self._renewer.get().lose_all()
+        self.idle.get().close()
         self._cleaner.get().close()

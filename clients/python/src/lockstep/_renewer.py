@@ -8,22 +8,42 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from ._api import Api
-from ._errors import GrantLostError
+from ._encoding import Json
+from ._errors import GrantLostError, LockstepError, is_temporary
 from ._expiry import Expiry
 from ._process import start_thread
-from ._request import Request
+from ._request import Request, Response
 from ._timer import LeaseTimer
+from ._workers import Workers
 
 _TICK = 0.05
+_THREADS_MAX = 64
+_BULK_MAX = 10_000
+_BULK_PAUSE = 60.0
 _UNREACHABLE = (
     "%s is held, but the program has no reference to it and cannot release it."
     " The client keeps renewing it. It was acquired at %s."
 )
 
 
+@dataclass(frozen=True)
+class Renewal:
+    """How to renew one lease or grant.
+
+    Attributes:
+        request: renews it alone.
+        checks_grant: the lease can outlive its grant, so a renewal must confirm the grant.
+    """
+
+    lease_id: str
+    request: Request
+    checks_grant: bool = False
+
+
 @dataclass
 class _Entry:
-    renewal: Request
+    timer: LeaseTimer
+    renewal: Renewal
     holder: weakref.ref[object] | None = None
     place: str = ""
 
@@ -31,20 +51,23 @@ class _Entry:
 class Renewer:
     """One thread compares the deadlines with the clock, because a timer would miss a suspension.
 
-    That thread never waits for the network: each renewal has a thread of its own.
+    That thread never waits for the network. Threads that do nothing else send the renewals, in
+    bulk if several are due.
     """
 
     def __init__(self, api: Api) -> None:
         self._api = api
         self._lock = threading.RLock()
         self._renewals: dict[LeaseTimer, _Entry] = {}
+        self._senders = Workers("renewal", _THREADS_MAX)
+        self._bulk_allowed_at = api.clock()
 
-    def add(self, timer: LeaseTimer, renewal: Request) -> None:
+    def add(self, timer: LeaseTimer, renewal: Renewal) -> None:
         """Repeats the renewal until the timer is released or lost."""
         with self._lock:
             if not self._renewals:
                 start_thread("deadlines", self._run)
-            self._renewals[timer] = _Entry(renewal)
+            self._renewals[timer] = _Entry(timer, renewal)
         if self._api.closed:
             self.lose_all()
 
@@ -54,53 +77,121 @@ class Renewer:
             entry.place, entry.holder = _calling_place(), weakref.ref(holder)
 
     def lose_all(self) -> None:
-        for timer, _ in self._entries():
-            timer.lose("the client was closed.")
+        for entry in self._entries():
+            entry.timer.lose("the client was closed.")
 
-    def _entries(self) -> list[tuple[LeaseTimer, _Entry]]:
+    def _entries(self) -> list[_Entry]:
         with self._lock:
-            return list(self._renewals.items())
+            return list(self._renewals.values())
 
     def _run(self) -> None:
         while True:
             time.sleep(_TICK)
-            ended = [timer for timer, entry in self._entries() if not self._tick(timer, entry)]
+            ended = [entry.timer for entry in self._entries() if not self._is_live(entry)]
             with self._lock:
                 for timer in ended:
                     self._renewals.pop(timer, None)
                 if not self._renewals:
                     return
+            self._start_renewals(self._entries())
 
-    def _tick(self, timer: LeaseTimer, entry: _Entry) -> bool:
-        """Returns False if the lease has ended."""
+    def _is_live(self, entry: _Entry) -> bool:
         try:
             # In this order, a grant that is released and then dropped causes no warning.
             is_unreachable = entry.holder is not None and entry.holder() is None
-            if not timer.is_live():
+            if not entry.timer.is_live():
                 return False
             if is_unreachable:
                 entry.holder = None
-                self._api.log.warning(_UNREACHABLE, timer.subject, entry.place)
-            if timer.begin_renewal():
-                start_thread("renewal", partial(self._renew, timer, entry.renewal))
+                self._api.log.warning(_UNREACHABLE, entry.timer.subject, entry.place)
         except RuntimeError as no_more_threads:
-            timer.renewal_failed(no_more_threads)
+            entry.timer.renewal_failed(no_more_threads)
         return True
 
-    def _renew(self, timer: LeaseTimer, renewal: Request) -> None:
-        # An attempt gets a third of the remaining time, so that time is left for other nodes.
-        limit = min(timer.remaining() / 3, self._api.settings.timeout)
-        if limit == 0:
+    def _start_renewals(self, entries: list[_Entry]) -> None:
+        now = self._api.clock()
+        if not any(entry.timer.is_due(now) for entry in entries):
             return
+        in_bulk = now >= self._bulk_allowed_at
+        due = [entry for entry in entries if entry.timer.begin_renewal(now, early=in_bulk)]
+        size = _BULK_MAX if in_bulk else 1
+        for start in range(0, len(due), size):
+            self._start(due[start : start + size])
+
+    def _start(self, batch: list[_Entry]) -> None:
         try:
-            request = replace(
-                renewal, timeout=limit, attempt_timeout=limit, cancelled=lambda: not timer.is_live()
-            )
-            timer.renewed(Expiry.of(self._api.call(request)))
-        except GrantLostError as error:
-            timer.lose(error.message)
+            self._senders.run(partial(self._renew, batch))
+        except RuntimeError as no_more_threads:
+            _fail(batch, no_more_threads)
+
+    def _renew(self, due: list[_Entry]) -> None:
+        batch = due
+        try:
+            batch = [entry for entry in due if entry.timer.is_live()]
+            if len(batch) > 1:
+                self._renew_in_bulk(batch)
+            elif batch:
+                self._renew_alone(batch[0])
         except Exception as error:
-            timer.renewal_failed(error)
+            _fail(batch, error)
+
+    def _renew_alone(self, entry: _Entry) -> None:
+        try:
+            entry.timer.renewed(Expiry.of(self._send(entry.renewal.request, [entry])))
+        except GrantLostError as error:
+            entry.timer.lose(error.message)
+
+    def _renew_in_bulk(self, batch: list[_Entry]) -> None:
+        body = {"ids": [entry.renewal.lease_id for entry in batch]}
+        request = Request("POST", "/v1/leases:renew", body=body, repeatable=True)
+        try:
+            response = self._send(request, batch)
+        except LockstepError as error:
+            if is_temporary(error):
+                raise
+            # A user who may renew its locks may still lack the permission for leases.
+            self._bulk_allowed_at = self._api.clock() + _BULK_PAUSE
+            for entry in batch:
+                self._start([entry])
+            return
+        for entry, result in zip(batch, response.body["results"], strict=True):
+            self._apply(entry, replace(response, body=result))
+
+    def _apply(self, entry: _Entry, response: Response) -> None:
+        result = response.body
+        if result.get("status") in (404, 410):
+            entry.timer.lose("its lease has ended.")
+        elif "expires_in_ms" not in result:
+            self._start([entry])
+        elif not entry.renewal.checks_grant or _confirms_grant(result):
+            entry.timer.renewed(Expiry.of(response))
+        else:
+            if "lost" not in result:
+                # Below level 3, the renewal of a lease says nothing about its grants.
+                self._bulk_allowed_at = self._api.clock() + _BULK_PAUSE
+            self._start([entry])
+
+    def _send(self, request: Request, batch: list[_Entry]) -> Response:
+        """An attempt gets a third of the remaining time, so that time is left for other nodes."""
+        remaining = min(filter(None, (entry.timer.remaining() for entry in batch)), default=0)
+        limit = min(remaining / 3, self._api.settings.timeout)
+
+        def has_ended() -> bool:
+            return not any(entry.timer.is_live() for entry in batch)
+
+        return self._api.call(
+            replace(request, timeout=limit, attempt_timeout=limit, cancelled=has_ended)
+        )
+
+
+def _confirms_grant(result: Json) -> bool:
+    is_complete = result.get("lost") == [] and not result.get("lost_incomplete")
+    return is_complete and bool(result.get("grants_held"))
+
+
+def _fail(batch: list[_Entry], error: Exception) -> None:
+    for entry in batch:
+        entry.timer.renewal_failed(error)
 
 
 def _calling_place() -> str:

@@ -16,6 +16,8 @@ class Request:
     Attributes:
         repeatable: a second application does no harm, so the write needs no Idempotency-Key.
         wait: the time for which a node may hold the request back. The timeouts allow for it.
+            A request with a body has it there, and repeats it unchanged in each attempt.
+        single_attempt: the call fails instead of making a second attempt.
         timeout: the time for all attempts, in place of the client's.
         attempt_timeout: the time for one attempt, in place of a third of the timeout.
         deadline: ends the call before its timeout, on the client's clock.
@@ -31,6 +33,7 @@ class Request:
     headers: dict[str, str] = field(default_factory=dict)
     repeatable: bool = False
     wait: float = 0
+    single_attempt: bool = False
     timeout: float | None = None
     attempt_timeout: float | None = None
     deadline: float = math.inf
@@ -42,9 +45,14 @@ class Request:
     def needs_key(self) -> bool:
         return self.method != "GET" and not self.repeatable
 
+    @property
+    def needs_leader(self) -> bool:
+        """The poll of a ticket goes through the log, as a write does."""
+        return self.method != "GET" or "ticket" in self.query
+
     def target(self, wait: float) -> str:
         """`wait` is the part of the request's wait that is left for this attempt."""
-        waiting = {"wait": f"{math.ceil(wait * 1000)}ms"} if wait else {}
+        waiting = {"wait": _wait_text(wait) if self.body is None else None}
         query = {
             name: str(value).lower() if isinstance(value, bool) else value
             for name, value in without_none({**self.query, **waiting}).items()
@@ -53,17 +61,28 @@ class Request:
 
     def content(self) -> bytes | None:
         if isinstance(self.body, dict):
-            return json.dumps(without_none(self.body), ensure_ascii=False).encode()
+            fields = without_none({**self.body, "wait": _wait_text(self.wait)})
+            return json.dumps(fields, ensure_ascii=False).encode()
         return self.body
+
+
+def _wait_text(wait: float) -> str | None:
+    return f"{math.ceil(wait * 1000)}ms" if wait else None
 
 
 @dataclass(frozen=True)
 class Response:
-    """A successful response. `sent_at` is the time on the client's clock before its attempt."""
+    """A successful response.
+
+    Attributes:
+        sent_at: the time on the client's clock before its attempt.
+        is_retry: an earlier attempt has failed, and its request may still arrive.
+    """
 
     status: int
     body: Json
     sent_at: float
+    is_retry: bool = False
 
 
 @dataclass
@@ -78,3 +97,4 @@ class Receipt:
     key: str = ""
     maybe_applied: bool = False
     response: Response | None = None
+    attempts: int = 0

@@ -46,6 +46,17 @@ class Routes:
     def count(self) -> int:
         return sum(len(self._addresses(endpoint)) or 1 for endpoint in self._endpoints)
 
+    def all(self) -> list[Route]:
+        return [
+            route
+            for endpoint in self._endpoints
+            for route in [Route(endpoint, a) for a in self._addresses(endpoint)]
+            or [Route(endpoint)]
+        ]
+
+    def is_same(self, first: Route, second: Route) -> bool:
+        return self._known(first) == self._known(second)
+
     def resolve(self, route: Route, deadline: Deadline) -> Route:
         """Returns the route with an address, or raises NetworkError."""
         # A failover needs the addresses of the other names, and DNS may be down by then.
@@ -61,7 +72,7 @@ class Routes:
         if name := self._names.get(failed.endpoint):
             name.refresh(_AGE_AFTER_FAILURE_MAX)
         following = self._after(failed)
-        if self._known(self.current) == self._known(failed):
+        if self.is_same(self.current, failed):
             self.current = following
             self._left = self._left or (failed, reason)
         return following

@@ -38,6 +38,7 @@ class LeaseTimer:
         self.expiry = expiry
         self.stop = Flag()
         self.was_doubted = False
+        self._has_failed = False
         self._clock = clock
         self._log = log
         self._cancel = cancel
@@ -100,10 +101,23 @@ class LeaseTimer:
     def on_renewed(self, callback: Callback) -> None:
         self._subscribe(self._on_renewed, callback)
 
-    def begin_renewal(self) -> bool:
-        """Returns whether the caller must now renew the lease and report the result."""
+    def had_trouble(self) -> bool:
+        """Returns whether there was ever doubt or a failed renewal."""
+        return self.was_doubted or self._has_failed
+
+    def is_due(self, now: float) -> bool:
+        renew_at = self._renew_at
+        return renew_at is not None and now >= renew_at
+
+    def begin_renewal(self, now: float, early: bool) -> bool:
+        """Returns whether the caller must now renew the lease and report the result.
+
+        Args:
+            early: a renewal that is due soon begins too, so that it can share a request.
+        """
         with self._lock:
-            if self._renew_at is None or self._clock() < self._renew_at:
+            lead = self.expiry.ttl / 6 if early and not self._renewal_failure else 0
+            if not self.is_due(now + lead):
                 return False
             self._renew_at = None
             return True
@@ -122,6 +136,7 @@ class LeaseTimer:
 
     def renewal_failed(self, error: Exception) -> None:
         with self._lock:
+            self._has_failed = True
             self._renewal_failure = f" The last one failed: {error}"
             self._renew_at = self._clock() + min(1.0, self.remaining() / 50)
 

@@ -1,18 +1,21 @@
 """The state that the calls of one client share."""
 
 import time
+from abc import ABC, abstractmethod
 from collections.abc import Callable
 
 from ._connection import ConnectionPool
 from ._credentials import CredentialSource
 from ._deadline import Deadline
+from ._errors import LockstepError, Outcome
+from ._leader_route import LeaderRoute
 from ._log import Log
 from ._process import PerProcess
-from ._routes import Routes
+from ._routes import Route, Routes
 from ._settings import Settings
 
 
-class Transport:
+class Transport(ABC):
     """The routes, connections and credentials of a client."""
 
     def __init__(self, settings: Settings) -> None:
@@ -21,8 +24,19 @@ class Transport:
         self.log = Log()
         self.closed = False
         self.routes = Routes(settings.endpoints, self.log)
+        self.leader = LeaderRoute(self.routes, self.clock, self.ask_if_leader)
         self.credentials = CredentialSource(settings, self.log)
         self.connections = PerProcess(ConnectionPool)
+
+    @abstractmethod
+    def ask_if_leader(self, route: Route) -> tuple[Route, str] | None:
+        """Returns the route with its address and the name of its node, if that node leads."""
+
+    def fail_over(self, failed: Route, reason: str) -> Route:
+        """Returns the route for the next attempt."""
+        was_leader = self.leader.failed(failed)
+        following = self.routes.fail_over(failed, reason)
+        return self.routes.current if was_leader else following
 
     def pause(self, seconds: float, cancelled: Callable[[], bool] | None = None) -> None:
         """Sleeps, but returns early if the client is closed or `cancelled` returns True."""
@@ -32,6 +46,10 @@ class Transport:
             return self.closed or bool(cancelled and cancelled())
 
         Deadline(time.monotonic() + seconds, lambda: None).wait(sleep)
+
+    def check_open(self, outcome: Outcome = "not_applied") -> None:
+        if self.closed:
+            raise LockstepError("closed", "The client is closed. Create a new one.", outcome)
 
     def close(self) -> None:
         self.closed = True

@@ -236,7 +236,7 @@ class Watch:
 
     def _leave_node(self, reason: str) -> None:
         if self._stream:
-            self._api.routes.fail_over(self._stream.route, reason)
+            self._api.fail_over(self._stream.route, reason)
         self._disconnect()
 
     def _disconnect(self) -> None:
