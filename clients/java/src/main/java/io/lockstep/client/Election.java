@@ -2,6 +2,7 @@ package io.lockstep.client;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** An election and the settings of a candidate. Each setter returns a new, immutable object. */
 public interface Election {
@@ -27,6 +28,18 @@ public interface Election {
   /** Returns the present leader, or nothing if the election is vacant. */
   Optional<Leader> leader();
 
+  /**
+   * Follows the leader without campaigning. The listener gets the present leader, and then each
+   * other leader, each new value, and nothing when the election becomes vacant. It runs on the
+   * observer's thread, whose handler of uncaught exceptions gets its exceptions.
+   */
+  LeaderObserver observe(Consumer<Optional<Leader>> listener) throws InterruptedException;
+
+  /** Follows the leader without campaigning, for {@link LeaderObserver#leader}. */
+  default LeaderObserver observe() throws InterruptedException {
+    return observe(leader -> {});
+  }
+
   /** Campaigns without waiting. The result is empty only if another candidate leads or is next. */
   Optional<Leadership> tryCampaign();
 
@@ -36,7 +49,7 @@ public interface Election {
    * <p>Waiting needs the permission {@code lease write}. The client keeps its position in the queue
    * if a node fails, and leaves the queue if the thread is interrupted.
    *
-   * @throws LockstepException with the code {@code lock-held} when the wait is over
+   * @throws BusyException with the code {@code lock-held} when the wait is over
    */
   Leadership campaign(Duration wait) throws InterruptedException;
 

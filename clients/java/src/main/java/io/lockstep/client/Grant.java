@@ -51,7 +51,7 @@ public interface Grant extends AutoCloseable {
   /** Returns the fencing token. It is greater than those of earlier grants of the same name. */
   long token();
 
-  /** Returns the id of the grant's own lease. Keys on that lease end with the grant. */
+  /** Returns the id of the grant's lease. Keys that you put on it end with the grant. */
   String leaseId();
 
   /** Returns the time for which each renewal extends the grant. */
@@ -66,7 +66,7 @@ public interface Grant extends AutoCloseable {
   /**
    * Returns only if the state is {@link State#HELD}.
    *
-   * @throws LockstepException with the code {@code grant-in-doubt} or {@code grant-lost}
+   * @throws GrantLostException with the code {@code grant-in-doubt} or {@code grant-lost}
    */
   void check();
 

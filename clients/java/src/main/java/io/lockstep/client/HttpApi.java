@@ -7,8 +7,7 @@ import java.util.concurrent.CompletableFuture;
  * it for the routes and fields that have no typed call. The client neither renews nor releases a
  * lease or grant that you create here.
  *
- * <p>A status of 300 or more causes an {@link ApiException}, and every other failure a {@link
- * LockstepException}.
+ * <p>A status of 300 or more causes a {@link LockstepException}, which has the response.
  */
 public interface HttpApi {
   /** Returns the settings of the client. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Reads and writes keys. A key has 1 to 1,024 bytes, and a value up to 512 KiB. A {@code String}
@@ -103,6 +104,24 @@ public interface KeyValues {
   /** Starts {@link #put(Bytes, Bytes, PutOption...)} with text. */
   default CompletableFuture<Long> putAsync(String key, String value, PutOption... options) {
     return putAsync(Bytes.of(key), Bytes.of(value), options);
+  }
+
+  /**
+   * Replaces the value of a key by the result of a function, and returns that result. The function
+   * gets the present value, or nothing if the key does not exist. If another client writes the key
+   * in between, the function runs again, so it must have no other effect. The key keeps its lease
+   * and its content type.
+   *
+   * @param guards conditions on grants
+   * @throws ConflictException if the conflicts last for the client's timeout
+   */
+  Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> function, Condition... guards);
+
+  /** Calls {@link #update(Bytes, Function, Condition...)} with text. */
+  default String update(
+      String key, Function<Optional<String>, String> function, Condition... guards) {
+    return update(Bytes.of(key), old -> Bytes.of(function.apply(old.map(Bytes::text))), guards)
+        .text();
   }
 
   /** Deletes a key, and returns whether it existed. */

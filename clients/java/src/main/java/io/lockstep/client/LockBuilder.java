@@ -1,10 +1,30 @@
 package io.lockstep.client;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Describes a request for a lock. It is immutable: each setter returns a new builder. */
 public interface LockBuilder {
+  /** The work under a lock. */
+  @FunctionalInterface
+  interface Task {
+    /** Does the work. It must return soon after an interrupt. */
+    void run(Grant grant) throws InterruptedException;
+  }
+
+  /**
+   * The work under a lock, with a result.
+   *
+   * @param <T> the type of the result
+   */
+  @FunctionalInterface
+  interface Computation<T> {
+    /** Does the work. It must return soon after an interrupt. */
+    T call(Grant grant) throws InterruptedException;
+  }
+
   /** Sets the time after which the grant ends without a renewal: 1 s to 24 h, by default 15 s. */
   LockBuilder ttl(Duration ttl);
 
@@ -13,6 +33,9 @@ public interface LockBuilder {
 
   /** Acquires the lock without waiting. The result is empty only if the lock is busy. */
   Optional<Grant> tryAcquire();
+
+  /** As {@link #acquire}, but the result is empty when the wait is over. */
+  Optional<Grant> tryAcquire(Duration wait) throws InterruptedException;
 
   /**
    * Acquires the lock for a fixed time, without waiting. The client does not renew it, and ignores
@@ -28,7 +51,47 @@ public interface LockBuilder {
    * <p>Waiting needs the permission {@code lease write}. The client keeps its position in the queue
    * if a node fails, and leaves the queue if the thread is interrupted.
    *
-   * @throws LockstepException with the code {@code lock-held} when the wait is over
+   * @throws BusyException with the code {@code lock-held} when the wait is over
    */
   Grant acquire(Duration wait) throws InterruptedException;
+
+  /**
+   * Starts {@link #acquire} on a thread of the client. If you cancel or complete this future, the
+   * client leaves the queue, and releases a grant that came too late. If {@code cancel} returns
+   * false, the future may have a grant, which you must close. Cancelling a dependent future does
+   * not end the wait.
+   */
+  CompletableFuture<Grant> acquireAsync(Duration wait);
+
+  /**
+   * Acquires the lock, runs the task, and releases the lock when the task has ended. If the lock
+   * comes into doubt, the client interrupts the task. The task runs on a new thread, so it does not
+   * see the caller's thread-local state, such as a transaction.
+   *
+   * @throws BusyException when the wait is over; the task has not run
+   * @throws GrantLostException if the lock was in doubt or lost before its release, even if the
+   *     task returned; the cause is the task's exception, if there was one
+   * @throws InterruptedException if this thread is interrupted; the task has ended by then
+   */
+  default void run(Duration wait, Task task) throws InterruptedException {
+    Objects.requireNonNull(task, "task");
+    call(
+        wait,
+        grant -> {
+          task.run(grant);
+          return true;
+        });
+  }
+
+  /** As {@link #run}, and returns the result of the task. */
+  <T> T call(Duration wait, Computation<T> task) throws InterruptedException;
+
+  /** Returns the lock as a re-entrant {@link java.util.concurrent.locks.Lock}. */
+  FencedLock asLock();
+
+  /** Returns the shared and the exclusive side of the lock. It needs a builder with one name. */
+  FencedReadWriteLock asReadWriteLock();
+
+  /** Reads the holders and the queue of the lock. It needs a builder with one name. */
+  LockStatus status();
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -13,8 +14,9 @@ import javax.net.ssl.SSLContext;
  * A client of a Lockstep cluster. It is thread-safe: create one and share it.
  *
  * <p>The client connects at its first call. It stays with one endpoint, and moves to the next one
- * if that fails. It retries calls until its timeout, and the cluster applies each write at most
- * once. A failed call throws {@link LockstepException}.
+ * if that fails. A client that writes often sends its writes to the cluster's leader. It retries
+ * calls until its timeout, and the cluster applies each write at most once. A failed call throws
+ * {@link LockstepException}.
  */
 public interface Lockstep extends AutoCloseable {
   /**
@@ -74,6 +76,19 @@ public interface Lockstep extends AutoCloseable {
   default PrefixCache cache(String prefix) throws InterruptedException {
     return cache(Bytes.of(prefix));
   }
+
+  /**
+   * Writes a key that exists until you close the registration, or for at most the ttl (1 s to 24 h)
+   * after this client has ended. It needs the permission {@code lease write}.
+   */
+  Registration register(String key, String value, Duration ttl);
+
+  /**
+   * Calls the listener with the state of the connection, and then with each change. While a
+   * listener exists, the client checks the connection once a second. All listeners run on the
+   * thread that checks, so they should return quickly.
+   */
+  Subscription onConnectionChange(Consumer<ConnectionState> listener);
 
   /** Returns the latch of this name. */
   Latch latch(String name);
@@ -201,7 +216,8 @@ public interface Lockstep extends AutoCloseable {
 
     /**
      * Runs the listener, on the caller's thread, when an acquire begins to wait for other holders.
-     * It must return quickly and not throw.
+     * It must return quickly and not throw. Each acquire then first asks without waiting, which
+     * makes a busy lock slower.
      */
     public Builder onQueued(Runnable listener) {
       settings.onQueued(Objects.requireNonNull(listener, "listener"));

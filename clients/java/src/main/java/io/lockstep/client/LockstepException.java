@@ -1,9 +1,13 @@
 package io.lockstep.client;
 
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A call failed. The client has already retried it as far as that is safe and its timeout allows.
+ *
+ * <p>The common causes have subclasses: {@link BusyException}, {@link GrantLostException}, {@link
+ * ConflictException} and {@link UnavailableException}.
  *
  * <p>{@link #code()} is an error code of the HTTP API, or one of the client's own:
  *
@@ -22,6 +26,8 @@ public class LockstepException extends RuntimeException {
   private final String code;
   private final Outcome outcome;
   private final int status;
+  private transient @Nullable ApiResponse response;
+  private transient @Nullable Json problem;
 
   /** Creates an exception for an error that has no HTTP status. */
   public LockstepException(String code, Outcome outcome, String message) {
@@ -35,6 +41,43 @@ public class LockstepException extends RuntimeException {
     this.code = code;
     this.outcome = outcome;
     this.status = status;
+  }
+
+  /** Creates an exception of the subclass that fits the code and the status. */
+  public static LockstepException of(
+      String code, Outcome outcome, int status, String message, @Nullable Throwable cause) {
+    return switch (code) {
+      case "lock-held", "period-running", "queue-full", "pool-exhausted" ->
+          new BusyException(code, outcome, status, message, cause);
+      case "grant-lost",
+          "grant-in-doubt",
+          "grant-forgotten",
+          "not-holder",
+          "stale-token",
+          "lease-expired",
+          "lease-not-found",
+          "ticket-ended",
+          "ticket-not-found" ->
+          new GrantLostException(code, outcome, status, message, cause);
+      case "revision-mismatch", "key-exists", "key-missing", "keys-changed", "conditions-false" ->
+          new ConflictException(code, outcome, status, message, cause);
+      case "unreachable", "answers-full", "rate-limited", "too-many-connections" ->
+          new UnavailableException(code, outcome, status, message, cause);
+      default ->
+          status == 408 || (status >= 502 && status <= 504)
+              ? new UnavailableException(code, outcome, status, message, cause)
+              : new LockstepException(code, outcome, status, message, cause);
+    };
+  }
+
+  /** Creates the exception for an error response, whose body is this problem document. */
+  public static LockstepException of(
+      ApiResponse response, Json problem, Outcome outcome, String message) {
+    String code = problem.text("code", "bad-response");
+    LockstepException exception = of(code, outcome, response.status(), message, null);
+    exception.response = response;
+    exception.problem = problem;
+    return exception;
   }
 
   /** Returns the error code, such as {@code lock-held}. A code never changes its meaning. */
@@ -52,6 +95,19 @@ public class LockstepException extends RuntimeException {
     return status;
   }
 
+  /** Returns the error response, if one caused this exception. */
+  public Optional<ApiResponse> response() {
+    return Optional.ofNullable(response);
+  }
+
+  /**
+   * Returns the body of the error response, with fields such as {@code holder} or {@code needs}.
+   * Without a response, the object is empty.
+   */
+  public Json problem() {
+    return problem == null ? Json.object() : problem;
+  }
+
   @Override
   public String getMessage() {
     return String.valueOf(super.getMessage());
@@ -59,6 +115,6 @@ public class LockstepException extends RuntimeException {
 
   @Override
   public String toString() {
-    return LockstepException.class.getName() + ": " + code + ": " + getMessage();
+    return getClass().getName() + ": " + code + ": " + getMessage();
   }
 }

@@ -2,6 +2,7 @@ package io.lockstep.client;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Describes a request for permits. It is immutable: each setter returns a new builder. */
 public interface SemaphoreBuilder {
@@ -14,13 +15,19 @@ public interface SemaphoreBuilder {
   /** Acquires the permits without waiting. The result is empty only if too few are free. */
   Optional<Grant> tryAcquire();
 
+  /** As {@link #acquire}, but the result is empty when the wait is over. */
+  Optional<Grant> tryAcquire(Duration wait) throws InterruptedException;
+
   /**
    * Acquires the permits, and waits for up to this time if too few are free.
    *
    * <p>Waiting needs the permission {@code lease write}. The client keeps its position in the queue
    * if a node fails, and leaves the queue if the thread is interrupted.
    *
-   * @throws LockstepException with the code {@code lock-held} when the wait is over
+   * @throws BusyException with the code {@code lock-held} when the wait is over
    */
   Grant acquire(Duration wait) throws InterruptedException;
+
+  /** Starts {@link #acquire}, as {@link LockBuilder#acquireAsync} does. */
+  CompletableFuture<Grant> acquireAsync(Duration wait);
 }

@@ -24,7 +24,7 @@ class PublicApiTest {
       Pattern.compile(
           "(io\\.lockstep\\.client|javax\\.net\\.ssl"
               + "|java\\.(lang|io|time|nio\\.file"
-              + "|util(\\.concurrent|\\.function|\\.stream)?))\\.\\w+");
+              + "|util(\\.concurrent(\\.locks)?|\\.function|\\.stream)?))\\.\\w+");
   private static final Pattern DEPENDENCY = Pattern.compile("(?m)^ +io\\.lockstep\\S* +-> +(\\S+)");
   private static final Pattern ALLOWED_PACKAGE =
       Pattern.compile(

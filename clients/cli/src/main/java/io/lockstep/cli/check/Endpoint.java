@@ -2,7 +2,6 @@ package io.lockstep.cli.check;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.lockstep.client.ApiException;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.ClientSettings;
 import io.lockstep.client.Json;
@@ -37,7 +36,7 @@ final class Endpoint implements AutoCloseable {
     Json body;
     try {
       body = client.http().call(request(call).retry(ApiRequest.Retry.NEVER)).json();
-    } catch (ApiException e) {
+    } catch (LockstepException e) {
       return switch (e.code()) {
         case "key-not-found" -> new Response.Missing();
         case "key-missing" -> new Response.Refused(0);

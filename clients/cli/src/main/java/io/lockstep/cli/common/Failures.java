@@ -1,6 +1,5 @@
 package io.lockstep.cli.common;
 
-import io.lockstep.client.ApiException;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
@@ -38,7 +37,7 @@ public final class Failures {
 
   /** The messages of the server address users of curl, who also see the other fields. */
   private static String cause(LockstepException failure) {
-    Json needs = failure instanceof ApiException e ? e.problem().get("needs") : Json.NULL;
+    Json needs = failure.problem().get("needs");
     if (failure.code().equals("forbidden") && needs.isObject()) {
       return "your user lacks the permission "
           + needs.text("on", "")

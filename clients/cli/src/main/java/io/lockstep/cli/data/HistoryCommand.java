@@ -3,9 +3,9 @@ package io.lockstep.cli.data;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Times;
-import io.lockstep.client.ApiException;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,7 +58,7 @@ public final class HistoryCommand extends ChangeListCommand {
     try {
       ApiRequest request = KeyRequests.of(ApiRequest::get, "/v1/kv/", key.single());
       return api().call(consistency.addTo(request)).json();
-    } catch (ApiException e) {
+    } catch (LockstepException e) {
       if (!e.code().equals("key-not-found")) {
         throw e;
       }

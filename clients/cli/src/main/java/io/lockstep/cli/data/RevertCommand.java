@@ -7,9 +7,9 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Text;
 import io.lockstep.cli.common.Times;
-import io.lockstep.client.ApiException;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
 import io.lockstep.client.Revert.Action;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -107,7 +107,7 @@ public final class RevertCommand extends ClusterCommand {
     Bytes keys = Input.argument(prefix, "give a shorter prefix");
     try {
       return RevertPreview.read(api(), keys, point, limit);
-    } catch (ApiException e) {
+    } catch (LockstepException e) {
       if (!e.code().equals("compacted")) {
         throw e;
       }
@@ -132,7 +132,7 @@ public final class RevertCommand extends ClusterCommand {
   private static Json submit(RevertPreview preview) {
     try {
       return preview.submit();
-    } catch (ApiException e) {
+    } catch (LockstepException e) {
       if (!e.code().equals("keys-changed")) {
         throw e;
       }

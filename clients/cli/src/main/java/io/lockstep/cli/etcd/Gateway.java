@@ -2,8 +2,8 @@ package io.lockstep.cli.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.lockstep.client.ApiException;
 import io.lockstep.client.ApiRequest;
+import io.lockstep.client.ApiResponse;
 import io.lockstep.client.ApiStream;
 import io.lockstep.client.HttpApi;
 import io.lockstep.client.Json;
@@ -105,24 +105,25 @@ final class Gateway {
     }
     try {
       return api.open(request);
-    } catch (ApiException e) {
-      throw refusal(method, e);
     } catch (LockstepException e) {
+      if (e.response().isPresent()) {
+        throw refusal(method, e.response().get());
+      }
       throw failure(GatewayException.UNAVAILABLE, e.getMessage().replaceFirst("\\.$", ""));
     }
   }
 
-  private GatewayException refusal(String method, ApiException problem) {
-    String body = new String(problem.response().body(), UTF_8).strip();
-    Json error = parseOrNull(problem.response().body());
+  private GatewayException refusal(String method, ApiResponse response) {
+    String body = new String(response.body(), UTF_8).strip();
+    Json error = parseOrNull(response.body());
     if (error.get("code").isNumber()) {
       return failure((int) error.number("code"), method + " failed: " + error.text("message", ""));
     }
-    if (problem.status() == 404) {
+    if (response.status() == 404) {
       return noGateway();
     }
     String quoted = body.substring(0, Math.min(body.length(), QUOTED_CHARS_MAX));
-    return failure(GatewayException.UNKNOWN, "status " + problem.status() + ": " + quoted);
+    return failure(GatewayException.UNKNOWN, "status " + response.status() + ": " + quoted);
   }
 
   /** Parses a response, or one message of a stream. */

@@ -5,7 +5,6 @@ import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.client.ApiException;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockstepException;
 import java.io.Closeable;
@@ -129,8 +128,7 @@ abstract class RunCommand<G extends Grant> extends ClusterCommand {
     if (refusal.code().equals("period-done")) {
       return skip(ExitStatus.OK, subject() + " is done for this period");
     } else if (refusal.status() == 423) {
-      String owner =
-          refusal instanceof ApiException e ? e.problem().get("holder").text("owner", "") : "";
+      String owner = refusal.problem().get("holder").text("owner", "");
       String holder = owner.isEmpty() ? "" : " (held by " + owner + ")";
       return skip(conflictStatus, subject() + " is busy" + holder + ": " + remedyIfBusy());
     }

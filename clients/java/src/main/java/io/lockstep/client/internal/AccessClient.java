@@ -3,6 +3,7 @@ package io.lockstep.client.internal;
 import io.lockstep.client.AccessControl;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
 import io.lockstep.client.Permission;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +34,7 @@ record AccessClient(Api api) implements AccessControl {
   public Optional<User> user(String name) {
     try {
       return Optional.of(AccessJson.user(api.call(Request.get(Names.path(USERS, name))).json()));
-    } catch (ProblemException e) {
+    } catch (LockstepException e) {
       if (!e.code().equals("name-not-found")) {
         throw e;
       }

@@ -9,8 +9,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends requests to a cluster, with retries and failover. A status of 300 or more becomes a {@link
- * ProblemException}, and every other failure a {@link LockstepException}.
+ * Sends requests to a cluster, with retries and failover. A status of 300 or more, like every other
+ * failure, becomes a {@link LockstepException}.
  */
 public final class Api implements AutoCloseable {
   private static final int ASYNC_CALLS_MAX = 64;
@@ -20,6 +20,7 @@ public final class Api implements AutoCloseable {
   final Counters counters = new Counters();
   final Log log;
   final Routes routes;
+  final LeaderRoute leader;
   final Credentials credentials;
   final Cleanups cleanups;
   private final Settings settings;
@@ -31,6 +32,7 @@ public final class Api implements AutoCloseable {
     this.settings = settings;
     this.log = new Log(settings.logger());
     this.routes = new Routes(settings, log);
+    this.leader = new LeaderRoute(this);
     this.credentials = new Credentials(settings, settings.sslContext(), log);
     this.cleanups = new Cleanups(this);
   }
@@ -110,6 +112,12 @@ public final class Api implements AutoCloseable {
   /** Returns whether {@link #close} was called. */
   public boolean isClosed() {
     return closed.getCount() == 0;
+  }
+
+  void requireOpen() {
+    if (isClosed()) {
+      throw closedError(Outcome.NOT_APPLIED);
+    }
   }
 
   /** Waits for this time, or until the client is closed. */

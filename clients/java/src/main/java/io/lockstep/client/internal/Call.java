@@ -130,7 +130,7 @@ final class Call {
   }
 
   private <T> T attemptUntilTimeout(Reader<T> reader) throws InterruptedException {
-    route = api.routes.current();
+    route = request.needsLeader() ? api.leader.orCurrent() : api.routes.current();
     for (int round = 1; ; round++) {
       for (int attempts = 0; attempts < api.routes.count(); attempts++) {
         T result = callRoute(reader);
@@ -141,6 +141,7 @@ final class Call {
           throw failure();
         }
         api.counters.failedAttempts.increment();
+        api.leader.forget(route);
         route = api.routes.failOver(route, failures.reason(route));
         if (maybeApplied && (request.retry == Retry.NEVER || request.retry == Retry.AT_MOST_ONCE)) {
           throw failure();
@@ -160,7 +161,10 @@ final class Call {
       Credentials.Used used = prepare();
       try {
         return attempt(used, reader);
-      } catch (ProblemException problem) {
+      } catch (LockstepException problem) {
+        if (problem.response().isEmpty()) {
+          throw problem;
+        }
         maybeApplied |= problem.outcome() == Outcome.UNKNOWN;
         if (problem.status() == 401 && authentication.replaceRefused(patient)) {
           continue;
@@ -184,9 +188,12 @@ final class Call {
       ResponseStream stream = attempt.send(withRemainingWait(), headers, used);
       if (stream.status() < 300 || STORED_REFUSALS.contains(stream.status())) {
         api.credentials.accepted(used);
+        if (request.needsLeader()) {
+          api.leader.observe(stream);
+        }
       }
       if (stream.status() >= 300) {
-        throw ProblemException.of(readAll(stream, attempt.sentAt()));
+        throw Problems.toException(readAll(stream, attempt.sentAt()));
       }
       T result = reader.read(stream, attempt.sentAt());
       api.routes.responded(attempt.route());
@@ -229,7 +236,7 @@ final class Call {
   }
 
   /** Stays at the node: each node counts its own requests, so a change would evade the limit. */
-  private void awaitRate(ProblemException problem) throws InterruptedException {
+  private void awaitRate(LockstepException problem) throws InterruptedException {
     long spread = ThreadLocalRandom.current().nextLong(10L << Math.min(rateRefusals++, 6));
     long pause = (problem.problem().number("retry_after_ms", 0) + spread) * MILLISECOND;
     if (timeLeft() <= pause) {
@@ -261,12 +268,12 @@ final class Call {
     }
   }
 
-  private ProblemException refusal(ProblemException problem) {
+  private LockstepException refusal(LockstepException problem) {
     api.routes.responded(route);
     boolean stored = request.retry == Retry.KEYED && STORED_REFUSALS.contains(problem.status());
     return stored || problem.outcome() == Outcome.APPLIED
         ? problem
-        : problem.withOutcome(outcome());
+        : Failures.withOutcome(problem, outcome());
   }
 
   private LockstepException failure() {

@@ -2,45 +2,58 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.Election;
 import io.lockstep.client.Json;
+import io.lockstep.client.LeaderObserver;
 import io.lockstep.client.Leadership;
 import io.lockstep.client.LockstepException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** An election with the settings of this client's candidate. */
-record Candidate(GrantClient grants, GrantRequest request) implements Election {
+record Candidate(GrantClient grants, WatchClient watches, GrantRequest request)
+    implements Election {
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
   @Override
   public Election ttl(Duration ttl) {
-    return new Candidate(grants, request.withTtl(ttl));
+    return new Candidate(grants, watches, request.withTtl(ttl));
   }
 
   @Override
   public Election value(String value) {
-    return new Candidate(grants, request.with("value", value));
+    return new Candidate(grants, watches, request.with("value", value));
   }
 
   @Override
   public Election priority(int priority) {
-    return new Candidate(grants, request.with("priority", priority));
+    return new Candidate(grants, watches, request.with("priority", priority));
   }
 
   @Override
   public Optional<Leader> leader() {
     try {
-      Json leader = grants.api.call(Request.get(request.path())).json();
-      byte[] binary = Base64.getDecoder().decode(leader.text("value_base64", ""));
-      String value = leader.text("value", new String(binary, StandardCharsets.UTF_8));
-      return Optional.of(new Leader(leader.text("owner", ""), value, leader.number("token")));
+      return Optional.of(leaderOf(grants.api.call(Request.get(request.path())).json()));
     } catch (LockstepException e) {
       if (e.code().equals("election-vacant")) {
         return Optional.empty();
       }
       throw e;
     }
+  }
+
+  /** Reads the leader from the state or from an event of an election. */
+  static Leader leaderOf(Json json) {
+    byte[] binary = Base64.getDecoder().decode(json.text("value_base64", ""));
+    String value = json.text("value", new String(binary, StandardCharsets.UTF_8));
+    return new Leader(json.text("owner", ""), value, json.number("token"));
+  }
+
+  @Override
+  public LeaderObserver observe(Consumer<Optional<Leader>> listener) throws InterruptedException {
+    return watches.observe(request.names().get(0), Objects.requireNonNull(listener, "listener"));
   }
 
   @Override
@@ -57,8 +70,25 @@ record Candidate(GrantClient grants, GrantRequest request) implements Election {
   public void run(Task task) throws InterruptedException {
     boolean finished = false;
     while (!finished) {
-      finished = LeaderTask.run(task, awaitElection());
+      finished = lead(task, awaitElection());
     }
+  }
+
+  /** Runs the task to its end and resigns. Returns false if the leadership failed first. */
+  private static boolean lead(Task task, HeldLeadership leadership) throws InterruptedException {
+    GuardedTask<Boolean> run =
+        GuardedTask.run(
+            "leader",
+            leadership,
+            () -> {
+              task.lead(leadership);
+              return true;
+            });
+    // A guarded write can fail before a renewal shows the loss. The resignation then shows it.
+    if (run.wasDoubted() || (run.failure() != null && leadership.timer.wasDoubted())) {
+      return false;
+    }
+    return Objects.requireNonNull(run.result());
   }
 
   private HeldLeadership awaitElection() throws InterruptedException {

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /**
  * Ends grants and leases that the program does not have, or no longer has. If the cluster does not
  * respond, background threads repeat the request: otherwise a lock would stay held for its whole
- * ttl. Each request names a lease or token that is never used again, so a late one does no harm.
+ * ttl. Each request names a lease that is never used again, so a late one does no harm.
  */
 final class Cleanups {
   /** The time for which a clean-up delays its caller, or the closing of the client. */
@@ -111,6 +111,13 @@ final class Cleanups {
     start(new Task(subject, sending(() -> request)), "A release has failed.");
   }
 
+  /**
+   * Ends something that blocks no other client, in the background and without a line in the log.
+   */
+  void runQuietly(String subject, Request request) {
+    start(new Task(subject, sending(() -> request)));
+  }
+
   /** Undoes a request with this idempotency key, if it turns out to be applied. */
   void undo(Request request, String key, Request.Undo undo) {
     Work work = new UnknownCreation(request, key, undo);
@@ -135,18 +142,22 @@ final class Cleanups {
     }
   }
 
-  /** Returns false if the client takes no more tasks. */
   private boolean start(Task task, String cause) {
+    boolean queued = start(task);
+    if (queued) {
+      api.log.info(task.subject + " may be held. The client ends it in the background. " + cause);
+    }
+    return queued;
+  }
+
+  /** Returns false if the client takes no more tasks. */
+  private boolean start(Task task) {
     if (tasks.size() >= TASKS_MAX) {
       giveUp(task.subject, "The client has " + TASKS_MAX + " open clean-ups.");
       return false;
     }
     tasks.add(task);
-    boolean queued = enqueue(task);
-    if (queued) {
-      api.log.info(task.subject + " may be held. The client ends it in the background. " + cause);
-    }
-    return queued;
+    return enqueue(task);
   }
 
   private boolean enqueue(Task task) {

@@ -5,6 +5,7 @@ import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.ClientStatistics;
 import io.lockstep.client.ClusterStatus;
+import io.lockstep.client.ConnectionState;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.Election;
 import io.lockstep.client.Grant.Kind;
@@ -18,11 +19,15 @@ import io.lockstep.client.Lockstep;
 import io.lockstep.client.Once;
 import io.lockstep.client.PrefixCache;
 import io.lockstep.client.Quotas;
+import io.lockstep.client.Registration;
 import io.lockstep.client.SemaphoreBuilder;
+import io.lockstep.client.Subscription;
 import io.lockstep.client.Watch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The client behind {@link Lockstep}. */
@@ -31,12 +36,14 @@ public final class Client implements Lockstep {
   private final LeaseClient leases;
   private final GrantClient grants;
   private final WatchClient watches;
+  private final ConnectionMonitor connection;
 
   /** Creates a client that has not connected yet. */
   public Client(Settings settings) {
     this.api = new Api(settings);
     this.leases = new LeaseClient(api);
     this.watches = new WatchClient(api);
+    this.connection = new ConnectionMonitor(api);
     this.grants = new GrantClient(api, leases);
   }
 
@@ -64,7 +71,7 @@ public final class Client implements Lockstep {
 
   @Override
   public Election election(String name) {
-    return new Candidate(grants, grants.request(Kind.ELECTION, List.of(name)));
+    return new Candidate(grants, watches, grants.request(Kind.ELECTION, List.of(name)));
   }
 
   @Override
@@ -99,6 +106,16 @@ public final class Client implements Lockstep {
   @Override
   public PrefixCache cache(Bytes prefix) throws InterruptedException {
     return watches.cache(prefix);
+  }
+
+  @Override
+  public Registration register(String key, String value, Duration ttl) {
+    return RegisteredKey.create(leases, kv(), key, value, ttl);
+  }
+
+  @Override
+  public Subscription onConnectionChange(Consumer<ConnectionState> listener) {
+    return connection.subscribe(Objects.requireNonNull(listener, "listener"));
   }
 
   @Override

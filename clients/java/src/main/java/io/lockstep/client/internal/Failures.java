@@ -1,7 +1,9 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiResponse;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
+import io.lockstep.client.UnavailableException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -22,25 +24,23 @@ final class Failures {
   private static final String UNTRUSTED = "the client does not trust its certificate";
 
   private final Map<Route, String> reasons = new LinkedHashMap<>();
-  private @Nullable ProblemException lastProblem;
+  private @Nullable LockstepException lastProblem;
   private @Nullable IOException lastFailure;
 
   /** Returns whether the same request can succeed when the cluster has recovered. */
   static boolean isTemporary(LockstepException error) {
-    return error.code().equals("unreachable")
-        || error.code().equals("answers-full")
-        || error.code().equals(RATE_LIMITED)
-        || error.code().equals("too-many-connections")
-        || error.status() == 408
-        || (error.status() >= 502 && error.status() <= 504);
+    return error instanceof UnavailableException;
   }
 
   /** Returns the same error with another outcome. */
   static LockstepException withOutcome(LockstepException error, Outcome outcome) {
-    if (error instanceof ProblemException problem) {
-      return problem.withOutcome(outcome);
+    if (error.outcome() == outcome) {
+      return error;
+    } else if (error.response().isPresent()) {
+      ApiResponse response = error.response().get();
+      return LockstepException.of(response, error.problem(), outcome, error.getMessage());
     }
-    return new LockstepException(
+    return LockstepException.of(
         error.code(), outcome, error.status(), error.getMessage(), error.getCause());
   }
 
@@ -49,7 +49,7 @@ final class Failures {
     reasons.put(route, describe(failure));
   }
 
-  void add(Route route, ProblemException problem) {
+  void add(Route route, LockstepException problem) {
     lastProblem = problem;
     reasons.put(route, problem.code());
   }
@@ -65,13 +65,13 @@ final class Failures {
 
   LockstepException toException(Outcome outcome, Route next) {
     if (lastProblem != null) {
-      return lastProblem.withOutcome(outcome);
+      return withOutcome(lastProblem, outcome);
     } else if (reasons.isEmpty()) {
       String message =
           "The call timed out before the client could send it to "
               + next
               + ". Make fewer calls at once, or give a longer timeout.";
-      return new LockstepException("unreachable", outcome, message);
+      return new UnavailableException("unreachable", outcome, 0, message, null);
     }
     StringJoiner tried = new StringJoiner(", ");
     reasons.forEach((route, reason) -> tried.add(route + " (" + reason + ")"));
@@ -80,7 +80,7 @@ final class Failures {
             ? "Give the cluster's ca.crt, and use a host name that the node's certificate has."
             : "Check the endpoints, and that the nodes run.";
     String message = "No node responded: " + tried + ". " + remedy;
-    return new LockstepException("unreachable", outcome, 0, message, lastFailure);
+    return new UnavailableException("unreachable", outcome, 0, message, lastFailure);
   }
 
   private static String describe(IOException failure) {

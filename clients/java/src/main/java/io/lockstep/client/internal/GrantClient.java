@@ -22,6 +22,8 @@ final class GrantClient {
 
   final Api api;
   final LeaseClient leases;
+  final ThreadHolds holds = new ThreadHolds();
+  private volatile boolean guardsAcceptLease;
 
   GrantClient(Api api, LeaseClient leases) {
     this.api = api;
@@ -36,6 +38,17 @@ final class GrantClient {
 
   Optional<Acquired> tryAcquire(GrantRequest request) {
     return unlessBusy(() -> acquireNow(request, Duration.ZERO));
+  }
+
+  Optional<Acquired> tryAcquire(GrantRequest request, Duration wait) throws InterruptedException {
+    try {
+      return Optional.of(acquire(request, wait));
+    } catch (LockstepException e) {
+      if (BUSY.contains(e.code())) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   /** Returns the result of an acquire, or nothing if another client has the grant. */
@@ -64,17 +77,19 @@ final class GrantClient {
     Json body = response.json();
     GrantId id = request.granted(body);
     LeaseTimer timer = leases.startRenewing(id.lease(), id, Expiry.of(body, response.sentAt()));
-    return new Acquired(id, timer, false, id.kind() == Kind.SEMAPHORE);
+    return new Acquired(id, timer, null, id.kind() == Kind.SEMAPHORE);
   }
 
   /** Waits for other holders, and for a cluster that is unreachable or has no leader. */
   Acquired acquire(GrantRequest request, Duration wait) throws InterruptedException {
-    if (wait.isNegative()) {
-      throw new IllegalArgumentException("The wait is negative. Give zero or more.");
-    }
+    checkWait(wait);
     Duration limited = wait.compareTo(FOREVER) > 0 ? FOREVER : wait;
     Waiter waiter = new Waiter(this, request, api.settings().clock().nanos() + limited.toNanos());
     try {
+      Acquired acquired = wait.isZero() ? null : waiter.awaitWithIdleLease();
+      if (acquired != null) {
+        return acquired;
+      }
       try {
         return acquireNow(request, limited);
       } catch (LockstepException e) {
@@ -89,6 +104,21 @@ final class GrantClient {
       }
       throw e;
     }
+  }
+
+  static void checkWait(Duration wait) {
+    if (wait.isNegative()) {
+      throw new IllegalArgumentException("The wait is negative. Give zero or more.");
+    }
+  }
+
+  /** Guards accept a lease from level 3 on, which is also when renewals begin to have "lost". */
+  boolean guardsAcceptLease(String lease) throws InterruptedException {
+    if (!guardsAcceptLease
+        && api.callInterruptibly(LeaseClient.renewal(lease)).json().has("lost")) {
+      guardsAcceptLease = true;
+    }
+    return guardsAcceptLease;
   }
 
   /** The default owner. It avoids a lookup in the DNS, which can take seconds. */

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param lease distinguishes holders that have the same token; null to accept any of them
  */
 public record Guard(Grant.Kind kind, String name, long token, @Nullable String lease) {
+  static final String HEADER = "If-Lock";
+
   /** Returns the guard of a grant. Several locks end together, so one name stands for all. */
   public static Guard of(Grant grant) {
     String lease = grant instanceof HeldGrant held ? held.guardLease() : null;
@@ -26,8 +28,7 @@ public record Guard(Grant.Kind kind, String name, long token, @Nullable String l
   public Condition condition() {
     String holder = lease == null ? "" : ";lease=" + lease;
     String ofKind = kind == Grant.Kind.LOCK ? "" : ";kind=" + kindName();
-    return RequestOption.header(
-        "If-Lock", Request.escape(name) + ";token=" + token + holder + ofKind);
+    return RequestOption.header(HEADER, Request.escape(name) + ";token=" + token + holder + ofKind);
   }
 
   /** Returns the guard as a condition of a transaction. */

@@ -2,6 +2,7 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.FixedLock;
+import io.lockstep.client.GrantLostException;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
@@ -36,7 +37,7 @@ final class HeldFixedLock implements FixedLock {
     if (lock.remaining().isZero()) {
       grants.api.cleanups.run(id.subject(), id.release());
       String message = " ended before the response arrived. Acquire it for a longer time.";
-      throw new LockstepException("grant-lost", Outcome.APPLIED, id.subject() + message);
+      throw new GrantLostException("grant-lost", Outcome.APPLIED, 0, id.subject() + message, null);
     }
     return lock;
   }

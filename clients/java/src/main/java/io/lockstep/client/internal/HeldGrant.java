@@ -1,10 +1,13 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A grant that the client renews. */
@@ -12,20 +15,23 @@ public class HeldGrant extends Held implements Grant {
   /**
    * The result of an acquire.
    *
-   * @param separateLease the client granted the lease itself, so a release does not end it
+   * @param separateLease null if the acquire created the lease, so that the release ends it
    * @param guardWithLease other holders can have the same token
    */
-  record Acquired(GrantId id, LeaseTimer timer, boolean separateLease, boolean guardWithLease) {}
+  record Acquired(
+      GrantId id, LeaseTimer timer, @Nullable WaiterLease separateLease, boolean guardWithLease) {}
 
   final GrantId id;
   final AtomicBoolean closed = new AtomicBoolean();
   final Cleanups cleanups;
+  private final LeaseClient leases;
   private final Acquired acquired;
 
   HeldGrant(LeaseClient leases, Acquired acquired) {
     super(acquired.timer);
     this.id = acquired.id;
     this.cleanups = leases.api.cleanups;
+    this.leases = leases;
     this.acquired = acquired;
   }
 
@@ -51,6 +57,15 @@ public class HeldGrant extends Held implements Grant {
 
   @Override
   public String leaseId() {
+    if (acquired.separateLease != null) {
+      // The program may put keys on the lease, which must end with this grant.
+      acquired.separateLease.preventReuse();
+    }
+    return id.lease();
+  }
+
+  /** Returns the id of the lease for a report. Unlike {@link #leaseId}, it allows its reuse. */
+  public String observedLease() {
     return id.lease();
   }
 
@@ -64,15 +79,18 @@ public class HeldGrant extends Held implements Grant {
     if (closed.getAndSet(true)) {
       return;
     }
+    WaiterLease lease = acquired.separateLease;
     if (timer.release() == State.LOST) {
       // The cluster may count the grant as held for a little longer than the client does.
-      cleanups.run(id.subject(), acquired.separateLease ? leaseDeletion() : id.release());
+      cleanups.run(id.subject(), lease != null ? leaseDeletion() : id.release());
       throw timer.lostError();
     }
     cleanups.beginCall();
     try {
-      release();
-      if (acquired.separateLease) {
+      boolean reusable = release(lease != null && lease.isReusable() && !timer.wasDoubted());
+      if (lease != null && reusable) {
+        leases.idle.add(lease, timer.expiry());
+      } else if (lease != null) {
         cleanups.run(LeaseClient.subject(id.lease()), leaseDeletion());
       }
     } finally {
@@ -83,20 +101,65 @@ public class HeldGrant extends Held implements Grant {
     }
   }
 
-  private void release() {
+  /** Returns whether the lease can serve another grant. */
+  private boolean release(boolean forReuse) {
+    Supplier<Request> request = id::release;
+    boolean maybeApplied = false;
+    if (forReuse) {
+      Clock clock = leases.api.settings().clock();
+      Duration timeout = leases.api.settings().timeout();
+      long start = clock.nanos();
+      try {
+        releaseWithKey(timeout.dividedBy(3));
+        return true;
+      } catch (LockstepException e) {
+        maybeApplied = e.outcome() == Outcome.UNKNOWN;
+        if (LeaseClient.hasEnded(e)) {
+          noteEnd(e, maybeApplied);
+          return false;
+        }
+      }
+      Duration rest = timeout.minusNanos(Math.min(clock.nanos() - start, timeout.toNanos() / 2));
+      request = () -> id.release().timeout(rest);
+    }
+    releaseWithoutKey(request, maybeApplied);
+    return false;
+  }
+
+  /**
+   * Makes one attempt. The key keeps a late copy of the request from ending a later grant on the
+   * same lease. The cluster can refuse a request with a key, so the retries have none.
+   */
+  private void releaseWithKey(Duration limit) {
+    Api api = leases.api;
+    IdempotencyKeys.Key key = api.keys.take();
     try {
-      cleanups.release(id.subject(), id::release);
+      Request request = id.release().header("Idempotency-Key", key.header());
+      api.callUninterruptibly(
+          request.retry(ApiRequest.Retry.NEVER).timeout(limit).attemptTimeout(limit).asCleanup());
+    } finally {
+      api.keys.finish(key);
+    }
+  }
+
+  private void releaseWithoutKey(Supplier<Request> request, boolean maybeApplied) {
+    try {
+      cleanups.release(id.subject(), request);
     } catch (LockstepException e) {
       if (!LeaseClient.hasEnded(e)) {
-        if (acquired.separateLease) {
+        if (acquired.separateLease != null) {
           cleanups.runLater(LeaseClient.subject(id.lease()), leaseDeletion());
         }
-        throw e;
+        throw maybeApplied ? Failures.withOutcome(e, Outcome.UNKNOWN) : e;
       }
-      // After an attempt without a response, that attempt may have ended the grant.
-      if (e.outcome() != Outcome.UNKNOWN || e.code().equals("grant-lost")) {
-        timer.lostBeforeRelease(e.getMessage());
-      }
+      noteEnd(e, maybeApplied || e.outcome() == Outcome.UNKNOWN);
+    }
+  }
+
+  /** After an attempt without a response, that attempt may have ended the grant. */
+  private void noteEnd(LockstepException refusal, boolean maybeReleased) {
+    if (!maybeReleased || refusal.code().equals("grant-lost")) {
+      timer.lostBeforeRelease(refusal.getMessage());
     }
   }
 

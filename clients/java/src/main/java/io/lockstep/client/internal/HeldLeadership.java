@@ -19,7 +19,7 @@ final class HeldLeadership extends HeldGrant implements Leadership {
       throw timer.lostError();
     }
     try {
-      api.call(id.post("proclaim", Json.object().put("lease", leaseId()).put("value", value)));
+      api.call(id.post("proclaim", Json.object().put("lease", id.lease()).put("value", value)));
     } catch (LockstepException e) {
       if (LeaseClient.hasEnded(e)) {
         timer.lose(e.getMessage());

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Sends the requests for keys, counters and transactions. */
 final class KeyClient implements KeyValues {
@@ -97,6 +98,11 @@ final class KeyClient implements KeyValues {
   @Override
   public CompletableFuture<Long> putAsync(Bytes key, Bytes value, PutOption... options) {
     return putOperation(key, value, options).callAsync(api);
+  }
+
+  @Override
+  public Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> function, Condition... guards) {
+    return KeyUpdate.run(api, key, function, guards);
   }
 
   @Override

@@ -14,6 +14,8 @@ import java.util.function.Function;
 
 /** Converts keys and values to and from their forms in the HTTP API. */
 final class KeyJson {
+  static final String TEXT_TYPE = "text/plain; charset=utf-8";
+
   private KeyJson() {}
 
   /** Returns a request for a key below a route. A key that is not UTF-8 goes into the query. */
@@ -43,7 +45,7 @@ final class KeyJson {
     return new KeyValue(
         key,
         value(json),
-        json.text("content_type", "text/plain; charset=utf-8"),
+        json.text("content_type", TEXT_TYPE),
         json.number("create_revision"),
         json.number("mod_revision"),
         json.number("version"),

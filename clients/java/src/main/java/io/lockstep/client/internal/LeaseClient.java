@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.ApiRequest;
+import io.lockstep.client.GrantLostException;
 import io.lockstep.client.Json;
 import io.lockstep.client.Lease;
 import io.lockstep.client.Leases;
@@ -15,11 +16,13 @@ public final class LeaseClient implements Leases {
   private static final int RENEWALS_BEFORE_USE_MAX = 3;
 
   final Api api;
+  final IdleLeases idle;
   private final Renewer renewer;
 
   LeaseClient(Api api) {
     this.api = api;
-    this.renewer = new Renewer(api);
+    this.idle = new IdleLeases(api);
+    this.renewer = new Renewer(api, idle);
   }
 
   @Override
@@ -56,7 +59,7 @@ public final class LeaseClient implements Leases {
       for (int renewals = 0; expiry.isInDoubt(clock.nanos()); renewals++) {
         if (renewals == RENEWALS_BEFORE_USE_MAX) {
           String message = subject + " expires before the responses arrive. Use a longer ttl.";
-          throw new LockstepException("grant-lost", Outcome.APPLIED, message);
+          throw new GrantLostException("grant-lost", Outcome.APPLIED, 0, message, null);
         }
         expiry = Expiry.of(api.call(grant == null ? renewal(lease) : grant.renewal()));
       }
@@ -65,7 +68,7 @@ public final class LeaseClient implements Leases {
       }
     } catch (LockstepException e) {
       api.cleanups.run(subject, grant == null ? deletion(lease) : grant.release());
-      throw new LockstepException(e.code(), Outcome.APPLIED, e.status(), e.getMessage(), e);
+      throw LockstepException.of(e.code(), Outcome.APPLIED, e.status(), e.getMessage(), e);
     }
     LeaseTimer timer = new LeaseTimer(subject, clock, expiry, log);
     renewer.add(timer, lease, grant);
@@ -79,6 +82,7 @@ public final class LeaseClient implements Leases {
   /** Marks all leases and grants as lost, because nothing renews them any more. */
   void close() {
     renewer.loseAll();
+    idle.deleteAll();
   }
 
   /** Returns the beginning of a sentence about a lease. */

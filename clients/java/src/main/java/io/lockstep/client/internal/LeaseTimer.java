@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Grant.State;
+import io.lockstep.client.GrantLostException;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import java.lang.ref.WeakReference;
@@ -62,16 +63,17 @@ final class LeaseTimer {
     State present = state();
     if (present == State.IN_DOUBT) {
       String message = subject + " is in doubt, because its renewals fail. Stop the work.";
-      throw new LockstepException("grant-in-doubt", Outcome.NOT_APPLIED, message);
+      throw new GrantLostException("grant-in-doubt", Outcome.NOT_APPLIED, 0, message, null);
     } else if (present == State.LOST) {
       throw lostError();
     } else if (present == State.RELEASED) {
-      throw new LockstepException("grant-lost", Outcome.NOT_APPLIED, subject + " was released.");
+      throw new GrantLostException(
+          "grant-lost", Outcome.NOT_APPLIED, 0, subject + " was released.", null);
     }
   }
 
   LockstepException lostError() {
-    return new LockstepException("grant-lost", Outcome.NOT_APPLIED, lossMessage());
+    return new GrantLostException("grant-lost", Outcome.NOT_APPLIED, 0, lossMessage(), null);
   }
 
   private String lossMessage() {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** The listeners of one lease. The lease calls these methods while it holds its lock. */
 final class Listeners {
@@ -17,6 +18,16 @@ final class Listeners {
 
   private CompletableFuture<?> lastWarning = CompletableFuture.completedFuture(null);
   private CompletableFuture<?> lastRenewal = CompletableFuture.completedFuture(null);
+
+  /** Calls a listener on this thread, which continues after the listener's failure. */
+  static <T> void call(Consumer<T> listener, T value) {
+    try {
+      listener.accept(value);
+    } catch (RuntimeException | AssertionError e) {
+      Thread current = Thread.currentThread();
+      current.getUncaughtExceptionHandler().uncaughtException(current, e);
+    }
+  }
 
   /** Runs listeners for doubt or loss after the earlier ones. */
   void warn(List<Runnable> listeners) {

@@ -5,9 +5,11 @@ import io.lockstep.client.HolderInfo;
 import io.lockstep.client.Json;
 import io.lockstep.client.LeaseInfo;
 import io.lockstep.client.LockInfo;
+import io.lockstep.client.LockStatus;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -39,6 +41,17 @@ final class Listings {
         json.number("waiters"));
   }
 
+  /** The response has the fields of an exclusive holder at its top level. */
+  static LockStatus lockStatus(Json json) {
+    boolean shared = json.text("mode", "").equals("shared");
+    List<Json> holders = json.has("token") ? List.of(json) : json.list("holders");
+    return new LockStatus(
+        holders.stream().map(holder -> holder(holder, shared, "held_for_ms")).toList(),
+        json.number("holder_count", holders.size()),
+        json.list("queue").stream().map(Listings::waiter).toList(),
+        json.number("queue_length"));
+  }
+
   static ElectionInfo election(Json json) {
     boolean hasValue = json.has("value") || json.has("value_base64");
     return new ElectionInfo(
@@ -60,17 +73,30 @@ final class Listings {
   }
 
   private static Stream<HolderInfo> holders(Json json) {
-    return json.list("holders").stream().map(Listings::holder);
+    return json.list("holders").stream()
+        .map(holder -> holder(holder, holder.text("mode").equals("shared"), "held_ms"));
   }
 
-  private static HolderInfo holder(Json json) {
+  private static HolderInfo holder(Json json, boolean shared, String heldField) {
     return new HolderInfo(
         json.text("owner"),
-        json.has("user") ? Optional.of(json.text("user")) : Optional.empty(),
+        user(json),
         json.number("token"),
         json.text("lease"),
-        json.text("mode").equals("shared"),
-        Duration.ofMillis(json.number("held_ms")),
+        shared,
+        Duration.ofMillis(json.number(heldField)),
         Duration.ofMillis(json.number("expires_in_ms")));
+  }
+
+  private static LockStatus.Waiter waiter(Json json) {
+    return new LockStatus.Waiter(
+        json.text("owner"),
+        user(json),
+        json.text("mode").equals("shared"),
+        Duration.ofMillis(json.number("age_ms")));
+  }
+
+  private static Optional<String> user(Json json) {
+    return json.has("user") ? Optional.of(json.text("user")) : Optional.empty();
   }
 }

@@ -1,10 +1,17 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.FencedLock;
+import io.lockstep.client.FencedReadWriteLock;
 import io.lockstep.client.FixedLock;
 import io.lockstep.client.Grant;
+import io.lockstep.client.GrantLostException;
 import io.lockstep.client.LockBuilder;
+import io.lockstep.client.LockStatus;
+import io.lockstep.client.Outcome;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The builder for locks. */
 record LockRequest(GrantClient grants, GrantRequest request) implements LockBuilder {
@@ -27,12 +34,61 @@ record LockRequest(GrantClient grants, GrantRequest request) implements LockBuil
   }
 
   @Override
+  public Optional<Grant> tryAcquire(Duration wait) throws InterruptedException {
+    return grants.tryAcquire(request, wait).map(acquired -> new HeldGrant(grants.leases, acquired));
+  }
+
+  @Override
   public Optional<FixedLock> tryAcquireFor(Duration time) {
     return GrantClient.unlessBusy(() -> HeldFixedLock.acquire(grants, request, time));
   }
 
   @Override
-  public Grant acquire(Duration wait) throws InterruptedException {
+  public HeldGrant acquire(Duration wait) throws InterruptedException {
     return new HeldGrant(grants.leases, grants.acquire(request, wait));
+  }
+
+  @Override
+  public CompletableFuture<Grant> acquireAsync(Duration wait) {
+    GrantClient.checkWait(wait);
+    return AsyncAcquire.start(() -> acquire(wait));
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // The result is null only if the task has returned null.
+  public <T> T call(Duration wait, Computation<T> task) throws InterruptedException {
+    Objects.requireNonNull(task, "task");
+    HeldGrant grant = acquire(wait);
+    GuardedTask<T> run = GuardedTask.run("lock", grant, () -> task.call(grant));
+    if (run.failure() instanceof Error error) {
+      throw error;
+    } else if (grant.state() == Grant.State.LOST) {
+      String message = grant.timer.lostError().getMessage();
+      throw new GrantLostException("grant-lost", Outcome.UNKNOWN, 0, message, run.failure());
+    } else if (run.wasDoubted()) {
+      String message =
+          request.subject() + " was in doubt, so the client interrupted the task. Check its work.";
+      throw new GrantLostException("grant-in-doubt", Outcome.UNKNOWN, 0, message, run.failure());
+    }
+    return run.result();
+  }
+
+  @Override
+  public FencedLock asLock() {
+    return new ThreadLock(grants, request);
+  }
+
+  @Override
+  public FencedReadWriteLock asReadWriteLock() {
+    return new ThreadLock.Pair(
+        shared().asLock(), new ThreadLock(grants, request.with("mode", "exclusive")));
+  }
+
+  @Override
+  public LockStatus status() {
+    if (request.names().size() > 1) {
+      throw new IllegalArgumentException("Several locks have no status. Read each one alone.");
+    }
+    return Listings.lockStatus(grants.api.call(Request.get(request.path())).json());
   }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.LockstepException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -25,7 +26,7 @@ final class Operation<T> {
   T call(Api api) {
     try {
       return convert.apply(api.call(request));
-    } catch (ProblemException e) {
+    } catch (LockstepException e) {
       return recover(e);
     }
   }
@@ -41,8 +42,8 @@ final class Operation<T> {
   }
 
   private T recover(Throwable failure) {
-    if (failure instanceof ProblemException problem && problem.code().equals(expectedCode)) {
-      return convert.apply(problem.response());
+    if (failure instanceof LockstepException refusal && expectedCode != null) {
+      return convert.apply(Problems.responseWithCode(refusal, expectedCode));
     }
     throw failure instanceof RuntimeException e ? e : new CompletionException(failure);
   }

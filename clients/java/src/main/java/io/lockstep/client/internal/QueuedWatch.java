@@ -12,7 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** A watch whose events wait in a short queue. While the queue is full, the node holds back. */
-final class QueuedWatch implements Watch, WatchThread.Receiver {
+final class QueuedWatch implements Watch, KeyEventReceiver {
   private static final int EVENTS_MAX = 16;
 
   /** Events, followed by the exception that ended the watch. */

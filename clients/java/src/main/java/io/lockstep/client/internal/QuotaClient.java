@@ -2,6 +2,7 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
 import io.lockstep.client.Quotas;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -43,7 +44,7 @@ record QuotaClient(Api api) implements Quotas {
   private void remove(String path) {
     try {
       api.call(Request.delete(path).retry(ApiRequest.Retry.REPEATABLE));
-    } catch (ProblemException e) {
+    } catch (LockstepException e) {
       if (!e.code().equals("name-not-found")) {
         throw e;
       }

@@ -32,13 +32,15 @@ final class Renewer {
   }
 
   private final Api api;
+  private final IdleLeases idle;
   private final Clock clock;
   private final Map<LeaseTimer, Entry> entries = new ConcurrentHashMap<>();
   private final ExecutorService senders = Threads.pool("renewal", 64);
   private final AtomicBoolean started = new AtomicBoolean();
   private volatile long bulkAllowedAt;
 
-  Renewer(Api api) {
+  Renewer(Api api, IdleLeases idle) {
+    this.idle = idle;
     this.api = api;
     this.clock = api.settings().clock();
     this.bulkAllowedAt = clock.nanos();
@@ -82,6 +84,7 @@ final class Renewer {
   private void tick() {
     long now = clock.nanos();
     entries.keySet().removeIf(timer -> !timer.tick(now));
+    idle.deleteUnusable(now);
     if (entries.keySet().stream().noneMatch(timer -> timer.isDue(now))) {
       return;
     }

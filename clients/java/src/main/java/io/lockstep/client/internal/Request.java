@@ -40,6 +40,7 @@ public final class Request implements ApiRequest {
   @Nullable Function<Duration, Request> withWait;
   @Nullable Undo undo;
   boolean cleanup;
+  private boolean logged;
 
   private Request(String method, String path, Retry retry) {
     if (!path.startsWith("/") || !isWord(path, '#')) {
@@ -158,6 +159,17 @@ public final class Request implements ApiRequest {
   Request undoIfUnknown(String subject, Function<Response, Request> opposite) {
     this.undo = new Undo(subject, opposite);
     return this;
+  }
+
+  /** Marks a GET that goes through the log, as a write does. */
+  Request throughLog() {
+    this.logged = true;
+    return this;
+  }
+
+  /** Returns whether a follower would forward the request to the leader. */
+  boolean needsLeader() {
+    return logged || (retry != Retry.READ && !method.equals("GET"));
   }
 
   /** Lets the client send the request also after it is closed. */

@@ -54,6 +54,11 @@ public final class RequestOption implements Condition, Consistency {
         "Create options with the static methods of PutOption, Condition and Consistency.");
   }
 
+  /** Returns whether this is a condition on a grant. */
+  boolean isGuard() {
+    return name.equals(Guard.HEADER);
+  }
+
   Request addTo(Request request) {
     return header ? request.header(name, value.toString()) : request.query(name, value);
   }

@@ -120,7 +120,7 @@ final class ResumingWatch implements ApiWatch {
     ResponseStream opened;
     try {
       opened = api.open(request(demandCluster));
-    } catch (ProblemException e) {
+    } catch (LockstepException e) {
       if (e.status() == 410 && position >= 0) {
         reset(e.code());
       } else if (demandCluster && e.code().equals("unknown-parameter")) {
@@ -263,7 +263,7 @@ final class ResumingWatch implements ApiWatch {
 
   private static LockstepException denied(Json frame) {
     String code = frame.text("code");
-    String message = "The watch has ended: " + ProblemException.describe(frame) + ".";
+    String message = "The watch has ended: " + Problems.describe(frame) + ".";
     return new LockstepException(
         code, Outcome.NOT_APPLIED, code.equals("forbidden") ? 403 : 401, message, null);
   }

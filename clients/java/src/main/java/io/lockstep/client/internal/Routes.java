@@ -82,7 +82,7 @@ final class Routes {
     }
   }
 
-  private Route after(Route route) {
+  Route after(Route route) {
     List<InetAddress> known = route.endpoint().knownAddresses();
     int next = route.address() == null ? known.size() : known.indexOf(route.address()) + 1;
     if (next < known.size()) {

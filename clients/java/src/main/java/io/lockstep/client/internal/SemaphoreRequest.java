@@ -4,6 +4,7 @@ import io.lockstep.client.Grant;
 import io.lockstep.client.SemaphoreBuilder;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The builder for permits. */
 record SemaphoreRequest(GrantClient grants, GrantRequest request) implements SemaphoreBuilder {
@@ -23,7 +24,18 @@ record SemaphoreRequest(GrantClient grants, GrantRequest request) implements Sem
   }
 
   @Override
+  public Optional<Grant> tryAcquire(Duration wait) throws InterruptedException {
+    return grants.tryAcquire(request, wait).map(acquired -> new HeldGrant(grants.leases, acquired));
+  }
+
+  @Override
   public Grant acquire(Duration wait) throws InterruptedException {
     return new HeldGrant(grants.leases, grants.acquire(request, wait));
+  }
+
+  @Override
+  public CompletableFuture<Grant> acquireAsync(Duration wait) {
+    GrantClient.checkWait(wait);
+    return AsyncAcquire.start(() -> acquire(wait));
   }
 }

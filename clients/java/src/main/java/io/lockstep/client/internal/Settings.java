@@ -32,7 +32,7 @@ public record Settings(
     Duration timeout,
     @Nullable String owner,
     @Nullable SSLContext sslContext,
-    Runnable onQueued,
+    @Nullable Runnable onQueued,
     Clock clock,
     Resolver resolver,
     System.@Nullable Logger logger)
@@ -91,7 +91,7 @@ public record Settings(
     private Duration timeout = Duration.ofSeconds(10);
     private @Nullable String owner;
     private @Nullable SSLContext sslContext;
-    private Runnable onQueued = () -> {};
+    private @Nullable Runnable onQueued;
     private Clock clock = Clock.system();
     private Resolver resolver = Resolver.system();
     private System.@Nullable Logger logger;

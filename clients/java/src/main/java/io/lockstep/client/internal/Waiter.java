@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.BusyException;
 import io.lockstep.client.Grant.Kind;
 import io.lockstep.client.Grant.State;
 import io.lockstep.client.Json;
@@ -19,7 +20,7 @@ final class Waiter {
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
-  private record Position(String lease, LeaseTimer timer) {}
+  private record Position(WaiterLease lease, LeaseTimer timer) {}
 
   private final GrantClient grants;
   private final Api api;
@@ -27,6 +28,10 @@ final class Waiter {
   private final long end;
   private @Nullable Position position;
   private @Nullable String ticket;
+
+  /** The lease of an earlier grant, until the first request with it has a response. */
+  private IdleLeases.@Nullable Idle idle;
+
   private boolean announced;
 
   Waiter(GrantClient grants, GrantRequest request, long end) {
@@ -47,6 +52,26 @@ final class Waiter {
         || (Failures.isTemporary(failure) && failure.outcome() == Outcome.APPLIED && left() > 0);
   }
 
+  /**
+   * Waits with the lease of an earlier grant. Returns null if the client has none, or if the
+   * cluster refuses it. The caller then starts again without it.
+   */
+  @Nullable Acquired awaitWithIdleLease() throws InterruptedException {
+    idle = grants.leases.idle.take(request.ttl());
+    if (idle == null) {
+      return null;
+    }
+    try {
+      return await();
+    } catch (LockstepException e) {
+      if (isRefusalOfIdleLease(e)) {
+        idle = null;
+        return null;
+      }
+      throw e;
+    }
+  }
+
   Acquired await() throws InterruptedException {
     api.cleanups.beginCall();
     try {
@@ -57,12 +82,7 @@ final class Waiter {
             return acquired;
           }
         } catch (LockstepException e) {
-          if (LeaseClient.hasEnded(e)) {
-            leave();
-          } else if (!Failures.isTemporary(e) || left() <= 0) {
-            throw e;
-          }
-          api.pause(RETRY_PAUSE);
+          recover(e);
         }
       } while (left() > 0);
     } finally {
@@ -71,21 +91,46 @@ final class Waiter {
     }
     String message =
         request.subject() + " did not become free in time. Wait longer, or try again later.";
-    throw new LockstepException("lock-held", Outcome.NOT_APPLIED, 423, message, null);
+    throw new BusyException("lock-held", Outcome.NOT_APPLIED, 423, message, null);
+  }
+
+  /** Prepares another step after a failed one, or throws the failure. */
+  private void recover(LockstepException failure) throws InterruptedException {
+    if (isRefusalOfIdleLease(failure)) {
+      throw failure;
+    }
+    idle = null;
+    if (position != null) {
+      // The failed request may still arrive, and would then take a lock that nobody expects.
+      position.lease.preventReuse();
+    }
+    if (LeaseClient.hasEnded(failure)) {
+      leave();
+    } else if (!Failures.isTemporary(failure) || left() <= 0) {
+      throw failure;
+    }
+    api.pause(RETRY_PAUSE);
+  }
+
+  /** The lease may have been revoked, or the client's user may have changed. */
+  private boolean isRefusalOfIdleLease(LockstepException failure) {
+    return idle != null && (LeaseClient.hasEnded(failure) || failure.status() == 403);
   }
 
   /** Enters the queue or polls the ticket. Returns null while the grant is not there. */
   private @Nullable Acquired step() throws InterruptedException {
-    if (api.isClosed()) {
-      throw Api.closedError(Outcome.NOT_APPLIED);
+    if (idle != null) {
+      enter(idle.lease(), idle.expiry());
     }
+    api.requireOpen();
     if (position != null && position.timer.state() == State.LOST) {
       leave();
     }
     Position present = position == null ? grantLease() : position;
     Duration wait = Duration.ofMillis(Math.max(0, Math.min(left(), POLL_MAX)) / 1_000_000 + 1);
-    Request next = ticket == null ? request.queued(present.lease, wait) : poll(ticket, wait);
+    Request next = ticket == null ? request.queued(present.lease.id, wait) : poll(ticket, wait);
     Response response = api.callInterruptibly(next);
+    idle = null;
     if (response.status() == 202) {
       ticket = response.json().text("ticket");
       announce();
@@ -96,16 +141,17 @@ final class Waiter {
 
   private Request poll(String ticket, Duration wait) {
     return Request.waiting(
-        wait, rest -> Request.get(request.path()).query("ticket", ticket).query("wait", rest));
+            wait, rest -> Request.get(request.path()).query("ticket", ticket).query("wait", rest))
+        .throughLog();
   }
 
   private Acquired accept(GrantId id, Position present) throws InterruptedException {
     boolean guardWithLease =
-        id.kind() == Kind.SEMAPHORE || (request.isShared() && guardsAcceptLease(id.lease()));
+        id.kind() == Kind.SEMAPHORE || (request.isShared() && grants.guardsAcceptLease(id.lease()));
     try {
       LeaseTimer timer = grants.leases.startRenewing(id.lease(), id, present.timer.expiry());
       forget(present);
-      return new Acquired(id, timer, true, guardWithLease);
+      return new Acquired(id, timer, present.lease, guardWithLease);
     } finally {
       // After a failure a release may be on its way, which would end a second grant on this lease.
       leave();
@@ -115,28 +161,32 @@ final class Waiter {
   private Position grantLease() throws InterruptedException {
     Request creation = LeaseClient.creation(Json.object().put("ttl", request.ttl()));
     Response response = api.callInterruptibly(creation.outlastsOutage(Duration.ofNanos(left())));
-    String lease = response.json().text("id");
-    position = new Position(lease, grants.leases.startRenewingPosition(lease, Expiry.of(response)));
+    WaiterLease lease = new WaiterLease(response.json().text("id"), request.ttl());
+    if (api.settings().onQueued() != null) {
+      // With an idle lease, the client would not learn at once that the lock is busy.
+      lease.preventReuse();
+    }
+    return enter(lease, Expiry.of(response));
+  }
+
+  private Position enter(WaiterLease lease, Expiry expiry) {
+    position = new Position(lease, grants.leases.startRenewingPosition(lease.id, expiry));
     return position;
   }
 
   private void announce() {
-    if (!announced) {
+    Runnable listener = api.settings().onQueued();
+    if (!announced && listener != null) {
       announced = true;
-      grants.api.settings().onQueued().run();
+      listener.run();
     }
-  }
-
-  /** Guards accept a lease from level 3 on, which is also when renewals begin to have "lost". */
-  private boolean guardsAcceptLease(String lease) throws InterruptedException {
-    return api.callInterruptibly(LeaseClient.renewal(lease)).json().has("lost");
   }
 
   private void leave() {
     Position present = position;
     if (present != null) {
       forget(present);
-      api.cleanups.run(request.subject(), LeaseClient.deletion(present.lease));
+      api.cleanups.run(request.subject(), LeaseClient.deletion(present.lease.id));
     }
   }
 

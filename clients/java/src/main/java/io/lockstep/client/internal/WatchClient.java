@@ -2,12 +2,16 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.ApiWatch.Target;
 import io.lockstep.client.Bytes;
+import io.lockstep.client.Election.Leader;
+import io.lockstep.client.LeaderObserver;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.PrefixCache;
 import io.lockstep.client.Watch;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** Opens the watches and caches of one client, and ends them with it. */
 final class WatchClient implements AutoCloseable {
@@ -27,6 +31,15 @@ final class WatchClient implements AutoCloseable {
     WatchedPrefix cache = new WatchedPrefix(frames, running, api.settings().clock());
     cache.load(api.settings().timeout());
     return cache;
+  }
+
+  LeaderObserver observe(String election, Consumer<Optional<Leader>> listener)
+      throws InterruptedException {
+    Target target = new Target("election", Bytes.of(election), false, true, 0, false);
+    WatchedElection observer =
+        new WatchedElection(api, election, ResumingWatch.open(api, target), running, listener);
+    observer.load();
+    return observer;
   }
 
   private Watch open(Target target) {

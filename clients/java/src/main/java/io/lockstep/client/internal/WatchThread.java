@@ -3,17 +3,13 @@ package io.lockstep.client.internal;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
-import io.lockstep.client.WatchEvent;
 import java.util.Set;
 
-/** Reads a watch of keys on a thread of its own, and passes its events to a receiver. */
+/** Reads a watch on a thread of its own, and passes its frames to a receiver. */
 final class WatchThread {
   /** Gets the results of the watch, on the watch's thread. */
   interface Receiver {
-    void event(WatchEvent event) throws InterruptedException;
-
-    /** No change up to this revision is missing. */
-    default void progress(long revision) {}
+    void frame(Json frame) throws InterruptedException;
 
     /** The watch has ended. This is the last call. */
     void ended(LockstepException reason);
@@ -45,7 +41,7 @@ final class WatchThread {
     LockstepException reason = ResumingWatch.closedError();
     try (frames) {
       while (true) {
-        deliver(frames.next());
+        receiver.frame(frames.next());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -57,23 +53,6 @@ final class WatchThread {
     } finally {
       running.remove(this);
       receiver.ended(reason);
-    }
-  }
-
-  private void deliver(Json frame) throws InterruptedException {
-    switch (frame.text("event")) {
-      case "change" ->
-          receiver.event(
-              new WatchEvent.Changes(
-                  frame.number("revision"),
-                  KeyJson.stamp(frame),
-                  frame.list("events").stream()
-                      .map(event -> KeyJson.change(event, frame))
-                      .toList()));
-      case "state" ->
-          receiver.event(new WatchEvent.State(frame.number("revision"), KeyJson.items(frame)));
-      case "reset" -> receiver.event(new WatchEvent.Reset(frame.text("reason")));
-      default -> receiver.progress(frame.number("revision"));
     }
   }
 }

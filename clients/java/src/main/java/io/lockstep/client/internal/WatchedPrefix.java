@@ -6,6 +6,7 @@ import io.lockstep.client.KeyValue;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.PrefixCache;
+import io.lockstep.client.UnavailableException;
 import io.lockstep.client.WatchEvent;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The copy of a prefix, which the thread of a watch updates. */
-final class WatchedPrefix implements PrefixCache, WatchThread.Receiver {
+final class WatchedPrefix implements PrefixCache, KeyEventReceiver {
   private final Clock clock;
   private final WatchThread thread;
   private final List<Consumer<WatchEvent>> listeners = new CopyOnWriteArrayList<>();
@@ -57,10 +58,12 @@ final class WatchedPrefix implements PrefixCache, WatchThread.Receiver {
       }
     }
     if (!loaded) {
-      throw new LockstepException(
+      throw new UnavailableException(
           "unreachable",
           Outcome.NOT_APPLIED,
-          "No node sent all keys of the prefix in time. Raise the client's timeout.");
+          0,
+          "No node sent all keys of the prefix in time. Raise the client's timeout.",
+          null);
     }
   }
 
@@ -130,14 +133,7 @@ final class WatchedPrefix implements PrefixCache, WatchThread.Receiver {
     delivery.lock();
     try {
       update(() -> apply(event));
-      for (Consumer<WatchEvent> listener : listeners) {
-        try {
-          listener.accept(event);
-        } catch (RuntimeException e) {
-          Thread current = Thread.currentThread();
-          current.getUncaughtExceptionHandler().uncaughtException(current, e);
-        }
-      }
+      listeners.forEach(listener -> Listeners.call(listener, event));
     } finally {
       delivery.unlock();
     }

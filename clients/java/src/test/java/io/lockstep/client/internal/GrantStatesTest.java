@@ -100,8 +100,7 @@ class GrantStatesTest {
 
     client.lock("a").acquire(Duration.ofHours(1)).close();
 
-    assertEquals(
-        List.of(ACQUIRE, "POST /v1/leases", ACQUIRE, RELEASE, "DELETE /v1/leases/l"), node.lines());
+    assertEquals(List.of(ACQUIRE, "POST /v1/leases", ACQUIRE, RELEASE), node.lines());
     String queued = node.seen.get(2).body();
     assertTrue(queued.contains("\"wait\":\"5001ms\"") && queued.contains("\"keep\":true"), queued);
   }

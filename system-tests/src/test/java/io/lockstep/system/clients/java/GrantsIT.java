@@ -89,9 +89,10 @@ class GrantsIT {
     first.close();
     Grant second = waiter.get();
     assertTrue(second.token() > first.token());
+    String lease = second.leaseId();
     second.close();
 
-    assertEquals("lease-expired", code(() -> get("/v1/leases/" + second.leaseId())));
+    assertEquals("lease-expired", code(() -> get("/v1/leases/" + lease)));
   }
 
   @Test

@@ -76,9 +76,11 @@ class ReferenceExamplesIT {
     assertEquals(0, program.exitValue(), Files.readString(errors));
     List<String> ofReferencePage =
         List.of(
+            ".+ and 0 waiters",
             "sending the mail of .+",
             "PUT flags/search",
             "off",
+            "10.0.0.7:80",
             "worker 0",
             "leader (?!unknown).+",
             "[1-9]\\d+",

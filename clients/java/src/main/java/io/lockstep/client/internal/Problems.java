@@ -1,24 +1,15 @@
 package io.lockstep.client.internal;
 
-import io.lockstep.client.ApiException;
 import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import java.util.StringJoiner;
 
-/** An error response, with the fields of its body. */
-public final class ProblemException extends ApiException {
-  private static final long serialVersionUID = 1;
+/** Turns error responses into exceptions. */
+final class Problems {
+  private Problems() {}
 
-  private final transient Response response;
-  private final transient Json problem;
-
-  private ProblemException(Response response, Json problem, Outcome outcome, String message) {
-    super(problem.text("code", "bad-response"), outcome, response.status(), message);
-    this.response = response;
-    this.problem = problem;
-  }
-
-  static ProblemException of(Response response) {
+  static LockstepException toException(Response response) {
     Json problem;
     try {
       problem = Json.parse(response.body());
@@ -32,7 +23,7 @@ public final class ProblemException extends ApiException {
               + response.status()
               + " and no error code. Check that it is a Lockstep node.";
       Outcome outcome = response.status() >= 500 ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
-      return new ProblemException(response, Json.object(), outcome, message);
+      return LockstepException.of(response, Json.object(), outcome, message);
     }
     Outcome outcome =
         switch (problem.text("outcome", "unknown")) {
@@ -40,7 +31,15 @@ public final class ProblemException extends ApiException {
           case "not_applied" -> Outcome.NOT_APPLIED;
           default -> Outcome.UNKNOWN;
         };
-    return new ProblemException(response, problem, outcome, describe(problem));
+    return LockstepException.of(response, problem, outcome, describe(problem));
+  }
+
+  /** Returns the error response that caused a failure with this code, or throws the failure. */
+  static Response responseWithCode(LockstepException failure, String code) {
+    if (failure.code().equals(code) && failure.response().orElse(null) instanceof Response own) {
+      return own;
+    }
+    throw failure;
   }
 
   /** Returns the text of a problem for a caller that sees none of its other fields. */
@@ -63,21 +62,5 @@ public final class ProblemException extends ApiException {
     return problem
         .text("detail", problem.text("title", problem.text("code")))
         .replace("; a new attempt needs a new Idempotency-Key", "");
-  }
-
-  ProblemException withOutcome(Outcome outcome) {
-    return outcome == outcome()
-        ? this
-        : new ProblemException(response, problem, outcome, getMessage());
-  }
-
-  @Override
-  public Json problem() {
-    return problem;
-  }
-
-  @Override
-  public Response response() {
-    return response;
   }
 }

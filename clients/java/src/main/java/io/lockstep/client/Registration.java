@@ -1,0 +1,27 @@
+package io.lockstep.client;
+
+/**
+ * A key that exists as long as this client runs, such as the address of a server. The key is on a
+ * lease that the client renews. If the lease is lost or the key is deleted, the client writes the
+ * key again. Others find such keys with {@link Lockstep#cache}.
+ */
+public interface Registration extends AutoCloseable {
+  /** Returns the key. */
+  String key();
+
+  /** Returns whether the client has written the present value, and its lease is not in doubt. */
+  boolean isRegistered();
+
+  /**
+   * Changes the value. If the write fails, this throws, and the client repeats the write in the
+   * background.
+   */
+  void update(String value);
+
+  /**
+   * Deletes the key, unless another client has written it since. Further calls do nothing. If no
+   * node responds in time, this throws, and the client continues in the background.
+   */
+  @Override
+  void close();
+}

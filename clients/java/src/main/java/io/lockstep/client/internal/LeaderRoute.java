@@ -1,0 +1,109 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.LockstepException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the route to the cluster's leader, which saves each write the way through a follower. The
+ * search runs in the background, so that a silent endpoint delays no call.
+ */
+final class LeaderRoute {
+  /** A program that makes only a few writes would gain nothing from a search. */
+  private static final int FORWARDED_WRITES_MIN = 16;
+
+  private static final long SEARCH_PAUSE = Duration.ofSeconds(10).toNanos();
+  private static final long PROBE_TIMEOUT = Duration.ofSeconds(1).toNanos();
+
+  /** A member of a cluster. The endpoints could belong to two clusters with the same node names. */
+  private record Member(String cluster, String node) {
+    static Member of(ResponseStream response, String header) {
+      return new Member(
+          response.header("Lockstep-Cluster").orElse(""), response.header(header).orElse(""));
+    }
+  }
+
+  private final Api api;
+  private final Clock clock;
+  private final AtomicReference<@Nullable Route> route = new AtomicReference<>();
+  private final AtomicInteger forwardedWrites = new AtomicInteger();
+  private final AtomicLong searchAllowedAt;
+
+  LeaderRoute(Api api) {
+    this.api = api;
+    this.clock = api.settings().clock();
+    this.searchAllowedAt = new AtomicLong(clock.nanos());
+  }
+
+  /** Returns the leader's route if it is known, or else the client's current one. */
+  Route orCurrent() {
+    Route known = route.get();
+    return known == null ? api.routes.current() : known;
+  }
+
+  /** Stops using this route for the leader. Another route stays. */
+  void forget(Route failed) {
+    Route known = route.get();
+    if (known != null && known.endpoint() == failed.endpoint()) {
+      route.compareAndSet(known, null);
+    }
+  }
+
+  /** Learns from the response to a write whether its node leads. */
+  void observe(ResponseStream response) {
+    Member leader = Member.of(response, "Lockstep-Leader");
+    if (leader.equals(Member.of(response, "Lockstep-Node"))) {
+      forwardedWrites.lazySet(0);
+      return;
+    }
+    forget(response.route);
+    if (forwardedWrites.updateAndGet(count -> Math.min(count + 1, FORWARDED_WRITES_MIN))
+            == FORWARDED_WRITES_MIN
+        && api.routes.count() > 1
+        && beginSearch()) {
+      Threads.unlimited().execute(() -> search(leader, response.route));
+    }
+  }
+
+  private boolean beginSearch() {
+    long now = clock.nanos();
+    long allowedAt = searchAllowedAt.get();
+    return now - allowedAt >= 0 && searchAllowedAt.compareAndSet(allowedAt, now + SEARCH_PAUSE);
+  }
+
+  private void search(Member leader, Route follower) {
+    Route next = follower;
+    try {
+      for (int left = api.routes.count() - 1; left > 0 && !api.isClosed(); left--) {
+        next = api.routes.after(next).updated();
+        if (leadsAt(next, leader)) {
+          route.set(next);
+          return;
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean leadsAt(Route candidate, Member leader) throws InterruptedException {
+    long end = System.nanoTime() + PROBE_TIMEOUT;
+    Attempt attempt = new Attempt(api, candidate, PROBE_TIMEOUT, () -> end - System.nanoTime());
+    try (ResponseStream response =
+        attempt.send(
+            Request.get("/livez"),
+            new LinkedHashMap<>(),
+            api.credentials.get(() -> end - System.nanoTime()))) {
+      response.readAll();
+      return leader.equals(Member.of(response, "Lockstep-Node"))
+          && leader.equals(Member.of(response, "Lockstep-Leader"));
+    } catch (IOException | LockstepException e) {
+      return false; // The writes continue through the follower.
+    }
+  }
+}

@@ -1,0 +1,202 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Bytes;
+import io.lockstep.client.Grant.State;
+import io.lockstep.client.GrantLostException;
+import io.lockstep.client.KeyValues;
+import io.lockstep.client.Lease;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
+import io.lockstep.client.PutOption;
+import io.lockstep.client.Registration;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a key on a lease, and creates both again after a loss. */
+final class RegisteredKey implements Registration {
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+  private final LeaseClient leases;
+  private final Api api;
+  private final KeyValues kv;
+  private final String key;
+  private final Duration ttl;
+  private final AtomicBoolean repairing = new AtomicBoolean();
+
+  /** Orders the writes, so that the last one has the newest value. */
+  private final ReentrantLock writing = new ReentrantLock();
+
+  private Bytes value;
+  private volatile @Nullable Lease lease;
+  private volatile boolean written;
+  private volatile boolean closed;
+
+  private RegisteredKey(LeaseClient leases, KeyValues kv, String key, String value, Duration ttl) {
+    this.leases = leases;
+    this.api = leases.api;
+    this.kv = kv;
+    this.key = key;
+    this.value = Bytes.of(value);
+    this.ttl = ttl;
+  }
+
+  static Registration create(
+      LeaseClient leases, KeyValues kv, String key, String value, Duration ttl) {
+    RegisteredKey registration = new RegisteredKey(leases, kv, key, value, ttl);
+    try {
+      registration.write();
+    } catch (RuntimeException e) {
+      registration.closed = true;
+      discard(registration.lease);
+      throw e;
+    }
+    return registration;
+  }
+
+  @Override
+  public String key() {
+    return key;
+  }
+
+  @Override
+  public boolean isRegistered() {
+    Lease present = lease;
+    return !closed && written && present != null && present.isHeld();
+  }
+
+  @Override
+  public void update(String newValue) {
+    Bytes bytes = Bytes.of(newValue);
+    writing.lock();
+    Bytes before = value;
+    try {
+      value = bytes;
+      write();
+    } catch (LockstepException e) {
+      if (e.status() == 413 || e.status() == 422) {
+        value = before; // No retry could write this value.
+      }
+      Threads.unlimited().execute(this::repair);
+      throw e;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    Lease present = lease;
+    if (present != null) {
+      present.close();
+    }
+  }
+
+  private void write() {
+    writing.lock();
+    Lease old = lease;
+    try {
+      written = false;
+      requireOpen();
+      try {
+        put(old == null || old.state() == State.LOST ? newLease() : old);
+      } catch (GrantLostException e) {
+        // The lease has ended, and no renewal has shown that yet.
+        put(newLease());
+      }
+      written = true;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private void put(Lease on) {
+    kv.put(Bytes.of(key), value, PutOption.lease(on.id()));
+  }
+
+  private Lease newLease() {
+    requireOpen();
+    Lease old = lease;
+    Lease created = leases.grant(ttl);
+    lease = created;
+    discard(old);
+    if (closed) {
+      discard(created);
+    }
+    requireOpen();
+    created.onLost(this::repair);
+    created.onRenewed(this::checkKey);
+    return created;
+  }
+
+  /** Leaves a key that another client has written, so that two clients do not fight over it. */
+  private void checkKey() {
+    try {
+      if (isRegistered() && kv.get(key).isEmpty()) {
+        written = false;
+      }
+    } catch (LockstepException e) {
+      return; // The next renewal checks again.
+    }
+    repair();
+  }
+
+  private void repair() {
+    while (needsRepair() && repairing.compareAndSet(false, true)) {
+      try {
+        writeUntilRepaired();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return;
+      } finally {
+        repairing.set(false);
+      }
+    }
+  }
+
+  private void writeUntilRepaired() throws InterruptedException {
+    for (boolean logged = false; needsRepair(); logged = true) {
+      try {
+        write();
+        api.log.info("The key '" + key + "' is registered again.");
+      } catch (LockstepException e) {
+        if (!logged && needsRepair()) {
+          api.log.warn(
+              "The key '" + key + "' is not registered. The client retries. " + e.getMessage());
+        }
+        api.pause(RETRY_PAUSE);
+      }
+    }
+  }
+
+  private boolean needsRepair() {
+    Lease present = lease;
+    return !closed
+        && !api.isClosed()
+        && (!written || present == null || present.state() == State.LOST);
+  }
+
+  private void requireOpen() {
+    if (closed) {
+      String message = "The registration of '" + key + "' is closed. Register the key again.";
+      throw new LockstepException("closed", Outcome.NOT_APPLIED, message);
+    }
+  }
+
+  private static void discard(@Nullable Lease unused) {
+    try {
+      if (unused != null) {
+        unused.close();
+      }
+    } catch (LockstepException ignored) {
+      // The client deletes the lease in the background, or it expires.
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "Registration[" + key + "]";
+  }
+}
