@@ -13,6 +13,7 @@ import io.lockstep.client.Watch;
 import io.lockstep.client.WatchEvent;
 import io.lockstep.client.internal.Client;
 import io.lockstep.client.internal.Clock;
+import io.lockstep.client.internal.HeldGrant;
 import io.lockstep.client.internal.Settings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -170,7 +171,7 @@ final class JavaDriverClient {
         event(handle, type)
             .put("at_ms", now)
             .put("deadline_ms", now + left)
-            .put("lease", grant.leaseId()));
+            .put("lease", ((HeldGrant) grant).observedLease()));
   }
 
   private void lead(String handle, JsonNode command) throws InterruptedException {

@@ -87,6 +87,7 @@ final class ScenarioRun implements AutoCloseable {
     String handle = step.path("handle").asText("h");
     switch (step.required("do").asText()) {
       case "fill_pool" -> client.fillPool();
+      case "write_until_leader" -> new LeaderStep(client, step.required("key").asText()).run();
       case "signal" -> client.driver.signal(step.required("name").asText());
       case "next_event" -> Expectation.check(step, client.nextEvent(handle));
       case "await_event" -> client.awaitEvent(handle, step.required("event").asText());
