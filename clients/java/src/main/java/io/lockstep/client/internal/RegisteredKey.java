@@ -70,9 +70,17 @@ final class RegisteredKey implements Registration {
   public void update(String newValue) {
     Bytes bytes = Bytes.of(newValue);
     writing.lock();
-    Bytes before = value;
     try {
-      value = bytes;
+      replaceValue(bytes);
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private void replaceValue(Bytes bytes) {
+    Bytes before = value;
+    value = bytes;
+    try {
       write();
     } catch (LockstepException e) {
       if (e.status() == 413 || e.status() == 422) {
@@ -80,8 +88,6 @@ final class RegisteredKey implements Registration {
       }
       Threads.unlimited().execute(this::repair);
       throw e;
-    } finally {
-      writing.unlock();
     }
   }
 
@@ -96,8 +102,8 @@ final class RegisteredKey implements Registration {
 
   private void write() {
     writing.lock();
-    Lease old = lease;
     try {
+      Lease old = lease;
       written = false;
       requireOpen();
       try {

@@ -38,6 +38,7 @@ final class ThreadHolds {
     }
   }
 
+  @SuppressWarnings("ThreadLocalUsage") // A thread has an entry only while it holds a lock.
   private final ThreadLocal<@Nullable Map<String, Hold>> holds = new ThreadLocal<>();
 
   /** Returns this thread's hold of any of these names, or null. */
