@@ -41,6 +41,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(LockstepExtension.class)
 @Timeout(120)
 @Tag("clients")
+@SuppressWarnings("LockNotBeforeTry") // The tests check the order of locking and unlocking.
 class LockStylesIT {
   private static final Duration LONG = Duration.ofMinutes(1);
 
