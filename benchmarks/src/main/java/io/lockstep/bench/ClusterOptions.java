@@ -7,6 +7,7 @@ import io.lockstep.bench.cluster.LockstepCluster;
 import io.lockstep.bench.cluster.ZookeeperCluster;
 import io.lockstep.bench.compare.Comparison;
 import io.lockstep.bench.compare.Effort;
+import io.lockstep.bench.compare.PythonLibraries;
 import io.lockstep.bench.compare.Work;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -53,6 +54,11 @@ final class ClusterOptions {
       names = "--warmup",
       description = "seconds of load for a new cluster before it is measured (default: 30)")
   private @Nullable Integer warmup;
+
+  @Option(
+      names = "--python",
+      description = "the program for the Python rows (default: a python3 that has kazoo)")
+  private @Nullable String python;
 
   int warmup() {
     return warmupOr(Effort.FULL.warmup());
@@ -101,7 +107,18 @@ final class ClusterOptions {
     others.stream().filter(other -> canStart(other.apply(1))).forEach(products::add);
     IntFunction<List<Cluster>> clusters =
         nodes -> products.stream().map(product -> product.apply(nodes)).toList();
-    return new Comparison(clusters, rows, effort, data(), this::print).run();
+    return new Comparison(clusters, rows, python(rows), effort, data(), this::print).run();
+  }
+
+  private PythonLibraries python(List<Work> rows) {
+    if (rows.stream().noneMatch(Work.PYTHON::contains)) {
+      return PythonLibraries.NONE;
+    }
+    return PythonLibraries.find(
+        python == null ? PythonLibraries.USUAL_PROGRAMS : List.of(python),
+        OWN_CHECKOUT.resolve("benchmarks/src/main/python/lock_cycles.py"),
+        home.resolve("clients/python/src"),
+        this::print);
   }
 
   private boolean canStart(Cluster cluster) {

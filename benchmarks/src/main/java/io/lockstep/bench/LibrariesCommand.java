@@ -9,11 +9,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Compares the locks of the Java client with those of jetcd and Curator. */
+/** Compares the locks of the client libraries. */
 @Command(
     name = "libraries",
     mixinStandardHelpOptions = true,
-    description = "Compares lock cycles through Lockstep's Java client, jetcd and Curator.")
+    description = "Compares lock cycles through Lockstep's clients, jetcd, Curator and kazoo.")
 final class LibrariesCommand implements Callable<Integer> {
   @Mixin private ClusterOptions options = new ClusterOptions();
 
@@ -30,7 +30,13 @@ final class LibrariesCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     return options.compare(
         List.of(nodes -> options.etcd(etcd, nodes), options::zookeeper),
-        List.of(Work.JAVA_LOCK_1, Work.JAVA_LOCKS, Work.JAVA_ONE_LOCK),
+        List.of(
+            Work.JAVA_LOCK_1,
+            Work.JAVA_LOCKS,
+            Work.JAVA_ONE_LOCK,
+            Work.PYTHON_LOCK_1,
+            Work.PYTHON_LOCKS,
+            Work.PYTHON_ONE_LOCK),
         Effort.ofTurns(options.warmup(), turns));
   }
 }

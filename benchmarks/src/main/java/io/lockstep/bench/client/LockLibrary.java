@@ -8,6 +8,7 @@ import io.lockstep.bench.load.BlockingWork;
 import io.lockstep.client.Lockstep;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
@@ -41,7 +42,14 @@ public record LockLibrary(Cycles cycles, Runnable closing) implements AutoClosea
     Client client = Client.builder().endpoints(endpoints).build();
     Cycles cycles =
         lock -> {
-          long lease = client.getLeaseClient().grant(LEASE.toSeconds()).join().getID();
+          // jetcd itself would wait forever for a cluster that is down.
+          long lease =
+              client
+                  .getLeaseClient()
+                  .grant(LEASE.toSeconds())
+                  .orTimeout(WAIT.toSeconds(), TimeUnit.SECONDS)
+                  .join()
+                  .getID();
           ByteSequence name = ByteSequence.from(lock, UTF_8);
           return () -> {
             ByteSequence key = client.getLockClient().lock(name, lease).join().getKey();

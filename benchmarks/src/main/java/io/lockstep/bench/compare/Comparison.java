@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /** Starts the clusters of a comparison, gives them their work, and prints the results. */
@@ -27,6 +28,7 @@ public final class Comparison {
   private final IntFunction<List<Cluster>> products;
   private final List<Cluster> clusters;
   private final Set<Work> works = EnumSet.noneOf(Work.class);
+  private final PythonLibraries python;
   private final Effort effort;
   private final Path data;
   private final Consumer<String> out;
@@ -42,11 +44,13 @@ public final class Comparison {
   public Comparison(
       IntFunction<List<Cluster>> products,
       List<Work> rows,
+      PythonLibraries python,
       Effort effort,
       Path data,
       Consumer<String> out) {
     this.products = products;
     this.clusters = products.apply(Cluster.NODES);
+    this.python = python;
     this.effort = effort;
     this.data = data;
     this.out = out;
@@ -70,6 +74,9 @@ public final class Comparison {
     report.attempt("etcd's lock calls", this::measureAfterStart);
     if (works.contains(Work.FRESH) || works.contains(Work.FAILOVER)) {
       inRounds("new cluster", clusters, effort.rounds(), rounds::newCluster);
+    }
+    if (works.contains(Work.FIRST_SECOND) || works.contains(Work.FULL_SPEED)) {
+      report.attempt("restarted nodes", this::measureAfterRestart);
     }
     if (works.contains(Work.START)) {
       // A start is short, and contains a random election timeout, so it gets more rounds.
@@ -101,7 +108,7 @@ public final class Comparison {
       for (Cluster cluster : clusters) {
         started.start(cluster).writeAllKeys();
       }
-      Turns turns = new Turns(started.all, effort, report);
+      Turns turns = new Turns(started.all, python, effort, report);
       turns.warmUp(Work.PUT);
       inTurns.forEach(work -> report.attempt(effort.describe(work), () -> turns.measureWarm(work)));
     }
@@ -120,7 +127,7 @@ public final class Comparison {
       }
       long elapsed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
       started.all.getFirst().pause(AFTER_START_MILLIS - elapsed);
-      Turns turns = new Turns(started.all, effort, report);
+      Turns turns = new Turns(started.all, python, effort, report);
       cold.forEach(work -> report.attempt(effort.describe(work), () -> turns.measureCold(work)));
     }
   }
@@ -138,24 +145,43 @@ public final class Comparison {
   /** These clusters are new, so that the history of the other works does not count. */
   private void measureRestarts() throws IOException {
     try (StartedClusters started = new StartedClusters()) {
-      Map<Cluster, RunningCluster> filled = new LinkedHashMap<>();
-      for (Cluster cluster : clusters) {
-        report.attempt(
-            "restarts of " + cluster.product(),
-            () -> {
-              RunningCluster running = started.start(cluster);
-              try (NodeProcesses _ = running.nodes) {
-                running.fill(0, effort.keys());
-              }
-              filled.put(cluster, running);
-              report.note(cluster.product() + " has its keys for the restarts");
-            });
-      }
+      Map<Cluster, RunningCluster> filled =
+          started.prepareEach(
+              running -> {
+                try (NodeProcesses _ = running.nodes) {
+                  running.fill(0, effort.keys());
+                }
+                report.note(running.cluster.product() + " has its keys for the restarts");
+              });
       inRounds(
           "restart",
           List.copyOf(filled.keySet()),
           effort.rounds(),
           cluster -> rounds.restart(Objects.requireNonNull(filled.get(cluster))));
+    }
+  }
+
+  private void measureAfterRestart() throws IOException {
+    try (StartedClusters started = new StartedClusters()) {
+      Map<Cluster, RunningCluster> prepared = started.prepareEach(AfterRestart::prepare);
+      Function<Cluster, RunningCluster> nodes = each -> Objects.requireNonNull(prepared.get(each));
+      // A single second varies much, so it gets more rounds.
+      inRounds(
+          "first second",
+          List.copyOf(prepared.keySet()),
+          works.contains(Work.FIRST_SECOND) ? 2 * effort.rounds() + 1 : 0,
+          each ->
+              report.add(
+                  Work.FIRST_SECOND, each.product(), AfterRestart.firstSecond(nodes.apply(each))));
+      inRounds(
+          "time until full speed",
+          prepared.keySet().stream().filter(Cluster::runsOnJvm).toList(),
+          works.contains(Work.FULL_SPEED) ? 1 : 0,
+          each ->
+              report.add(
+                  Work.FULL_SPEED,
+                  each.product(),
+                  AfterRestart.timeUntilFullSpeed(nodes.apply(each), 3 * effort.warmup())));
     }
   }
 
@@ -179,6 +205,21 @@ public final class Comparison {
     RunningCluster start(Cluster cluster) throws IOException {
       all.add(RunningCluster.start(cluster, data));
       return all.getLast();
+    }
+
+    /** Starts and prepares one cluster after the other. The result omits those that failed. */
+    Map<Cluster, RunningCluster> prepareEach(Consumer<RunningCluster> preparation) {
+      Map<Cluster, RunningCluster> prepared = new LinkedHashMap<>();
+      for (Cluster cluster : clusters) {
+        report.attempt(
+            "restarts of " + cluster.product(),
+            () -> {
+              RunningCluster running = start(cluster);
+              preparation.accept(running);
+              prepared.put(cluster, running);
+            });
+      }
+      return prepared;
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The workloads over HTTP and JSON for Lockstep and etcd, and over ZooKeeper's own protocol. */
-record OwnApiWorkloads(RunningCluster running) implements Workloads {
+record OwnApiWorkloads(RunningCluster running, PythonLibraries python) implements Workloads {
   private static final int LARGE_VALUE_BYTES = 64 * 1_024;
 
   /** A high percentile at a low rate needs more time for the same precision. */
@@ -43,6 +43,9 @@ record OwnApiWorkloads(RunningCluster running) implements Workloads {
       case JAVA_LOCK_1 -> jetcd ? null : library(1, 1);
       case JAVA_LOCKS -> jetcd ? null : library(64, 64);
       case JAVA_ONE_LOCK -> jetcd ? null : library(16, 1);
+      case PYTHON_LOCK_1 -> python.create(running, 1, 1);
+      case PYTHON_LOCKS -> python.create(running, 64, 64);
+      case PYTHON_ONE_LOCK -> python.create(running, 16, 1);
       case RENEWALS -> renewals(ClusterClient::renew, 1);
       case BULK_RENEWALS ->
           renewals(ClusterClient::renewInBulk, running.cluster.leasesPerRequest());

@@ -17,8 +17,8 @@ final class Turns {
   private final Report report;
   private final Set<Work> warmedUp = EnumSet.noneOf(Work.class);
 
-  Turns(List<RunningCluster> clusters, Effort effort, Report report) {
-    this.columns = clusters.stream().flatMap(each -> Workloads.of(each).stream()).toList();
+  Turns(List<RunningCluster> clusters, PythonLibraries python, Effort effort, Report report) {
+    this.columns = clusters.stream().flatMap(each -> Workloads.of(each, python).stream()).toList();
     this.effort = effort;
     this.report = report;
   }
@@ -49,6 +49,7 @@ final class Turns {
       case GET, GET_256, STALE_GET, MIX -> warmUp(Work.GET);
       case LOCK_1, LOCKS, ONE_LOCK -> warmUp(Work.LOCKS);
       case JAVA_LOCK_1, JAVA_LOCKS, JAVA_ONE_LOCK -> warmUp(Work.JAVA_LOCKS);
+      case PYTHON_LOCK_1, PYTHON_LOCKS, PYTHON_ONE_LOCK -> warmUp(Work.PYTHON_LOCKS);
       default -> {} // The cluster has had puts, and the other works need little other code.
     }
     measure(work, 1);

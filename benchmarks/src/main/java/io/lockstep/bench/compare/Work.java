@@ -27,12 +27,19 @@ public enum Work {
   JAVA_LOCK_1("Java library: median of a lock cycle, 1 thread, ms", Statistic.MEDIAN),
   JAVA_LOCKS("Java library: lock cycles per second, 64 threads, a lock each"),
   JAVA_ONE_LOCK("Java library: lock cycles per second, 16 threads, one lock"),
+  PYTHON_LOCK_1("Python library: median of a lock cycle, 1 thread, ms", Statistic.MEDIAN),
+  PYTHON_LOCKS("Python library: lock cycles per second, 64 threads, a lock each"),
+  PYTHON_ONE_LOCK("Python library: lock cycles per second, 16 threads, one lock"),
   RENEWALS("Lease renewals per second, 64 clients"),
   BULK_RENEWALS("Lease renewals per second, Lockstep with 50 in a request"),
   WATCHES("p99 of an event for 1,000 watchers, ms", Statistic.MEDIAN_P99),
   EVENTS("Events per second for 1,000 watchers, of 100,000 at most"),
   PUT_LARGE("Puts of 64 KiB per second, 64 clients"),
   FRESH("Puts per second, 64 clients, in the first 10 s of a new cluster"),
+  FIRST_SECOND(
+      "After a restart: median of a put in the first second, at 200 per second, ms",
+      Statistic.NONE),
+  FULL_SPEED("After a restart: time under load until full speed, s", Statistic.NONE),
   FAILOVER("Longest time without a put after the leader is killed, ms", Statistic.NONE),
   START("Start of one empty node, s", Statistic.NONE),
   START_CPU("CPU time of this start, s", Statistic.NONE, START),
@@ -55,6 +62,9 @@ public enum Work {
           RESTART,
           MEMBER_RESTART,
           EXPIRY);
+
+  /** The works that need Python. */
+  public static final List<Work> PYTHON = List.of(PYTHON_LOCK_1, PYTHON_LOCKS, PYTHON_ONE_LOCK);
 
   /** The text of the table, with the unit. {@link Effort#describe} fills in the sizes. */
   final String text;

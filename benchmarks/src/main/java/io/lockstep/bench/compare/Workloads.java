@@ -21,10 +21,10 @@ interface Workloads {
   @Nullable Workload create(Work work);
 
   /** The columns of a cluster: its own API, and gRPC if it has that. */
-  static List<Workloads> of(RunningCluster running) {
+  static List<Workloads> of(RunningCluster running, PythonLibraries python) {
     return running.cluster.hasEtcdApi()
-        ? List.of(new OwnApiWorkloads(running), new GrpcWorkloads(running))
-        : List.of(new OwnApiWorkloads(running));
+        ? List.of(new OwnApiWorkloads(running, python), new GrpcWorkloads(running))
+        : List.of(new OwnApiWorkloads(running, python));
   }
 
   /** A lock that no other client uses. */
