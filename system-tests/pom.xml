@@ -158,6 +158,13 @@
           <artifactId>lockstep-spring-boot-starter</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
+          <exclusions>
+            <!-- The starter names Spring Boot 3, and the tests run on 4. -->
+            <exclusion>
+              <groupId>org.springframework.boot</groupId>
+              <artifactId>spring-boot-starter</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
         <!-- First wins: ShedLock names an older Spring Framework. -->
         <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>lockstep-shedlock</artifactId>
   <name>Lockstep for ShedLock</name>
-  <description>A lock provider for ShedLock 7.</description>
+  <description>A lock provider for ShedLock 6 and 7.</description>
 
   <properties>
     <module.name>io.lockstep.shedlock</module.name>

@@ -12,7 +12,7 @@
 
   <artifactId>lockstep-spring-boot-starter</artifactId>
   <name>Lockstep Spring Boot starter</name>
-  <description>Configures the Lockstep client and its adapters in Spring Boot 4.</description>
+  <description>Configures the Lockstep client and its adapters in Spring Boot 3.5 and 4.</description>
 
   <properties>
     <module.name>io.lockstep.spring.boot</module.name>
@@ -23,10 +23,11 @@
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-client</artifactId>
     </dependency>
+    <!-- The oldest supported version, because Gradle takes the newest one that any library names. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
-      <version>${spring-boot.version}</version>
+      <version>${spring-boot-3.version}</version>
     </dependency>
     <!-- The application chooses whether it has these frameworks, and in which versions. -->
     <dependency>
@@ -60,12 +61,49 @@
       <artifactId>spring-integration-core</artifactId>
       <version>${spring-integration.version}</version>
       <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
       <version>${spring-boot.version}</version>
       <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- These two have the health indicators of Spring Boot 3. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator-autoconfigure</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

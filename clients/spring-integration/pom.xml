@@ -12,7 +12,7 @@
 
   <artifactId>lockstep-spring-integration</artifactId>
   <name>Lockstep for Spring Integration</name>
-  <description>A lock registry for Spring Integration 7.</description>
+  <description>A lock registry for Spring Integration 6 and 7.</description>
 
   <properties>
     <module.name>io.lockstep.spring.integration</module.name>

@@ -3,14 +3,17 @@ package io.lockstep.spring.boot;
 import io.lockstep.client.Lockstep;
 import io.lockstep.shedlock.LockstepLockProvider;
 import io.lockstep.spring.integration.LockstepLockRegistry;
+import io.lockstep.spring.integration.LockstepLockRegistry6;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -53,13 +56,50 @@ public final class LockstepAutoConfiguration {
   }
 
   @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(LockRegistry.class)
+  @ConditionalOnMissingClass("org.springframework.integration.support.locks.DistributedLock")
+  static class Integration6Configuration {
+    @Bean
+    @ConditionalOnMissingBean(LockRegistry.class)
+    LockstepLockRegistry6 lockstepLockRegistry(Lockstep client, LockstepProperties properties) {
+      return InvalidPropertyException.naming(
+          "lockstep.lock-ttl",
+          () -> new LockstepLockRegistry6(client, properties.lockPrefix(), properties.lockTtl()));
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(HealthIndicator.class)
   static class HealthConfiguration {
     @Bean
     @ConditionalOnEnabledHealthIndicator("lockstep")
     @ConditionalOnMissingBean(name = {"lockstepHealthIndicator", "lockstepHealthContributor"})
     HealthIndicator lockstepHealthIndicator(Lockstep client) {
-      return new LockstepHealthIndicator(client);
+      HealthCheck check = new HealthCheck(client);
+      return () -> {
+        HealthCheck.Result result = check.run();
+        return Health.status(result.status()).withDetails(result.details()).build();
+      };
+    }
+  }
+
+  /** Spring Boot 3 has the same types in other packages. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(org.springframework.boot.actuate.health.HealthIndicator.class)
+  static class Boot3HealthConfiguration {
+    @Bean
+    @org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator(
+        "lockstep")
+    @ConditionalOnMissingBean(name = {"lockstepHealthIndicator", "lockstepHealthContributor"})
+    org.springframework.boot.actuate.health.HealthIndicator lockstepHealthIndicator(
+        Lockstep client) {
+      HealthCheck check = new HealthCheck(client);
+      return () -> {
+        HealthCheck.Result result = check.run();
+        return org.springframework.boot.actuate.health.Health.status(result.status())
+            .withDetails(result.details())
+            .build();
+      };
     }
   }
 

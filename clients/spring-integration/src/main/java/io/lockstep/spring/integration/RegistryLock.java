@@ -4,19 +4,29 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import org.springframework.integration.support.locks.DistributedLock;
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 
-/** A lock of a registry. It has no state, so all objects for one name are the same lock. */
-record RegistryLock(ThreadLocks locks, String name, Duration defaultTtl)
-    implements DistributedLock {
+/** A lock of a registry. The registry has its state, so all objects for one name are equal. */
+class RegistryLock implements Lock {
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+
+  private final ThreadLocks locks;
+  private final String name;
+  private final Duration defaultTtl;
+  private final boolean keepsPosition = InitiatorWaits.isCalledByInitiator();
+
+  RegistryLock(ThreadLocks locks, String name, Duration defaultTtl) {
+    this.locks = locks;
+    this.name = name;
+    this.defaultTtl = defaultTtl;
+  }
 
   @Override
   public void lock() {
     lock(defaultTtl);
   }
 
-  @Override
   public void lock(Duration ttl) {
     lockUninterruptibly(FOREVER, ttl);
   }
@@ -36,9 +46,10 @@ record RegistryLock(ThreadLocks locks, String name, Duration defaultTtl)
     return tryLock(Duration.ofNanos(unit.toNanos(time)), defaultTtl);
   }
 
-  @Override
   public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
-    return locks.lock(name, waitTime, ttl);
+    return keepsPosition
+        ? locks.lockOrKeepPosition(name, waitTime, ttl)
+        : locks.lock(name, waitTime, ttl);
   }
 
   @Override
@@ -49,6 +60,16 @@ record RegistryLock(ThreadLocks locks, String name, Duration defaultTtl)
   @Override
   public Condition newCondition() {
     throw new UnsupportedOperationException("Lockstep's locks have no conditions. Watch a key.");
+  }
+
+  @Override
+  public final boolean equals(@Nullable Object other) {
+    return other instanceof RegistryLock lock && locks == lock.locks && name.equals(lock.name);
+  }
+
+  @Override
+  public final int hashCode() {
+    return name.hashCode();
   }
 
   @Override

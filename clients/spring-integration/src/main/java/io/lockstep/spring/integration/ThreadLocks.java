@@ -1,12 +1,14 @@
 package io.lockstep.spring.integration;
 
 import io.lockstep.client.Grant;
+import io.lockstep.client.LockBuilder;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -16,9 +18,15 @@ import java.util.concurrent.TimeUnit;
  * cluster's queue like all others, so a thread that is stuck with a lost lock blocks none of them.
  */
 final class ThreadLocks {
-  private static final System.Logger LOG = System.getLogger(LockstepLockRegistry.class.getName());
+  /** The name is a text, so that Spring Integration 6 loads no class that is made for 7. */
+  static final System.Logger LOG =
+      System.getLogger("io.lockstep.spring.integration.LockstepLockRegistry");
 
-  private record Key(Thread thread, String name) {}
+  record Key(Thread thread, String name) {}
+
+  private interface Acquire {
+    Optional<Grant> run(Key key, LockBuilder lock) throws InterruptedException;
+  }
 
   private record Hold(Grant grant, long count, CountDownLatch unlocked) {
     Hold plus(int entries) {
@@ -28,6 +36,7 @@ final class ThreadLocks {
 
   private final Lockstep client;
   private final Map<Key, Hold> holds = new ConcurrentHashMap<>();
+  private final InitiatorWaits initiators = new InitiatorWaits();
 
   ThreadLocks(Lockstep client) {
     this.client = client;
@@ -43,6 +52,16 @@ final class ThreadLocks {
 
   /** Returns false if the lock stayed busy. */
   boolean lock(String name, Duration wait, Duration ttl) throws InterruptedException {
+    return enter(
+        name, ttl, (key, lock) -> lock.tryAcquire(wait.isNegative() ? Duration.ZERO : wait));
+  }
+
+  /** Like {@link #lock}, but the thread stays in the queue if it calls again at once. */
+  boolean lockOrKeepPosition(String name, Duration wait, Duration ttl) throws InterruptedException {
+    return enter(name, ttl, (key, lock) -> initiators.await(key, lock, wait));
+  }
+
+  private boolean enter(String name, Duration ttl, Acquire acquire) throws InterruptedException {
     checkTtl(ttl);
     if (Thread.interrupted()) {
       throw new InterruptedException("The wait for the lock '" + name + "' was interrupted.");
@@ -55,15 +74,20 @@ final class ThreadLocks {
       holds.put(key, hold.plus(1));
       return true;
     }
-    try {
-      Grant grant = client.lock(name).ttl(ttl).acquire(wait.isNegative() ? Duration.ZERO : wait);
-      holds.put(key, new Hold(grant, 1, new CountDownLatch(1)));
-      return true;
-    } catch (LockstepException e) {
-      if (e.code().equals("lock-held")) {
-        return false;
-      }
-      throw e;
+    Optional<Grant> granted = acquire.run(key, client.lock(name).ttl(ttl));
+    granted.ifPresent(grant -> holds.put(key, new Hold(grant, 1, new CountDownLatch(1))));
+    return granted.isPresent();
+  }
+
+  /** Only checks the lock and the ttl, because the client renews the lock. */
+  void renew(String name, Duration ttl) {
+    Grant grant = grant(name);
+    grant.check();
+    if (ttl.compareTo(grant.ttl()) > 0) {
+      throw new IllegalArgumentException(
+          ("The ttl of the lock '%s' cannot grow from %s to %s. Give the longer ttl when"
+                  + " you lock, or omit it: the client renews the lock until you unlock it.")
+              .formatted(grant.name(), grant.ttl(), ttl));
     }
   }
 
@@ -92,8 +116,9 @@ final class ThreadLocks {
     }
   }
 
-  /** Waits for at most this time until the threads have unlocked their locks. */
-  void awaitUnlocks(Duration limit) throws InterruptedException {
+  /** Ends the waits of stopped initiators, and gives the threads this time to unlock. */
+  void shutDown(Duration limit) throws InterruptedException {
+    initiators.cancelAll();
     long end = System.nanoTime() + limit.toNanos();
     for (Hold hold : holds.values()) {
       if (!hold.unlocked.await(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
@@ -126,19 +151,9 @@ final class ThreadLocks {
     try {
       grant.check();
     } catch (LockstepException e) {
-      Thread closer = new Thread(() -> closeOrLog(grant), "lockstep-release");
-      closer.setDaemon(true);
-      closer.start();
+      Releases.closeInBackground(grant);
       throw e;
     }
     grant.close();
-  }
-
-  private static void closeOrLog(Grant grant) {
-    try {
-      grant.close();
-    } catch (LockstepException e) {
-      LOG.log(Level.WARNING, "Cannot release the lock ''{0}'': {1}", grant.name(), e.getMessage());
-    }
   }
 }

@@ -13,7 +13,7 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** A process of the example application, started from its jar. */
+/** A process of a Spring Boot application. */
 final class Instance implements AutoCloseable {
   /** The lockAtLeastFor of the job, which every instance tries to start each second. */
   static final Duration INTERVAL = Duration.ofSeconds(3);
@@ -28,24 +28,38 @@ final class Instance implements AutoCloseable {
   private final Path log;
   private final Process process;
 
+  /** Starts the example from its jar. */
   Instance(Path log, String endpoints) throws IOException {
-    assertTrue(Files.exists(JAR), "run `mvn package -pl examples/spring-boot -am` first");
+    this(log, endpoints, exampleArguments());
+  }
+
+  Instance(Path log, String endpoints, List<String> arguments) throws IOException {
     this.log = log;
     ProcessBuilder builder =
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-jar",
-            JAR.toString(),
-            "--lockstep.lock-ttl=4s",
-            "--report.cron=* * * * * *",
-            "--report.lock-at-least-for=" + INTERVAL,
-            "--report.lock-at-most-for=" + AT_MOST,
-            "--logging.level.net.javacrumbs.shedlock.core=debug");
+            "-XX:+UseSerialGC");
+    builder.command().addAll(arguments);
     builder.environment().keySet().removeIf(name -> name.startsWith("LOCKSTEP_"));
     builder.environment().put("LOCKSTEP_ENDPOINTS", endpoints);
     process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+  }
+
+  private static List<String> exampleArguments() {
+    assertTrue(Files.exists(JAR), "run `mvn package -pl examples/spring-boot -am` first");
+    return List.of(
+        "-jar",
+        JAR.toString(),
+        "--lockstep.lock-ttl=4s",
+        "--report.cron=* * * * * *",
+        "--report.lock-at-least-for=" + INTERVAL,
+        "--report.lock-at-most-for=" + AT_MOST,
+        "--logging.level.net.javacrumbs.shedlock.core=debug");
+  }
+
+  int count(String text) throws IOException {
+    return log().split(Pattern.quote(text), -1).length - 1;
   }
 
   String log() throws IOException {

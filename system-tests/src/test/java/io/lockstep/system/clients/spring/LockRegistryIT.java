@@ -27,13 +27,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.leader.event.OnFailedToAcquireMutexEvent;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.DistributedLock;
 
@@ -215,6 +220,89 @@ class LockRegistryIT {
       }
       until("the first leader again", first::leads);
     }
+  }
+
+  @Test
+  void waitingInitiatorKeepsItsPositionAndATimedOutTryLockDoesNot() throws Exception {
+    Grant holder = client.lock("si/position").acquire(LONG);
+    AtomicInteger attempts = new AtomicInteger();
+    LockRegistryLeaderInitiator initiator = initiator("position", _ -> attempts.incrementAndGet());
+    try {
+      awaitWaiters("position", 1);
+      assertFalse(registry.obtain("position").tryLock(50, TimeUnit.MILLISECONDS));
+      assertEquals(1, Nodes.lock(node, "si/position").path("queue").size());
+      CompletableFuture<Grant> later = client.lock("si/position").acquireAsync(LONG);
+      awaitWaiters("position", 2);
+      int before = attempts.get();
+      until("further attempts", () -> attempts.get() > before + 2);
+
+      holder.close();
+
+      until("the next leader", () -> later.isDone() || initiator.getContext().isLeader());
+      assertFalse(later.isDone(), "the later waiter has overtaken the initiator");
+      initiator.stop();
+      later.get().close();
+    } finally {
+      initiator.stop();
+    }
+  }
+
+  @Test
+  void initiatorThatStopsWhileItWaitsLeavesTheQueue() throws Exception {
+    try (Grant _ = client.lock("si/stopped").acquire(LONG)) {
+      LockRegistryLeaderInitiator initiator = initiator("stopped", _ -> {});
+      awaitWaiters("stopped", 1);
+
+      initiator.stop();
+
+      awaitWaiters("stopped", 0);
+    }
+  }
+
+  /** The ttl is longer than the test's patience, so only a release can free the lock. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void initiatorThatStopsBetweenTwoAttemptsKeepsNothing(boolean granted) throws Exception {
+    String key = "between-" + granted;
+    Grant holder = client.lock("si/" + key).acquire(LONG);
+    CompletableFuture<Void> queued = new CompletableFuture<>();
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    Consumer<LockRegistryLeaderInitiator> stop =
+        initiator -> {
+          // The thread does not wait here, so that the registry does not end the wait early.
+          if (queued.isDone()) {
+            if (granted) {
+              holder.close();
+            }
+            initiator.stop();
+            stopped.complete(null);
+          }
+        };
+    initiator(key, stop);
+    awaitWaiters(key, 1);
+    queued.complete(null);
+    stopped.get();
+
+    awaitWaiters(key, 0);
+    holder.close();
+    until("a free lock", () -> !isHeld(key));
+  }
+
+  /** Starts an initiator, which calls the listener after each attempt that did not get the lock. */
+  private LockRegistryLeaderInitiator initiator(
+      String key, Consumer<LockRegistryLeaderInitiator> afterAttempt) {
+    LockRegistryLeaderInitiator initiator =
+        new LockRegistryLeaderInitiator(registry, new DefaultCandidate("id", key));
+    initiator.setHeartBeatMillis(50);
+    initiator.setPublishFailedEvents(true);
+    initiator.setApplicationEventPublisher(
+        event -> {
+          if (event instanceof OnFailedToAcquireMutexEvent) {
+            afterAttempt.accept(initiator);
+          }
+        });
+    initiator.start();
+    return initiator;
   }
 
   private static final class Contender extends DefaultCandidate implements AutoCloseable {

@@ -1,13 +1,19 @@
 package io.lockstep.system.clients.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.Http;
+import java.io.IOException;
 import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -25,6 +31,33 @@ final class Nodes {
 
   static void forceRelease(LockstepNode node, String name) throws Exception {
     send(node, "DELETE", name + "?force=true&reason=test");
+  }
+
+  /** Enforces permissions. Returns the token of a user that has only leases and locks in shop/. */
+  static String enforceRoleOfShop(LockstepNode node) throws IOException {
+    atSocket(
+        node,
+        "PUT /v1/roles/shop",
+        "{'permissions':[{'on':'lock','prefix':'shop/','may':['read','write']},"
+            + "{'on':'lease','may':['write']}]}");
+    atSocket(node, "PUT /v1/users/shop", "{'roles':['shop']}");
+    String issued = atSocket(node, "POST /v1/users/shop:issue", "{}");
+    atSocket(node, "POST /v1/auth", "{'mode':'enforce'}");
+    return issued.replaceFirst("(?s).*\"token\": ?\"([^\"]+)\".*", "$1");
+  }
+
+  /** Sends a request to the socket for administrators. The body has single quotes. */
+  static String atSocket(LockstepNode node, String line, String body) throws IOException {
+    String data = node.log().replaceFirst("(?s).*starts with the data in ([^\n]*/data).*", "$1");
+    String head = " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: ";
+    try (SocketChannel channel =
+        SocketChannel.open(UnixDomainSocketAddress.of(Path.of(data, "admin.sock")))) {
+      channel.write(
+          UTF_8.encode(line + head + body.length() + "\r\n\r\n" + body.replace('\'', '"')));
+      String response = new String(Channels.newInputStream(channel).readAllBytes(), UTF_8);
+      assertTrue(response.startsWith("HTTP/1.1 2"), response);
+      return response;
+    }
   }
 
   /** Returns a URL at which nothing listens. */

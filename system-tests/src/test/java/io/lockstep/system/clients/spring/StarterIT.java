@@ -199,6 +199,28 @@ class StarterIT {
     }
   }
 
+  /** The node is the test's own, because permissions would disturb the other tests. */
+  @Test
+  void healthNeedsNoPermissionButValidCredentials() throws Exception {
+    try (LockstepNode guarded = LockstepNode.start()) {
+      String token = Nodes.enforceRoleOfShop(guarded);
+      runner
+          .withPropertyValues(
+              "lockstep.endpoints=" + guarded.endpoint(), "lockstep.auth-token=" + token)
+          .run(
+              context -> {
+                Health expected = Health.up().withDetail("user", "shop").build();
+                assertEquals(expected, context.getBean(HealthIndicator.class).health());
+                long calls = context.getBean(Lockstep.class).statistics().calls();
+                assertEquals(expected, context.getBean(HealthIndicator.class).health());
+                assertEquals(calls + 1, context.getBean(Lockstep.class).statistics().calls());
+
+                Nodes.atSocket(guarded, "DELETE /v1/users/shop", "");
+                assertEquals(Status.DOWN, health(context));
+              });
+    }
+  }
+
   private static Status health(ApplicationContext context) {
     return context.getBean(HealthIndicator.class).health().getStatus();
   }
