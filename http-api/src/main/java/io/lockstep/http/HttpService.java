@@ -4,7 +4,10 @@ import io.lockstep.http.cluster.BackupResource;
 import io.lockstep.http.cluster.Backups;
 import io.lockstep.http.cluster.ClusterResource;
 import io.lockstep.http.cluster.ClusterSettingsResource;
+import io.lockstep.http.cluster.Diagnostics;
+import io.lockstep.http.cluster.DiagnosticsResource;
 import io.lockstep.http.cluster.HealthResource;
+import io.lockstep.http.cluster.HistoryResource;
 import io.lockstep.http.cluster.LeaderRedirect;
 import io.lockstep.http.cluster.LeadershipTransferResource;
 import io.lockstep.http.cluster.LimitsResource;
@@ -101,6 +104,7 @@ public final class HttpService {
   private final ClusterDirectory directory;
   private final KeyRing keys;
   private final MetricsPage metrics;
+  private final Diagnostics diagnostics;
   private final AccessControl accessControl;
   private final ServerContext parts;
   private final ClientLimits limits;
@@ -118,6 +122,7 @@ public final class HttpService {
       ClusterDirectory directory,
       KeyRing keys,
       MetricsPage metrics,
+      Diagnostics diagnostics,
       RequestListener listener,
       AccessOptions access) {
     this.vertx = vertx;
@@ -127,6 +132,7 @@ public final class HttpService {
     this.directory = directory;
     this.keys = keys;
     this.metrics = metrics;
+    this.diagnostics = diagnostics;
     this.accessControl =
         new AccessControl(
             coordinator, access.tokens(), new PasswordWorkers(vertx, coordinator.clock()));
@@ -167,9 +173,11 @@ public final class HttpService {
       ClusterDirectory directory,
       KeyRing keys,
       MetricsPage metrics,
+      Diagnostics diagnostics,
       RequestListener listener,
       AccessOptions access) {
-    return new HttpService(vertx, options, coordinator, directory, keys, metrics, listener, access);
+    return new HttpService(
+        vertx, options, coordinator, directory, keys, metrics, diagnostics, listener, access);
   }
 
   /**
@@ -303,6 +311,8 @@ public final class HttpService {
     ListResource.addTo(router, reads);
     UsageResource usage = new UsageResource(reads, quotas());
     router
+        .exact(HistoryResource.PATH, new HistoryResource(coordinator, mutations))
+        .exact(DiagnosticsResource.PATH, new DiagnosticsResource(diagnostics))
         .exact(UsageResource.USAGE, usage)
         .exact(UsageResource.QUOTAS, usage)
         .prefix(QuotasResource.PREFIXES, new QuotasResource(mutations))

@@ -10,6 +10,7 @@ import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.lease.LeaseListing;
+import io.lockstep.kv.lease.LeasePreview;
 import io.lockstep.kv.lease.LeaseView;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
@@ -108,6 +109,15 @@ public final class Listings {
   /** The remaining time of a live lease. */
   public long expiresInMillis(LeaseId lease) {
     return state.leases().require(lease).expiresInMillis(latestMillis);
+  }
+
+  /**
+   * Previews a live lease. It examines at most {@code examinedMax} grants, waits and keys.
+   *
+   * @param reader null for a client that may see all
+   */
+  public LeasePreview preview(LeaseId lease, int examinedMax, @Nullable Authorization reader) {
+    return new LeaseViews(state, latestMillis).preview(lease, examinedMax, reader);
   }
 
   /** The user who owns a lease; null if it has no owner. */

@@ -36,6 +36,7 @@ public final class LeaderRedirect {
           ProblemsResource.PATH,
           WatchResource.PREFIX,
           MultiWatchResource.PATH,
+          DiagnosticsResource.PATH,
           BackupResource.PATH);
 
   private static final int TEMPORARY_REDIRECT = 307;

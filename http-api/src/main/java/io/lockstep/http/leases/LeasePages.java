@@ -85,11 +85,13 @@ final class LeasePages {
 
   private static void show(Exchange exchange, KvView view, LeaseListing page) {
     JsonWriter json = exchange.json().begin().name("leases").beginArray();
+    Authorization reader = exchange.access().reader(view);
     LeaseId next = page.next();
     int bytesMax = exchange.loop().options().sizes().pageBytesMax();
     for (Iterator<LeaseView> leases = page.items().iterator(); leases.hasNext(); ) {
       LeaseView lease = leases.next();
-      LeaseLabels.write(json.begin(), lease).end();
+      LeaseLabels.write(json.begin(), lease);
+      PreviewFields.write(json, view, lease.id(), reader).end();
       if (json.size() >= bytesMax && leases.hasNext()) {
         next = lease.id();
         break;

@@ -245,14 +245,18 @@ public final class LeasesResource implements Resource {
   }
 
   private static void show(Exchange exchange, KvView view, LeaseId id, boolean attached) {
-    LeaseView lease = view.lease(id, attached ? ATTACHED_MAX : 0, exchange.access().reader(view));
+    Authorization reader = exchange.access().reader(view);
+    LeaseView lease = view.lease(id, attached ? ATTACHED_MAX : 0, reader);
     if (lease == null) {
       exchange.problem(Problems.of(view.missingLeaseFailure(id), null));
       return;
     }
     long revision = view.revision();
     ListResponse response =
-        new ListResponse(exchange, revision).then(json -> LeaseLabels.write(json.begin(), lease));
+        new ListResponse(exchange, revision)
+            .then(
+                json ->
+                    PreviewFields.write(LeaseLabels.write(json.begin(), lease), view, id, reader));
     if (attached) {
       response
           .list("keys", lease.keys(), Keys::writeElement)

@@ -10,7 +10,9 @@ import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.LockForce;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.LockKind;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.bytes.Bytes;
@@ -19,7 +21,8 @@ import io.lockstep.service.SubmissionResult;
 
 /**
  * {@code DELETE /v1/locks/{name}?force=true&reason=...}: forcibly releases a lock for all its
- * holders. The node logs the outcome, even if the client has disconnected.
+ * holders, and likewise an election or a semaphore. The node logs the outcome, even if the client
+ * has disconnected.
  */
 final class ForceRelease {
   private static final long TOKEN_MAX = (1L << 53) - 1;
@@ -36,12 +39,13 @@ final class ForceRelease {
     if (!query.flag("force")) {
       throw Query.bad(
           "force",
-          "must be true to take the lock from its holder; use POST :release to release your own"
-              + " lock, and ?ticket= to leave the queue");
+          "must be true to end the grant of another client; use POST "
+              + (name.kind() == LockKind.ELECTION ? ":resign" : ":release")
+              + " to end your own, and ?ticket= to leave the queue");
     }
     String reason = query.text("reason");
     if (reason == null || reason.isBlank()) {
-      throw Query.bad("reason", "is required: it is recorded in the lock's history and the log");
+      throw Query.bad("reason", "is required: it is recorded in the history and the log");
     }
     BodyFields.checkedText("reason", reason);
     long token = query.number("token", 1, TOKEN_MAX, 0);
@@ -85,7 +89,9 @@ final class ForceRelease {
     protected void arrived(SubmissionResult result) {
       exchange()
           .audit(
-              "force-release lock="
+              "force-release "
+                  + ObjectKind.of(force.name().kind()).text()
+                  + "="
                   + quoted(force.name().text().utf8())
                   + " reason="
                   + quoted(force.reason())

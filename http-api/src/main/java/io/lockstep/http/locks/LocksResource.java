@@ -66,6 +66,7 @@ public final class LocksResource implements Resource {
                   .route("GET /v1/elections/{name}", this::show)
                   .route("GET /v1/elections/{name}?ticket", tickets::poll)
                   .route("DELETE /v1/elections/{name}?ticket", tickets::cancel)
+                  .route("DELETE /v1/elections/{name}?force", force::serve)
                   .route("POST /v1/elections/{name}:campaign", acquisition::serve)
                   .route("POST /v1/elections/{name}:renew", holders::renew)
                   .route("POST /v1/elections/{name}:proclaim", holders::proclaim)
@@ -76,6 +77,7 @@ public final class LocksResource implements Resource {
                   .route("GET /v1/semaphores/{name}", this::show)
                   .route("GET /v1/semaphores/{name}?ticket", tickets::poll)
                   .route("DELETE /v1/semaphores/{name}?ticket", tickets::cancel)
+                  .route("DELETE /v1/semaphores/{name}?force", force::serve)
                   .route("POST /v1/semaphores/{name}:acquire", acquisition::serve)
                   .route("POST /v1/semaphores/{name}:release", holders::release)
                   .route("POST /v1/semaphores/{name}:renew", holders::renew);
@@ -102,9 +104,8 @@ public final class LocksResource implements Resource {
         handler.serve(exchange, nameOf(exchange), exchange.target().path());
       }
       case "DELETE" -> {
-        boolean force = kind == LockKind.LOCK && !hasTicket;
         LockRoutes.Handler handler =
-            routes.select(exchange, "DELETE " + route + (force ? "?force" : "?ticket"));
+            routes.select(exchange, "DELETE " + route + (hasTicket ? "?ticket" : "?force"));
         handler.serve(exchange, nameOf(exchange), exchange.target().path());
       }
       case "POST" -> {

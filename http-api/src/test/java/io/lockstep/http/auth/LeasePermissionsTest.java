@@ -72,6 +72,19 @@ class LeasePermissionsTest {
   }
 
   @Test
+  void listPreviewsOnlyTheObjectsThatTheClientMayRead() throws IOException {
+    JsonNode all = http.get("/v1/leases", administrator).json().at("/leases/0");
+    assertEquals("app", all.get("user").asText());
+    assertEquals(1, all.get("lock_count").asInt());
+    assertEquals(List.of("l", "k"), all.get("preview").findValuesAsText("name"));
+    role("leases", "{'on':'lease','may':['read']}");
+    roles("'leases','reader'");
+    JsonNode part = http.get("/v1/leases", app).json().at("/leases/0");
+    assertEquals(List.of("k"), part.get("preview").findValuesAsText("name"));
+    assertEquals(List.of(), part.findValues("lock_count"));
+  }
+
+  @Test
   void renewalHidesALostLockThatTheClientMayNotRead() throws IOException {
     assertEquals(200, http.delete("/v1/locks/l?force&reason=x", administrator).status());
     String renew = "/v1/leases/" + LEASE + ":renew";

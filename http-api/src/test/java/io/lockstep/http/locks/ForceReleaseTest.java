@@ -86,6 +86,24 @@ class ForceReleaseTest {
   }
 
   @Test
+  void forcedElectionGoesToTheNextCandidate() throws Exception {
+    http.post("/v1/elections/e:campaign", "{\"owner\":\"hung\"}");
+    http.post("/v1/elections/e:campaign", "{\"owner\":\"next\",\"keep\":true}");
+    assertEquals(200, http.delete("/v1/elections/e?force&reason=stuck").status());
+    assertEquals("next", http.get("/v1/elections/e").json().get("owner").asText());
+    JsonNode history = http.get("/v1/elections/e?history").json();
+    assertEquals("stuck", history.at("/history/0/reason").asText());
+  }
+
+  @Test
+  void forcedSemaphoreLosesOnlyTheHolderWithTheToken() throws Exception {
+    JsonNode token = http.post("/v1/semaphores/s:acquire", "{\"limit\":2}").json().get("token");
+    http.post("/v1/semaphores/s:acquire", "{\"limit\":2}");
+    assertEquals(200, http.delete("/v1/semaphores/s?force&reason=x&token=" + token).status());
+    assertEquals(1, http.get("/v1/semaphores/s").json().get("permits_free").asInt());
+  }
+
+  @Test
   void reasonIsInTheHistoryAndInTheWatch() throws Exception {
     long released = acquire("h", "one");
     call("h", "release", released);

@@ -163,8 +163,10 @@ final class CodeScript {
     Response permits =
         expectSuccess("POST", "/v1/semaphores/lost:acquire", lease + ",\"limit\":1}");
     expectSuccess("DELETE", "/v1/locks/lost?force=true&reason=test", NO_BODY);
-    String tooLong = "/v1/locks/lost?force=true&reason=" + "r".repeat(257);
-    expectProblem("not-allowed", "DELETE", tooLong, NO_BODY);
+    for (String kinds : new String[] {"locks", "elections", "semaphores"}) {
+      String tooLong = "/v1/" + kinds + "/lost?force=true&reason=" + "r".repeat(257);
+      expectProblem("not-allowed", "DELETE", tooLong, NO_BODY);
+    }
     for (String verb : new String[] {"renew", "release"}) {
       expectProblem("grant-lost", "POST", "/v1/locks/lost:" + verb, token(grant) + "}");
       expectProblem("grant-lost", "POST", "/v1/semaphores/lost:" + verb, token(permits) + "}");

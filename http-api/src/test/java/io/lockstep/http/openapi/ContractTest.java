@@ -473,7 +473,7 @@ class ContractTest {
       List<Operation> writes = new ArrayList<>();
       for (Operation operation : operationsWithStatus(504)) {
         if (hasParameter(operation, "Idempotency-Key")
-            || operation.id().equals("raiseRevision")
+            || List.of("raiseRevision", "compactHistory").contains(operation.id())
             || operation.path().startsWith("/v1/quotas/")) {
           writes.add(operation);
         }

@@ -293,6 +293,7 @@ final class StateScript {
     request(404, "POST", acquire, "{\"limit\":2,\"lease\":\"" + NO_LEASE + "\"}");
     request(410, "POST", acquire, "{\"limit\":2,\"lease\":\"" + endedLease + "\"}");
     holder(semaphore, "release", token, lease);
+    request(409, "DELETE", semaphore + "?force=true&reason=x&token=7", "");
     tickets(semaphore, ":acquire", "{\"limit\":2,\"keep\":true}");
     try (RawHttpClient.Connection waiter = http.connect()) {
       waiter.send("POST", acquire, "{\"limit\":2,\"wait\":\"10s\"}".getBytes(UTF_8));
@@ -329,6 +330,7 @@ final class StateScript {
     request(404, "POST", election + ":campaign", "{\"lease\":\"" + NO_LEASE + "\"}");
     request(410, "POST", election + ":campaign", "{\"lease\":\"" + endedLease + "\"}");
     holder(election, "resign", tokenField + "}", lease);
+    request(409, "DELETE", election + "?force=true&reason=x&token=7", "");
     tickets(election, ":campaign", "{\"keep\":true}");
     request(200, "POST", election + ":proclaim", tokenField + ",\"value\":\"http://b\"}");
     request(409, "POST", election + ":proclaim", "{\"token\":7,\"value\":\"\"}");
@@ -479,6 +481,9 @@ final class StateScript {
     request(409, "DELETE", "/v1/cluster/members/n1", "");
     request(409, "POST", "/v1/cluster:upgrade", "{\"level\":5}");
     request(200, "POST", "/v1/cluster:upgrade", "");
+    request(200, "DELETE", "/v1/cluster/history?before_revision=1", "");
+    request(200, "DELETE", "/v1/cluster/history?before_time=1h", "");
+    request(400, "DELETE", "/v1/cluster/history", "");
     request(200, "POST", "/v1/cluster/revision", "{\"at_least\":1}");
     request(400, "POST", "/v1/cluster/revision", "{\"at_least\":4503599627370497}");
     for (String target :
@@ -488,6 +493,7 @@ final class StateScript {
           "/readyz",
           "/readyz?verbose",
           "/metrics",
+          "/v1/diagnostics",
           "/v1/backup",
           "/openapi.json",
           "/docs",

@@ -28,6 +28,7 @@ public final class LogQueue extends AsyncAppender {
   private final Semaphore room = new Semaphore(0);
 
   private final LongAdder dropped = new LongAdder();
+  private final RecentLog recent = new RecentLog();
 
   public LogQueue() {
     setNeverBlock(true);
@@ -66,6 +67,7 @@ public final class LogQueue extends AsyncAppender {
 
   @Override
   protected void append(ILoggingEvent line) {
+    recent.add(line);
     if (room.tryAcquire()) {
       super.append(line);
     } else {
@@ -76,6 +78,11 @@ public final class LogQueue extends AsyncAppender {
   /** How many lines were dropped since the start. */
   public long dropped() {
     return dropped.sum();
+  }
+
+  /** The most recent lines, including dropped ones. */
+  String recentLines() {
+    return recent.text();
   }
 
   /** Whether at least half of the queue is free. */

@@ -438,7 +438,15 @@ final class NodeAssembly {
       throws StartupException {
     HttpService http =
         HttpService.create(
-            vertx, httpOptions(), coordinator, members, keys, metrics, metrics, access(checks));
+            vertx,
+            httpOptions(),
+            coordinator,
+            members,
+            keys,
+            metrics,
+            ProcessDiagnostics.of(config),
+            metrics,
+            access(checks));
     awaitPort(http.start());
     openAdminSocket(http);
     return http;

@@ -1,0 +1,65 @@
+package io.lockstep.http.cluster;
+
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.RequestOutcome;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Verb;
+import io.vertx.core.buffer.Buffer;
+
+/**
+ * {@code GET /v1/diagnostics}: the settings, log lines and threads of this node. It needs no
+ * leader, and its cost does not depend on the state.
+ */
+public final class DiagnosticsResource implements Resource {
+  /** The path. */
+  public static final String PATH = "/v1/diagnostics";
+
+  private final Diagnostics diagnostics;
+
+  public DiagnosticsResource(Diagnostics diagnostics) {
+    this.diagnostics = diagnostics;
+  }
+
+  @Override
+  public void serve(Exchange exchange) {
+    exchange.route("GET /v1/diagnostics");
+    AllowedMethods.readOnly(exchange);
+    AcceptHeader.json(exchange);
+    exchange.query().finish();
+    exchange.refuseBody();
+    exchange.access().whenAllowed(Need.on(ObjectKind.CLUSTER, Verb.ADMIN), () -> answer(exchange));
+  }
+
+  private void answer(Exchange exchange) {
+    long revision = exchange.serverContext().nodeInfo().revision();
+    // In order, so that many requests occupy only one worker for each loop.
+    exchange
+        .loop()
+        .context()
+        .executeBlocking(this::collect, true)
+        .onSuccess(body -> exchange.send(200, revision, "application/json", body))
+        .onFailure(
+            failure ->
+                exchange.problem(
+                    Problem.of(ProblemCode.INTERNAL, "the diagnostics were not collected: retry")
+                        .withOutcome(RequestOutcome.NOT_APPLIED)));
+  }
+
+  private Buffer collect() {
+    return Buffer.buffer(
+        new JsonWriter(64 << 10)
+            .begin()
+            .field("settings", diagnostics.settings().get())
+            .field("log", diagnostics.log().get())
+            .field("threads", diagnostics.threads().get())
+            .end()
+            .toArray());
+  }
+}

@@ -1,0 +1,61 @@
+package io.lockstep.http.cluster;
+
+import io.lockstep.http.request.Query;
+import io.lockstep.http.request.Times;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Mutations;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.resource.UnsupportedHeaders;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.command.Command;
+import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.Coordinator;
+
+/** {@code DELETE /v1/cluster/history}: compacts the history before a revision or a time. */
+public final class HistoryResource implements Resource {
+  /** The path. */
+  public static final String PATH = "/v1/cluster/history";
+
+  private final Coordinator coordinator;
+  private final Mutations mutations;
+
+  public HistoryResource(Coordinator coordinator, Mutations mutations) {
+    this.coordinator = coordinator;
+    this.mutations = mutations;
+  }
+
+  @Override
+  public UnsupportedHeaders unsupportedHeaders() {
+    return MemberChangeRequests.UNSUPPORTED;
+  }
+
+  @Override
+  public void serve(Exchange exchange) {
+    exchange.route("DELETE /v1/cluster/history");
+    AcceptHeader.json(exchange);
+    if (!exchange.method().equals("DELETE")) {
+      AllowedMethods.notAllowed(exchange, "DELETE");
+      return;
+    }
+    Query query = exchange.query();
+    long revision = query.revision("before_revision");
+    long millis = Times.of(query, "before_time", coordinator.wallMillis());
+    query.finish();
+    exchange.refuseBody();
+    if ((revision == 0) == (millis == 0)) {
+      throw Query.bad("before_revision", "or before_time is required: send one of them");
+    }
+    // A node that lags finds an earlier revision for the time, and so compacts less.
+    long oldest = revision != 0 ? revision : coordinator.view().events().revisionAt(millis);
+    mutations.submit(
+        exchange,
+        new Command.Compact(Math.max(0, oldest - 1)),
+        Bytes.EMPTY,
+        (x, applied, result) ->
+            x.answer(
+                200,
+                applied.revision(),
+                x.json().begin().field("revision", applied.revision()).end()));
+  }
+}

@@ -1,0 +1,25 @@
+package io.lockstep.settings;
+
+import java.util.regex.Pattern;
+
+/** Keeps credentials out of messages and bug reports. */
+public final class Secrets {
+  /** The secret part of a token of the cluster, a JSON Web Token, or a private key. */
+  private static final Pattern CREDENTIAL =
+      Pattern.compile(
+          "(?<=lockstep_\\p{XDigit}{16}_)[\\w-]+"
+              + "|\\beyJ[\\w=-]+\\.[\\w=.-]+"
+              + "|(?s)-----BEGIN [A-Z ]*PRIVATE KEY.*?(-----END [A-Z ]*-----|\\z)");
+
+  private static final Pattern USER_IN_URL = Pattern.compile("(?<=://)[^\\s/]*(?=@)");
+  private static final Pattern QUERY_IN_URL = Pattern.compile("(://[^\\s?]*\\?)[^\\s,'\"]+");
+
+  private Secrets() {}
+
+  /** Replaces tokens, private keys, and the user, password and query of each URL. */
+  public static String hide(String text) {
+    String rest = CREDENTIAL.matcher(text).replaceAll("***");
+    rest = USER_IN_URL.matcher(rest).replaceAll("***");
+    return QUERY_IN_URL.matcher(rest).replaceAll("$1***");
+  }
+}
