@@ -8,11 +8,10 @@ import io.lockstep.ops.node.NodeProcess;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.peer.PeerAddress;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionService;
@@ -26,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * @param ports the client ports
  */
 record RehearsalCluster(List<NodeProcess> nodes, List<Integer> ports) implements AutoCloseable {
-  private static final String HOST = "127.0.0.1";
-
   /** Node 0 has the id n1. */
   static NodeId id(int node) {
     return new NodeId("n" + (node + 1));
@@ -36,24 +33,25 @@ record RehearsalCluster(List<NodeProcess> nodes, List<Integer> ports) implements
   /** Returns when all nodes are ready. */
   static RehearsalCluster start(Path directory, int size, @Nullable TlsFolders tls)
       throws IOException, InterruptedException {
-    return start(configs(directory, size, tls));
+    try (ReservedPorts ports = new ReservedPorts()) {
+      return start(configs(directory, size, tls, ports));
+    }
   }
 
-  static List<NodeConfig> configs(Path directory, int size, @Nullable TlsFolders tls)
-      throws IOException {
-    List<Integer> free = freePorts(2 * size);
+  static List<NodeConfig> configs(
+      Path directory, int size, @Nullable TlsFolders tls, ReservedPorts ports) throws IOException {
     SortedMap<NodeId, PeerAddress> members = new TreeMap<>();
     for (int i = 0; i < size; i++) {
-      members.put(id(i), new PeerAddress(HOST, free.get(size + i)));
+      members.put(id(i), new PeerAddress(ReservedPorts.HOST, ports.reserve()));
     }
     List<NodeConfig> configs = new ArrayList<>();
-    for (int i = 0; i < size; i++) {
+    for (Map.Entry<NodeId, PeerAddress> member : members.entrySet()) {
       configs.add(
           NodeConfig.small(
-              id(i),
-              directory.resolve(id(i).text()),
-              new Address(HOST, free.get(i)),
-              new PeerAddress(HOST, free.get(size + i)),
+              member.getKey(),
+              directory.resolve(member.getKey().text()),
+              new Address(ReservedPorts.HOST, ports.reserve()),
+              member.getValue(),
               members,
               Journal.CHRONICLE,
               null,
@@ -80,18 +78,6 @@ record RehearsalCluster(List<NodeProcess> nodes, List<Integer> ports) implements
     }
     return new RehearsalCluster(
         nodes, configs.stream().map(config -> config.client().port()).toList());
-  }
-
-  /** Keeps each port open until all are chosen, so that they differ. */
-  private static List<Integer> freePorts(int count) throws IOException {
-    if (count == 0) {
-      return new ArrayList<>();
-    }
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      List<Integer> ports = freePorts(count - 1);
-      ports.add(socket.getLocalPort());
-      return ports;
-    }
   }
 
   @Override

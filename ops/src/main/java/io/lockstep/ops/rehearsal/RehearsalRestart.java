@@ -24,8 +24,13 @@ record RehearsalRestart(int transactions, int puts) {
 
   /** Returns the metrics of the restarted node. */
   String run(Path directory) throws IOException, InterruptedException {
-    List<NodeConfig> configs =
-        List.of(withEarlySnapshot(RehearsalCluster.configs(directory, 1, null).getFirst()));
+    try (ReservedPorts ports = new ReservedPorts()) {
+      NodeConfig config = RehearsalCluster.configs(directory, 1, null, ports).getFirst();
+      return run(List.of(withEarlySnapshot(config)));
+    }
+  }
+
+  private String run(List<NodeConfig> configs) throws IOException, InterruptedException {
     try (RehearsalCluster node = RehearsalCluster.start(configs);
         RehearsalClient client = connect(node)) {
       for (int i = 0; i < transactions + transactions / 2; i++) {
