@@ -21,6 +21,10 @@ import io.lockstep.raft.NodeId;
 import io.lockstep.raft.identity.Identity;
 import io.lockstep.raft.identity.StorageId;
 import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links follow the membership, even on a node that lacks a log entry. */
 class ChangingMembersTest {
@@ -70,7 +76,10 @@ class ChangingMembersTest {
   }
 
   private Membership withN4(int number) {
-    String peer = "127.0.0.1:" + ports.get(N4);
+    return withN4(number, "127.0.0.1:" + ports.get(N4));
+  }
+
+  private static Membership withN4(int number, String peer) {
     MemberInfo contact = new MemberInfo(N4, storage(number).text(), peer, "");
     return new Membership(
         FIRST.voters(), List.of(), List.of(new Learner(N4, false, null)), List.of(contact));
@@ -175,20 +184,25 @@ class ChangingMembersTest {
     }
   }
 
-  @Test
-  void anInvalidAddressIsIgnored() {
-    try (TestNode one = founder(N1);
-        TestNode two = founder(N2)) {
-      // TCP cannot connect to a multicast address, so no packet leaves even if the check fails.
-      MemberInfo nowhere = new MemberInfo(N4, storage(4).text(), "233.252.0.1:1", "");
-      Membership membership =
-          new Membership(
-              FIRST.voters(), List.of(), List.of(new Learner(N4, true, null)), List.of(nowhere));
-      one.transport.members(LATER, membership, List.of(N2, N4));
-      one.awaitConnected(N2);
-      two.awaitConnected(N1);
-      until(() -> one.transport.stats().links().containsKey(N4));
-      assertFalse(one.transport.connected(N4));
+  /**
+   * n1 must admit n4 in spite of its address, and reach it at the address that n4 announces. n1
+   * tries the address of the membership first, so a connection to it would be waiting by then.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"0.0.0.0:%d", "127.0.0.1:%d/path"})
+  void anInvalidAddressIsIgnored(String address) throws IOException {
+    try (ServerSocketChannel listed = ServerSocketChannel.open();
+        TestNode one = founder(N1);
+        TestNode four = joiner(4)) {
+      listed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      listed.configureBlocking(false);
+
+      String invalid = address.formatted(listed.socket().getLocalPort());
+      one.transport.members(LATER, withN4(4, invalid), List.of(N2, N4));
+
+      four.awaitConnected(N1);
+      one.awaitConnected(N4);
+      assertNull(listed.accept());
     }
   }
 }
