@@ -59,6 +59,7 @@ class AuditLogTest {
 
   @Test
   void followerThatIsBehindLogsTheRevisionOfTheWrite() throws IOException {
+    trio.restoreLeader();
     RawHttpClient follower = trio.follower.client();
     Runnable resume = trio.follower.pauseApplying();
     try {

@@ -87,6 +87,7 @@ class TicketPermissionTest {
 
   @Test
   void followerThatDoesNotKnowTheTicketYetRefusesThePoll() throws IOException {
+    trio.restoreLeader();
     RawHttpClient follower = trio.follower.client();
     assertEquals(200, follower.get("/v1/auth", stranger).status());
     Runnable resume = trio.follower.pauseApplying();

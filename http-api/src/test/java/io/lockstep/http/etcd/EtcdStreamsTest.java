@@ -197,6 +197,7 @@ class EtcdStreamsTest {
 
   @Test
   void progressOfALaggingFollowerIncludesEachAcknowledgedWrite() {
+    trio.restoreLeader();
     Call stream = watchStream();
     open(stream, prefix("lagging"));
     Runnable resume = trio.follower.pauseApplying();

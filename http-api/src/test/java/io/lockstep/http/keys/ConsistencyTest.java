@@ -13,6 +13,10 @@ import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.raft.RaftStatus;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -163,35 +167,45 @@ class ConsistencyTest {
     leader.client().post("/v1/locks/left:acquire", body);
     leader.client().post("/v1/elections/left:campaign", body);
     leader.client().post("/v1/semaphores/left:acquire", "{\"limit\":2," + body.substring(1));
-    KvView granted = leader.coordinator.view();
-    long beginMillis = granted.clusterTimeMillis();
-    long deadlineMillis = beginMillis + granted.lease(LeaseId.parse(lease), 0).expiresInMillis();
-    long smallestError = Long.MAX_VALUE;
+    long endMillis = leader.coordinator.view().clusterTimeMillis() + 2_000;
+    LongSummaryStatistics errors = new LongSummaryStatistics();
     do {
       for (HttpTestNode node : trio.nodes) {
-        for (String kind : new String[] {"locks", "elections", "semaphores", "leases"}) {
-          long leftMax = deadlineMillis - leaderTimeMillis();
-          String path = "/v1/" + kind + (kind.equals("leases") ? "" : "/left");
-          long left = leftMillis(node.client().get(path).json());
-          assertTrue(left <= leftMax, kind + " reports " + left + " ms instead of " + leftMax);
-          smallestError = Math.min(smallestError, leftMax - left);
+        for (String path : List.of("locks/left", "elections/left", "semaphores/left", "leases")) {
+          readError(node, "/v1/" + path, LeaseId.parse(lease)).ifPresent(errors);
         }
       }
-    } while (leaderTimeMillis() < beginMillis + 2_000);
-    assertTrue(smallestError < 200, "the reported times are too short by " + smallestError + " ms");
+    } while (errors.getCount() == 0 || leader.coordinator.view().clusterTimeMillis() < endMillis);
+    assertTrue(errors.getMin() < 200, "the reported times are too short, in ms: " + errors);
   }
 
   /**
-   * A cluster time that the leader has reached. This test's own clock cannot tell it, because
-   * cluster time falls behind when the leader is paused.
+   * Reads the remaining time of a lease, and fails if it is too long. Returns by how many
+   * milliseconds it is too short, beyond what the duration of the reads explains.
+   *
+   * <p>The test's own clock cannot tell the true time, because cluster time falls behind when the
+   * machine pauses. A pause can also cause an election, and a new leader continues from the time of
+   * the last entry. So the result is empty unless one leader has served both reads.
    */
-  private long leaderTimeMillis() {
-    return leader.coordinator.status().confirmedClusterTimeMillis();
-  }
-
-  private static long leftMillis(JsonNode answer) {
-    JsonNode remaining = answer.findValue("expires_in_ms");
-    return remaining == null ? 0 : remaining.asLong();
+  private OptionalLong readError(HttpTestNode node, String path, LeaseId lease) throws Exception {
+    long startNanos = System.nanoTime();
+    RaftStatus before = leader.coordinator.status();
+    Response confirming = leader.client().get(path);
+    long reachedMillis = leader.coordinator.status().confirmedClusterTimeMillis();
+    Response read = node.client().get(path);
+    long elapsedMillis = (System.nanoTime() - startNanos) / 1_000_000;
+    if (before.leader() == null
+        || trio.nodes.stream().anyMatch(one -> one.raft.status().term() != before.term())) {
+      return OptionalLong.empty();
+    }
+    assertEquals(200, confirming.status(), confirming.text());
+    assertEquals(200, read.status(), read.text());
+    KvView view = leader.coordinator.view();
+    long leftMax =
+        view.clusterTimeMillis() + view.lease(lease, 0).expiresInMillis() - reachedMillis;
+    long left = read.json().findValue("expires_in_ms").asLong();
+    assertTrue(left <= leftMax, path + " reports " + left + " ms instead of " + leftMax);
+    return OptionalLong.of(leftMax - left - elapsedMillis);
   }
 
   @Test
