@@ -223,67 +223,24 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The Debian package has the content of the tar.gz in /opt/lockstep. -->
-      <plugin>
-        <groupId>org.vafer</groupId>
-        <artifactId>jdeb</artifactId>
-        <executions>
-          <execution>
-            <id>debian-package</id>
-            <phase>package</phase>
-            <goals>
-              <goal>jdeb</goal>
-            </goals>
-            <configuration>
-              <name>lockstep</name>
-              <deb>${project.build.directory}/lockstep_${project.version}_all.deb</deb>
-              <controlDir>${project.basedir}/../packaging/debian</controlDir>
-              <attach>false</attach>
-              <dataSet>
-                <data>
-                  <type>archive</type>
-                  <src>${project.build.directory}/lockstep-${project.version}.tar.gz</src>
-                  <mapper>
-                    <type>perm</type>
-                    <strip>1</strip>
-                    <prefix>/opt/lockstep</prefix>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/systemd/lockstep@.service</src>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/lib/systemd/system</prefix>
-                  </mapper>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/bin/lockstep</linkName>
-                  <linkTarget>/opt/lockstep/bin/lockstep</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/share/man/man1/lockstep.1</linkName>
-                  <linkTarget>/opt/lockstep/share/man/man1/lockstep.1</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/share/bash-completion/completions/lockstep</linkName>
-                  <linkTarget>/opt/lockstep/share/bash-completion/completions/lockstep</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-              </dataSet>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <id>commit</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>bash</executable>
+              <arguments>
+                <argument>${project.basedir}/../packaging/write-commit</argument>
+                <argument>${project.build.outputDirectory}/io/lockstep/ops/node/commit.txt</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <!-- All modules of the product in one JVM, before the slow process tests. -->
           <execution>
             <id>lint</id>

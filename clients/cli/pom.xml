@@ -83,6 +83,20 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <id>commit</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>bash</executable>
+              <arguments>
+                <argument>${project.basedir}/../../packaging/write-commit</argument>
+                <argument>${project.build.outputDirectory}/io/lockstep/cli/commit.txt</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>manual</id>
             <phase>package</phase>
             <goals>

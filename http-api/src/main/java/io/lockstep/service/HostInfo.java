@@ -10,12 +10,17 @@ import org.jspecify.annotations.Nullable;
  * suppliers are called on any thread, and must not block.
  *
  * @param version the version of the program; empty if the program was not packaged as a jar
+ * @param commit the commit from which the program was built; empty if unknown
  * @param diskFreeBytes the free space on the disk of the data directory; negative if unknown
  * @param tls the certificate in use; null without TLS
  * @param zone the zone of the machine; empty if it has none
  */
 public record HostInfo(
-    String version, LongSupplier diskFreeBytes, Supplier<@Nullable TlsIdentity> tls, String zone) {
+    String version,
+    String commit,
+    LongSupplier diskFreeBytes,
+    Supplier<@Nullable TlsIdentity> tls,
+    String zone) {
   /** An instance with no version, unknown disk space, no TLS and no zone. */
-  public static final HostInfo NONE = new HostInfo("", () -> -1, () -> null, "");
+  public static final HostInfo NONE = new HostInfo("", "", () -> -1, () -> null, "");
 }

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param authorities the names of the CAs that it trusts
  * @param certificate null without TLS, and if its version of Lockstep does not report this
  * @param zone empty if it has none, and if its version of Lockstep does not report this
+ * @param commit the commit of its program; empty if it is unknown or not reported
  */
 public record MemberReport(
     int levelMax,
@@ -44,7 +45,8 @@ public record MemberReport(
     long certificateExpiresSeconds,
     List<String> authorities,
     @Nullable Certificate certificate,
-    String zone) {
+    String zone,
+    String commit) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
@@ -127,7 +129,8 @@ public record MemberReport(
         tls == null ? -1 : tls.expires().getEpochSecond(),
         tls == null ? List.of() : namesOf(tls),
         tls == null ? null : Certificate.of(tls),
-        host.zone());
+        host.zone(),
+        host.commit());
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -159,7 +162,7 @@ public record MemberReport(
     if (certificate != null) {
       certificate.write(out);
     }
-    return out.text(zone).toBytes();
+    return out.text(zone).text(commit).toBytes();
   }
 
   static MemberReport decode(Bytes bytes) {
@@ -176,6 +179,7 @@ public record MemberReport(
         in.i64(),
         texts(in),
         in.remaining() > 0 && in.bool() ? Certificate.read(in) : null,
+        in.remaining() > 0 ? in.text() : "",
         in.remaining() > 0 ? in.text() : "");
   }
 

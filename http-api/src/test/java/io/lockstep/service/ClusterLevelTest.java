@@ -77,6 +77,7 @@ class ClusterLevelTest {
   }
 
   private static MemberReport reportOf(int levelMax) {
-    return new MemberReport(levelMax, 1, 1, 1, "1.0", 1 << 30, false, 5, -1, List.of(), null, "");
+    return new MemberReport(
+        levelMax, 1, 1, 1, "1.0", 1 << 30, false, 5, -1, List.of(), null, "", "");
   }
 }

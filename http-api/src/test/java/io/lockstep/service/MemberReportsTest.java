@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Test;
 /** The encoding of the members' reports, and how a node shows old reports. */
 class MemberReportsTest {
   /** {@link #report} without a certificate, as the release of level 2 sends it. */
+  private static final String COMMIT = "0123456789ab";
+
   private static final String RELEASED =
       "020900000000000000070000000000000000310201141305302e322e30000000004000"
           + "000000000000000000002c00000000713fb300010c434e3d70726f642043412031";
@@ -48,6 +50,11 @@ class MemberReportsTest {
   }
 
   private static MemberReport report(long stalenessMillis, MemberReport.@Nullable Certificate own) {
+    return report(stalenessMillis, own, "");
+  }
+
+  private static MemberReport report(
+      long stalenessMillis, MemberReport.@Nullable Certificate own, String commit) {
     return new MemberReport(
         2,
         1,
@@ -60,7 +67,8 @@ class MemberReportsTest {
         1_900_000_000,
         List.of("CN=prod CA 1"),
         own,
-        "");
+        "",
+        commit);
   }
 
   private void arrive(MemberReport report) {
@@ -88,7 +96,7 @@ class MemberReportsTest {
 
   @Test
   void fieldsOfLaterVersionsAreIgnored() {
-    for (MemberReport report : List.of(report(44, null), report(44, CERTIFICATE))) {
+    for (MemberReport report : List.of(report(44, null), report(44, CERTIFICATE, COMMIT))) {
       ByteWriter later = new ByteWriter(256);
       for (byte each : report.encode().toArray()) {
         later.u8(each & 0xff);
@@ -140,7 +148,7 @@ class MemberReportsTest {
     try (HttpTestNode n1 =
         new HttpTestNode(SELF, List.of(SELF, OTHER, THIRD), new TestNetwork(), options).start()) {
       MemberReports reports = n1.coordinator.reports();
-      reports.arrived(OTHER, report(44, CERTIFICATE));
+      reports.arrived(OTHER, report(44, CERTIFICATE, COMMIT));
       reports.arrived(
           THIRD, report(44, MemberReport.Certificate.of(new TestCertificates("test").node())));
       Waiting.until(
@@ -151,6 +159,8 @@ class MemberReportsTest {
       assertEquals(44 + n2.get("report_age_ms").asLong(), n2.get("staleness_ms").asLong());
       assertEquals("CN=prod CA 1", n2.path("certificate_issuer").asText());
       assertEquals("2030-03-17T17:46:40Z", n2.path("certificate_expires").asText());
+      assertEquals(COMMIT, n2.path("commit").asText());
+      assertFalse(page.at("/members/2").has("commit"), "n3 reports no commit");
       assertFalse(page.at("/members/0").has("certificate_issuer"), "n1 has no TLS");
       assertTrue(
           page.get("warnings")

@@ -64,7 +64,7 @@ final class SystemService implements SimService<AppliedResult> {
       RunSettings settings,
       Witness witness,
       String zone) {
-    host = new HostInfo("", () -> -1, () -> null, zone);
+    host = new HostInfo("", "", () -> -1, () -> null, zone);
     long seed = settings.seed();
     this.bug = bug;
     rules = SystemBug.rules(bug);

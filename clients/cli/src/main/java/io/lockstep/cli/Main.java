@@ -60,6 +60,9 @@ public final class Main {
 
   private static int dispatch(Invocation invocation, List<String> arguments)
       throws IOException, InterruptedException {
+    if (arguments.size() == 1 && Version.NAMES.contains(arguments.get(0))) {
+      return print(invocation, Version.text());
+    }
     boolean help = !arguments.isEmpty() && arguments.get(0).equals("help");
     int next = help ? 1 : 0;
     Entry entry = ROOT;

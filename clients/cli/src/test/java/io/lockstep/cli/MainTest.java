@@ -59,6 +59,13 @@ class MainTest {
     assertEquals(0, out.size());
   }
 
+  @ParameterizedTest
+  @CsvSource({"version", "--version", "-V"})
+  void versionIsACommandAndAnOption(String argument) {
+    assertEquals(0, run(argument));
+    assertTrue(out.toString(UTF_8).startsWith("Lockstep "), out::toString);
+  }
+
   @Test
   void everyCommandHasHelp() {
     for (Entry entry : Commands.TABLE) {

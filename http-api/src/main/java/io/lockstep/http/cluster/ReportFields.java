@@ -21,6 +21,9 @@ final class ReportFields {
     if (!report.version().isEmpty()) {
       json.field("version", report.version());
     }
+    if (!report.commit().isEmpty()) {
+      json.field("commit", report.commit());
+    }
     if (!report.zone().isEmpty()) {
       json.field("zone", report.zone());
     }

@@ -1,12 +1,14 @@
 package io.lockstep.ops.cli;
 
+import io.lockstep.ops.node.Build;
 import picocli.CommandLine.IVersionProvider;
 
-/** The version that the build wrote into the jar. */
+/** The output of {@code lockstep version}. */
 public final class BuildVersion implements IVersionProvider {
   @Override
   public String[] getVersion() {
-    String version = BuildVersion.class.getPackage().getImplementationVersion();
-    return new String[] {"Lockstep " + (version == null ? "(not packaged)" : version)};
+    String version = Build.version().isEmpty() ? "(not packaged)" : Build.version();
+    String commit = Build.commit().isEmpty() ? "" : " (commit " + Build.commit() + ")";
+    return new String[] {"Lockstep " + version + commit};
   }
 }

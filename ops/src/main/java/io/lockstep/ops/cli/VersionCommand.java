@@ -9,7 +9,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** Prints the version, as {@code --version} does. */
-@Command(name = "version", mixinStandardHelpOptions = true, description = "Prints the version.")
+@Command(
+    name = "version",
+    mixinStandardHelpOptions = true,
+    description = "Prints the version and the commit.")
 public final class VersionCommand implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
 

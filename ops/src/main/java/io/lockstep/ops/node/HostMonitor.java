@@ -7,7 +7,6 @@ import io.lockstep.service.HostInfo;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +54,6 @@ final class HostMonitor {
 
   /** Returns the host information that this node reports to the other members. */
   HostInfo facts(Supplier<@Nullable TlsIdentity> tls) {
-    String version = HostMonitor.class.getPackage().getImplementationVersion();
-    return new HostInfo(Objects.requireNonNullElse(version, ""), this::diskFreeBytes, tls, zone);
+    return new HostInfo(Build.version(), Build.commit(), this::diskFreeBytes, tls, zone);
   }
 }
