@@ -1,5 +1,5 @@
 # Shortcuts for common commands. The POM defines the build, and `mvn verify` runs the checks.
-.PHONY: help quick one build check check-long test lint format sim
+.PHONY: help quick one build check check-long test lint format sim release
 
 build: ## compile and package without tests
 	mvn -B -DskipTests package
@@ -30,3 +30,6 @@ format: ## rewrite every source file with google-java-format
 
 sim: ## the simulator: SEED=7 for one traced run, SEEDS=1..2000 for many
 	bin/lockstep-sim
+
+release: ## write the packages of the last commit to dist/; GPG_KEY=ID signs them
+	packaging/release

@@ -446,11 +446,6 @@
           <version>3.6.2</version>
         </plugin>
         <plugin>
-          <groupId>org.vafer</groupId>
-          <artifactId>jdeb</artifactId>
-          <version>1.14</version>
-        </plugin>
-        <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.3</version>
@@ -771,26 +766,17 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn -Psbom package: the bill of materials in target/bom.json. -->
+    <!-- Builds the parts of dist/: for `make release`, and for the test that installs them. -->
     <profile>
-      <id>sbom</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.3</version>
-            <executions>
-              <execution>
-                <phase>package</phase>
-                <goals>
-                  <goal>makeAggregateBom</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <id>release</id>
+      <activation>
+        <property>
+          <name>tests.long</name>
+        </property>
+      </activation>
+      <modules>
+        <module>packaging</module>
+      </modules>
     </profile>
   </profiles>
 </project>

@@ -105,6 +105,9 @@
           <argLine>@{jvm.agent} ${jvm.access} -Xmx1500m -ea -XX:TieredStopAtLevel=1</argLine>
           <systemPropertyVariables>
             <lockstep.home>${project.basedir}/..</lockstep.home>
+            <lockstep.mavenRepository>${settings.localRepository}</lockstep.mavenRepository>
+            <lockstep.mavenHome>${maven.home}</lockstep.mavenHome>
+            <lockstep.mavenJavaHome>${java.home}</lockstep.mavenJavaHome>
             <lockstep.stallThreshold>5s</lockstep.stallThreshold>
           </systemPropertyVariables>
         </configuration>
@@ -270,11 +273,36 @@
               <testExcludes>
                 <testExclude>**/clients/api/**</testExclude>
                 <testExclude>**/clients/spring/**</testExclude>
+                <testExclude>**/packaging/InstallIT.java</testExclude>
               </testExcludes>
             </configuration>
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>release</id>
+      <activation>
+        <property>
+          <name>tests.long</name>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- Only for the order of the modules: InstallIT needs the parts of dist/. -->
+        <dependency>
+          <groupId>io.lockstep</groupId>
+          <artifactId>lockstep-distribution</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

@@ -36,6 +36,10 @@
       <source>${project.basedir}/../../LICENSE</source>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.basedir}/../../CHANGELOG.md</source>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <dependencySets>
     <dependencySet>

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the Java examples of all pages under docs as one Java 17 program. */
 @ExtendWith(LockstepExtension.class)
 @Tag("clients")
-class ReferenceExamplesIT {
+public class ReferenceExamplesIT {
   private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
   private static final String PROGRAM =
       """
@@ -47,9 +47,7 @@ class ReferenceExamplesIT {
   @Test
   void examplesRunWithOnlyTheClientAndJackson(LockstepNode node, @TempDir Path folder)
       throws Exception {
-    String examples = examples(Path.of(System.getProperty("lockstep.home"), "docs"));
-    Path source =
-        Files.writeString(folder.resolve("Examples.java"), PROGRAM.replace("EXAMPLES", examples));
+    Path source = Files.writeString(folder.resolve("Examples.java"), program());
     Path output = folder.resolve("output");
     Path errors = folder.resolve("errors");
     ProcessBuilder builder =
@@ -89,6 +87,12 @@ class ReferenceExamplesIT {
     assertLinesMatch(
         ofReferencePage,
         lines.stream().skip(Math.max(0, lines.size() - ofReferencePage.size())).toList());
+  }
+
+  /** Returns the source of the class {@code Examples}. */
+  public static String program() throws IOException {
+    Path docs = Path.of(System.getProperty("lockstep.home"), "docs");
+    return PROGRAM.replace("EXAMPLES", examples(docs));
   }
 
   /** Returns each example as a block, those of the reference page last. */

@@ -112,6 +112,7 @@ class PythonClientIT {
   private Path copyOfClient() throws IOException {
     Path copy = folder.resolve("repository/clients/python");
     Files.createDirectories(copy.getParent());
+    Files.copy(HOME.resolve("pom.xml"), folder.resolve("repository/pom.xml"));
     try (Stream<Path> files = Files.walk(CLIENT)) {
       for (Path file : files.toList()) {
         Files.copy(file, copy.resolve(CLIENT.relativize(file)));

@@ -1,0 +1,23 @@
+name: Install the build tools
+description: Installs Maven, JDK 25 and micromamba in a container of Debian 12.
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      run: |
+        apt-get update -q
+        apt-get install -q -y --no-install-recommends maven
+        # The checkout belongs to the runner's user, and the steps run as root.
+        git config --system --add safe.directory "$GITHUB_WORKSPACE"
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: '25'
+        cache: maven
+    # Some tests start the launcher without JAVA_HOME.
+    - shell: bash
+      run: ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none
+        generate-run-shell: false

@@ -1,0 +1,68 @@
+name: Release
+
+on:
+  push:
+    tags: ['v*']
+
+permissions:
+  contents: read
+
+jobs:
+  check:
+    uses: ./.github/workflows/check.yml
+
+  build:
+    needs: check
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    container: buildpack-deps:bookworm
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+      - name: Check the tag and the settings
+        run: |
+          source packaging/common.bash
+          [ "$GITHUB_REF_NAME" = "v$(property revision)" ] || fail "the tag must be v and the revision of pom.xml"
+          if has_placeholders; then fail "set release.url and release.email in pom.xml"; fi
+      - name: Install setuptools
+        run: micromamba create -q -y -p /opt/python --override-channels -c conda-forge python=3.10 'setuptools>=70.1'
+      - name: Build, and sign if there is a key
+        env:
+          GPG_PRIVATE_KEY: ${{ secrets.GPG_PRIVATE_KEY }}
+        run: |
+          env -u GPG_PRIVATE_KEY PYTHON=/opt/python/bin/python3 make release
+          if [ -n "$GPG_PRIVATE_KEY" ]; then
+            gpg --batch --import <<< "$GPG_PRIVATE_KEY"
+            packaging/sign dist "$(gpg --list-secret-keys --with-colons | awk -F : '$1 == "fpr" && !seen++ { print $10 }')"
+          fi
+      - uses: actions/upload-artifact@v4
+        with:
+          name: dist
+          path: |
+            dist
+            !dist/maven
+
+  draft:
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: dist
+          path: dist
+      - name: Create a draft of the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          tar -xzf "dist/lockstep-cli-${GITHUB_REF_NAME#v}.tar.gz" --strip-components 1
+          awk '/^## / { section++; next } section == 1' CHANGELOG.md |
+            sed "s|](docs/|]($GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME/docs/|g" > notes.md
+          gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "Lockstep ${GITHUB_REF_NAME#v}" --notes-file notes.md dist/*

@@ -1,0 +1,91 @@
+package io.lockstep.system.packaging;
+
+import static io.lockstep.system.packaging.Checkout.TOOLS;
+import static io.lockstep.system.packaging.Checkout.TOP;
+import static io.lockstep.system.packaging.Checkout.VERSION;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.lockstep.kv.command.Level;
+import io.lockstep.system.harness.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the workflows, the scripts of a release, and the files that repeat the version. */
+class ReleaseFilesTest {
+  private static final Pattern DEPENDENCY =
+      Pattern.compile(
+          "lockstep-(?!spring-boot-example)[a-z-]+(?:</artifactId>\\s*<version>|:)(\\d[\\w.-]*)");
+
+  @TempDir Path folder;
+
+  @Test
+  void minorVersionIsTheNewestLevel() {
+    assertTrue(VERSION.startsWith("0." + Level.NEWEST + "."), VERSION);
+  }
+
+  @Test
+  void changelogBeginsWithThisVersion() {
+    assertTrue(Checkout.read("CHANGELOG.md").startsWith("# Changelog\n\n## " + VERSION), VERSION);
+  }
+
+  @Test
+  void manualAndExampleDependOnThisVersion() throws IOException {
+    List<Path> pages;
+    try (Stream<Path> docs = Files.walk(TOP.resolve("docs"))) {
+      Stream<Path> others =
+          Stream.of("README.md", "examples/spring-boot/pom.xml").map(TOP::resolve);
+      pages = Stream.concat(docs.filter(file -> file.toString().endsWith(".md")), others).toList();
+    }
+    boolean found = false;
+    for (Path page : pages) {
+      for (MatchResult dependency : DEPENDENCY.matcher(Files.readString(page)).results().toList()) {
+        assertEquals(VERSION, dependency.group(1), page::toString);
+        found = true;
+      }
+    }
+    assertTrue(found);
+  }
+
+  @Test
+  void commitComesFromGitOrFromItsArchive() throws Exception {
+    assumeTrue(Files.exists(TOP.resolve(".git")), "a source archive has replaced the placeholder");
+    String script =
+        """
+        mkdir -p checkout/packaging archive && cd checkout
+        cp "$TOP/.gitattributes" . && cp "$TOP/packaging/write-commit" packaging
+        commit() { "$1/packaging/write-commit" ~/commit.txt && cat ~/commit.txt; }
+        commit .
+        git init -q && git add .
+        git -c user.name=Test -c user.email=test@example.com commit -qm Test
+        git rev-parse --short=12 HEAD
+        commit .
+        git archive HEAD | tar -x -C ~/archive && commit ~/archive
+        echo >> .gitattributes && commit .
+        """;
+    List<String> lines = new NewUser(folder).set("TOP", TOP).run(script).lines().toList();
+    String head = lines.get(1);
+    assertEquals(List.of("", head, head, head, head + "-dirty"), lines);
+  }
+
+  @Test
+  void actionlintAndShellcheckAreSilent() throws Exception {
+    Program.assumeInstalled(TOOLS.resolve("actionlint"));
+    String script =
+        """
+        cd "$TOP"
+        "$TOOLS/actionlint" -shellcheck "$TOOLS/shellcheck" .github/workflows/*.yml
+        cd packaging
+        "$TOOLS/shellcheck" -x -P SCRIPTDIR release assemble sign write-commit debian/build
+        """;
+    assertEquals("", new NewUser(folder).set("TOP", TOP).set("TOOLS", TOOLS).run(script));
+  }
+}
