@@ -21,8 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the commands of the pages "Run a cluster on three machines", "Add, remove and replace
  * members" and "Back up and restore" verbatim. The first line of each block names the machine that
- * runs it. {@code -Dpages.all=true} also runs the section "Same name" of the second page, which the
- * build skips.
+ * runs it.
  */
 class ThreeMachinesIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -76,12 +75,6 @@ class ThreeMachinesIT {
         start(network.add(name), directory, programs);
       }
       paste(RUN, "");
-      if (Boolean.getBoolean("pages.all")) {
-        start(machines.get("n1").host, directory, programs);
-        install("n1");
-        paste(REPLACE, "### Same name");
-        machines.get("n1").run("poweroff");
-      }
       start(network.add("n4"), directory, programs);
       install("n4");
       paste(REPLACE, "### Another name");

@@ -7,19 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.lockstep.client.Json;
-import io.lockstep.client.internal.Api;
-import io.lockstep.client.internal.Request;
-import io.lockstep.client.internal.Settings;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
+import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.Program;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
-import java.util.Map;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -63,22 +59,19 @@ class KubernetesIT {
   /** Gives the API server only the role from the documentation. */
   private static void enforcePermissions() throws Exception {
     String page = Files.readString(Path.of("../docs/how-to/run-kubernetes.md"));
-    Matcher role = Pattern.compile("/v1/roles/kubernetes -d '(.*)'").matcher(page);
+    Matcher role = Pattern.compile("(?m)^lockstep (role put kubernetes .*)").matcher(page);
     assertTrue(role.find());
-    Settings.Builder settings =
-        Settings.builder()
-            .endpoints(cluster.endpoints().stream().map(URI::toString).toList())
-            .certificates(folder.resolve("n1"))
-            .timeout(Program.BOUND);
-    try (Api admin = new Api(settings.build(Map.of()))) {
-      change(admin, Request.put("/v1/roles/kubernetes"), role.group(1));
-      change(admin, Request.put("/v1/users/alice"), "{\"roles\":[\"kubernetes\"]}");
-      change(admin, Request.post("/v1/auth"), "{\"mode\":\"enforce\"}");
-    }
+    administer(role.group(1).replace("'", ""));
+    administer("user put alice --roles kubernetes");
+    administer("auth mode enforce");
   }
 
-  private static void change(Api admin, Request request, String body) {
-    admin.call(request.body(Json.parse(body)).retry(Request.Retry.REPEATABLE));
+  private static void administer(String command) throws Exception {
+    String line =
+        command + " --certs n1 --timeout 2m --endpoints " + cluster.endpoints().getFirst();
+    try (Program program = new Program(folder, Launcher.PATH, List.of(line.split(" ")))) {
+      program.ok();
+    }
   }
 
   @AfterAll
