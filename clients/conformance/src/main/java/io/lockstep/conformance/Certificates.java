@@ -1,6 +1,5 @@
 package io.lockstep.conformance;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import java.io.IOException;
@@ -22,20 +21,15 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * The folders that {@code lockstep certs} writes for the nodes and one user.
+ * The TLS files of a cluster.
  *
- * @param member has the certificate of a node, which may do everything
+ * @param folder has the files of the user {@code alice}, in a folder of that name
  */
-public record Certificates(Path launcher, Path folder, SSLContext member) {
-  /** Creates the certificates of these nodes and of the user {@code alice}. */
-  public static Certificates create(Path launcher, Path folder, List<String> nodes)
-      throws IOException, InterruptedException {
-    run(launcher, folder, "ca", "--cluster=conformance");
-    for (String node : nodes) {
-      run(launcher, folder, "node", node, "--host=127.0.0.1");
-    }
-    run(launcher, folder, "user", "alice");
-    return new Certificates(launcher, folder, presenting(folder.resolve(nodes.getFirst())));
+public record Certificates(Path folder, Issuer issuer) {
+  /** Issues certificates that the cluster trusts. */
+  public interface Issuer {
+    /** Writes {@code ca.crt}, {@code tls.crt} and {@code tls.key} into a new directory. */
+    void issueToUser(Path directory, String user) throws IOException;
   }
 
   Path user() {
@@ -47,21 +41,10 @@ public record Certificates(Path launcher, Path folder, SSLContext member) {
   }
 
   /** Writes a new certificate and key for this name into the folder of the user. */
-  void renewUser(String name) throws IOException, InterruptedException {
-    run(launcher, folder, "user", name);
+  void renewUser(String name) throws IOException {
+    issuer.issueToUser(folder.resolve(name), name);
     for (String file : List.of("tls.key", "tls.crt")) {
       Files.move(folder.resolve(name).resolve(file), user().resolve(file), ATOMIC_MOVE);
-    }
-  }
-
-  private static void run(Path launcher, Path folder, String... arguments)
-      throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(launcher.toAbsolutePath().toString(), "certs");
-    builder.command().addAll(List.of(arguments));
-    Process process = builder.directory(folder.toFile()).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    if (process.waitFor() != 0) {
-      throw new IOException(builder.command() + " failed: " + output);
     }
   }
 

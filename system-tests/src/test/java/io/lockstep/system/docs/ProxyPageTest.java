@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.raft.peer.Ports;
-import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.system.harness.MonitoredNode;
+import io.lockstep.system.harness.ProcessCertificates;
 import io.lockstep.system.harness.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,10 +45,8 @@ class ProxyPageTest {
   @Test
   void haproxyAcceptsItsConfiguration() throws Exception {
     Tools.require("haproxy", "haproxy");
-    Path certificate =
-        CertificateAuthority.create(directory.resolve("ca"), "prod")
-            .node("n1", "lockstep.example")
-            .writeTo(directory.resolve("tls"));
+    Path certificate = directory.resolve("tls");
+    ProcessCertificates.issue(certificate, "n1", "lockstep.example");
     Path file = configuration("haproxy", certificate, 8400, 8400);
     assertEquals(0, Tools.run("haproxy", "-c", "-f", file.toString()));
   }

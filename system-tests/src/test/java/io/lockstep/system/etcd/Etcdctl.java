@@ -30,7 +30,7 @@ record Etcdctl(Path folder, List<URI> endpoints, List<String> options) {
         folder, endpoints, Stream.concat(options.stream(), Stream.of(more)).toList());
   }
 
-  /** Uses the files that {@code lockstep certs} has written for a member or a user. */
+  /** Uses the TLS files of a member or a user. */
   Etcdctl withCertificate(Path files) {
     return with(
         "--cacert=" + files.resolve("ca.crt"),

@@ -29,7 +29,7 @@ class EtcdctlAccessIT {
     Program.assumeInstalled(Etcdctl.PROGRAM);
     cluster = ClientCluster.startWithTls(folder, 3);
     Etcdctl etcdctl = new Etcdctl(folder, cluster.endpoints());
-    anonymous = etcdctl.with("--cacert=" + folder.resolve("ca/ca.crt"));
+    anonymous = etcdctl.with("--cacert=" + folder.resolve("alice/ca.crt"));
     member = etcdctl.withCertificate(folder.resolve("n1"));
     app = anonymous.with("--user=app:secret");
     member.run("user add root:top-secret");

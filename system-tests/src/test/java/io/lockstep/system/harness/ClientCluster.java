@@ -24,18 +24,22 @@ public final class ClientCluster implements Cluster {
   /** The first start after a build creates the class cache. */
   private static final Duration START_BOUND = Duration.ofMinutes(5);
 
+  private static final Duration SEND_BOUND = Duration.ofMinutes(1);
+
   private final LocalCluster local;
   private final @Nullable Certificates certificates;
   private final HttpClient http;
   private final Thread shutdownHook;
 
-  private ClientCluster(Path folder, int size, boolean tls)
-      throws IOException, InterruptedException {
+  private ClientCluster(Path folder, int size, boolean tls) throws IOException {
     local = LocalCluster.of(size, Files.createDirectories(folder.resolve("nodes")));
-    List<String> ids = local.nodes.stream().map(node -> node.id).toList();
-    certificates = tls ? Certificates.create(Launcher.PATH, folder, ids) : null;
+    certificates = tls ? issueCertificates(folder) : null;
+    // Unlike the client of Http, this one is a member, and waits for a slow TLS handshake.
     HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-    http = (tls ? builder.sslContext(certificates.member()) : builder).build();
+    if (tls) {
+      builder.sslContext(Certificates.presenting(folder.resolve("n1")));
+    }
+    http = builder.build();
     shutdownHook = new Thread(local::close);
     for (TestNodeProcess node : local.nodes) {
       node.ignoreInheritedOptions()
@@ -46,6 +50,14 @@ public final class ClientCluster implements Cluster {
         node.at("127.0.0.1", folder.resolve(node.id));
       }
     }
+  }
+
+  private Certificates issueCertificates(Path folder) throws IOException {
+    for (TestNodeProcess node : local.nodes) {
+      ProcessCertificates.issue(folder.resolve(node.id), node.id, "127.0.0.1");
+    }
+    ProcessCertificates.issueToUser(folder.resolve("alice"), "alice");
+    return new Certificates(folder, ProcessCertificates::issueToUser);
   }
 
   /**
@@ -135,13 +147,8 @@ public final class ClientCluster implements Cluster {
       int node, String method, String target, String body, String... headers)
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(local.nodes.get(node).uri(target))
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .header("Request-Timeout", "30s")
-            .timeout(Duration.ofMinutes(1));
-    if (headers.length > 0) {
-      request.headers(headers);
-    }
+        Http.request(method, local.nodes.get(node).uri(target), body, SEND_BOUND, headers)
+            .header("Request-Timeout", "30s");
     return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 

@@ -1,8 +1,13 @@
 package io.lockstep.system.harness;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -10,6 +15,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +30,7 @@ public final class Http {
           .connectTimeout(Duration.ofSeconds(2))
           .build();
 
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private Http() {}
 
@@ -35,6 +42,15 @@ public final class Http {
    */
   public record Answer(
       int status, String body, @Nullable HttpResponse<String> raw, @Nullable IOException failure) {
+    /** The whole body. Fails if it is not JSON. */
+    public JsonNode json() {
+      try {
+        return JSON.readTree(body);
+      } catch (JsonProcessingException notJson) {
+        throw new AssertionError("no JSON in " + this, notJson);
+      }
+    }
+
     /** The first integer field with this name, at any depth. Fails if there is none. */
     public long number(String name) {
       return Long.parseLong(require(name, JsonToken.VALUE_NUMBER_INT));
@@ -123,7 +139,8 @@ public final class Http {
     return send("GET", uri, "", timeout);
   }
 
-  public static Answer send(
+  /** Prepares a request. The headers are pairs of name and value. */
+  public static HttpRequest.Builder request(
       String method, URI uri, String body, Duration timeout, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri)
@@ -133,9 +150,31 @@ public final class Http {
     for (int i = 0; i < headers.length; i += 2) {
       request.header(headers[i], headers[i + 1]);
     }
+    return request;
+  }
+
+  /** Saves the body of a response, which must have the status 200, in a file. */
+  public static void download(URI uri, Path file, Duration timeout, String... headers)
+      throws IOException, InterruptedException {
+    HttpRequest request = request("GET", uri, "", timeout, headers).build();
+    HttpResponse<byte[]> response = clientFor(uri).send(request, BodyHandlers.ofByteArray());
+    assertEquals(200, response.statusCode(), () -> new String(response.body(), UTF_8));
+    Files.write(file, response.body());
+  }
+
+  private static HttpClient clientFor(URI uri) {
+    return "https".equals(uri.getScheme()) ? ProcessCertificates.client() : CLIENT;
+  }
+
+  public static Answer send(
+      String method, URI uri, String body, Duration timeout, String... headers) {
+    return send(clientFor(uri), request(method, uri, body, timeout, headers).build());
+  }
+
+  /** Sends a request on the connections of another client. */
+  public static Answer send(HttpClient client, HttpRequest request) {
     try {
-      HttpClient client = "https".equals(uri.getScheme()) ? ProcessCertificates.client() : CLIENT;
-      HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
+      HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
       return new Answer(response.statusCode(), response.body(), response, null);
     } catch (IOException none) {
       return new Answer(0, String.valueOf(none.getMessage()), null, none);

@@ -8,7 +8,6 @@ import io.lockstep.ops.node.NodeProcess;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.peer.PeerAddress;
 import io.lockstep.raft.peer.Ports;
-import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -32,8 +31,8 @@ public final class MonitoredNode implements AutoCloseable {
   private final HttpClient client;
 
   public MonitoredNode(Path directory) throws Exception {
-    CertificateAuthority ca = CertificateAuthority.create(directory.resolve("ca"), "prod");
-    certificate = ca.node("n1", "127.0.0.1").writeTo(directory.resolve("tls"));
+    certificate = directory.resolve("tls");
+    ProcessCertificates.issue(certificate, "n1", "127.0.0.1");
     TlsIdentity identity = TlsIdentity.load(certificate);
     node = NodeProcess.start(config(directory.resolve("n1")));
     vertx = Vertx.vertx();

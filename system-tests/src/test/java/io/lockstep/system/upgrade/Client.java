@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.Http.Answer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,16 +15,19 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** A client of one node. */
+/**
+ * Sends {@link Http} requests to one node, and fails if one gets no response. Its connections end
+ * with it, which also withdraws the requests that wait.
+ */
 final class Client implements AutoCloseable {
   static final ObjectMapper JSON = new ObjectMapper();
 
@@ -54,50 +59,30 @@ final class Client implements AutoCloseable {
     return new Client(http, address, otherToken);
   }
 
-  /**
-   * A response.
-   *
-   * @param body the raw bytes, because the body may be a backup
-   */
-  record Answer(int status, byte[] body) {
-    String text() {
-      return new String(body, UTF_8);
-    }
-
-    JsonNode json() {
-      try {
-        return JSON.readTree(body);
-      } catch (IOException malformed) {
-        throw new UncheckedIOException(text(), malformed);
-      }
-    }
+  private URI uri(String target) {
+    return URI.create(address + target);
   }
 
-  private HttpRequest.Builder request(String method, String target, byte[] body) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + target));
-    if (!token.isEmpty()) {
-      request.header("Authorization", "Bearer " + token);
-    }
-    return request
-        .timeout(TIMEOUT)
-        .method(
-            method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
+  private String[] withToken(String... headers) {
+    Stream<String> own =
+        token.isEmpty() ? Stream.empty() : Stream.of("Authorization", "Bearer " + token);
+    return Stream.concat(own, Stream.of(headers)).toArray(String[]::new);
+  }
+
+  private HttpRequest request(String method, String target, String body, String... headers) {
+    return Http.request(method, uri(target), body, TIMEOUT, withToken(headers)).build();
   }
 
   Answer send(String method, String target, String body, String... headers) {
-    HttpRequest.Builder request = request(method, target, body.getBytes(UTF_8));
-    if (headers.length > 0) {
-      request.headers(headers);
+    Answer answer = Http.send(http, request(method, target, body, headers));
+    if (answer.status() == 0) {
+      throw new IllegalStateException("no response to " + method + " " + target, answer.failure());
     }
-    try {
-      HttpResponse<byte[]> response = http.send(request.build(), BodyHandlers.ofByteArray());
-      return new Answer(response.statusCode(), response.body());
-    } catch (IOException failed) {
-      throw new UncheckedIOException(method + " " + target, failed);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(interrupted);
-    }
+    return answer;
+  }
+
+  void saveBackup(Path file, String... headers) throws IOException, InterruptedException {
+    Http.download(uri("/v1/backup"), file, TIMEOUT, withToken(headers));
   }
 
   /** Sends a request that must get this status. Repeats it while no leader accepts it. */
@@ -108,12 +93,12 @@ final class Client implements AutoCloseable {
             .pollDelay(Duration.ZERO)
             .until(() -> send(method, target, body, headers), answered -> !notApplied(answered));
     assertEquals(
-        status, answer.status(), () -> method + " " + target + " " + body + ": " + answer.text());
+        status, answer.status(), () -> method + " " + target + " " + body + ": " + answer.body());
     return answer;
   }
 
   private static boolean notApplied(Answer answer) {
-    return answer.status() >= 500 && answer.text().contains("\"outcome\":\"not_applied\"");
+    return answer.status() >= 500 && answer.notApplied();
   }
 
   /** Sends a POST request that must get the status 200. */
@@ -123,14 +108,12 @@ final class Client implements AutoCloseable {
 
   /** Sends a request without waiting for the response. */
   void leave(String method, String target, String body) {
-    HttpRequest request = request(method, target, body.getBytes(UTF_8)).build();
-    var _ = http.sendAsync(request, BodyHandlers.discarding());
+    var _ = http.sendAsync(request(method, target, body), BodyHandlers.discarding());
   }
 
   /** Reads lines of a stream until {@code end} accepts one, {@code max} at most. */
   List<String> lines(String target, int max, Predicate<String> end) {
-    HttpRequest request =
-        request("GET", target, new byte[0]).header("Accept", "application/x-ndjson").build();
+    HttpRequest request = request("GET", target, "", "Accept", "application/x-ndjson");
     List<String> lines = new ArrayList<>();
     try (InputStream body = http.send(request, BodyHandlers.ofInputStream()).body();
         BufferedReader reader = new BufferedReader(new InputStreamReader(body, UTF_8))) {

@@ -11,6 +11,7 @@ import io.lockstep.ops.node.Curl;
 import io.lockstep.ops.node.NewCluster;
 import io.lockstep.ops.node.NodeProcess;
 import io.lockstep.ops.stall.FailOnStall;
+import io.lockstep.system.harness.Http;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ class FirstUsersTest {
     node = NodeProcess.start(config);
     try (Client client = new Client(config.client().port())) {
       assertAccess(client, token);
-      Files.write(backup, client.send("GET", "/v1/backup", "", "Authorization", token).body());
+      client.saveBackup(backup, "Authorization", token);
     } finally {
       node.stop();
     }
@@ -107,8 +108,8 @@ class FirstUsersTest {
 
   private static void assertAccess(Client client, String token) {
     assertEquals(401, client.send("GET", "/v1/kv/?prefix", "").status());
-    Client.Answer read = client.send("GET", "/v1/kv/?prefix", "", "Authorization", token);
-    assertEquals(200, read.status(), read::text);
+    Http.Answer read = client.send("GET", "/v1/kv/?prefix", "", "Authorization", token);
+    assertEquals(200, read.status(), read::body);
     assertEquals(403, client.send("PUT", "/v1/kv/a", "1", "Authorization", token).status());
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lockstep.system.harness.Http;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,8 +81,8 @@ final class RecordedReads {
     if (target.startsWith("/v1/watch/")) {
       return new Read(target, 200, shorten(client.lines(target, lines, RecordedReads::upToDate)));
     }
-    Client.Answer answer = client.send("GET", target, "");
-    return new Read(target, answer.status(), shorten(answer.text().lines().toList()));
+    Http.Answer answer = client.send("GET", target, "");
+    return new Read(target, answer.status(), shorten(answer.body().lines().toList()));
   }
 
   /** Replaces each large value by its length and hash, to keep the files readable. */

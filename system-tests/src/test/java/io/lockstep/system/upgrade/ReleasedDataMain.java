@@ -77,7 +77,7 @@ public final class ReleasedDataMain {
       credentials = new Credentials(root, List.of(first, writeEveryState(client, "b-", reads)));
       addSharedReads(reads, past);
       if (!Files.exists(backup)) {
-        Files.write(backup, client.expect(200, "GET", "/v1/backup", "").body());
+        client.saveBackup(backup);
       }
       node.end(end.equals("killed"));
     }

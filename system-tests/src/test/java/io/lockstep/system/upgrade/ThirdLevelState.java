@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.system.harness.Http;
 import java.util.Base64;
 import java.util.List;
 
@@ -152,11 +153,11 @@ public final class ThirdLevelState {
         "etcdserver: mvcc: required revision has been compacted", refusal.get("message").asText());
   }
 
-  private static void assertCode(String code, Client.Answer answer) {
-    assertEquals(code, answer.json().path("code").asText(), answer::text);
+  private static void assertCode(String code, Http.Answer answer) {
+    assertEquals(code, answer.json().path("code").asText(), answer::body);
   }
 
-  private Client.Answer writeInSession(int number, int status) {
+  private Http.Answer writeInSession(int number, int status) {
     return administrator.expect(
         status, "PUT", key("in-session"), "x", "Idempotency-Key", sessionKey(number));
   }

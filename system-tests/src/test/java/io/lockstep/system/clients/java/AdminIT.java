@@ -22,10 +22,7 @@ import io.lockstep.client.Permission;
 import io.lockstep.client.Permission.Kind;
 import io.lockstep.client.Permission.Verb;
 import io.lockstep.junit.LockstepNode;
-import java.io.IOException;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.Channels;
-import java.nio.channels.SocketChannel;
+import io.lockstep.ops.node.Curl;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -54,10 +51,10 @@ class AdminIT {
   private static Admin admin;
 
   @BeforeAll
-  static void start() throws IOException {
+  static void start() throws Exception {
     node = LockstepNode.start();
-    atSocket("PUT /v1/users/boss", "{\"roles\":[\"root\"]}");
-    String issued = atSocket("POST /v1/users/boss:issue", "{}");
+    atSocket("PUT", "/v1/users/boss", "{\"roles\":[\"root\"]}");
+    String issued = atSocket("POST", "/v1/users/boss:issue", "{}");
     client = connect(issued.replaceFirst("(?s).*\"token\": ?\"([^\"]+)\".*", "$1"));
     admin = client.admin();
   }
@@ -78,14 +75,9 @@ class AdminIT {
   }
 
   /** Without TLS, only the socket in the node's data directory can create the first user. */
-  private static String atSocket(String line, String body) throws IOException {
+  private static String atSocket(String method, String path, String body) throws Exception {
     String data = node.log().replaceFirst("(?s).*starts with the data in ([^\n]*/data).*", "$1");
-    Path socket = Path.of(data, "admin.sock");
-    String head = " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: ";
-    try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-      channel.write(UTF_8.encode(line + head + body.length() + "\r\n\r\n" + body));
-      return new String(Channels.newInputStream(channel).readAllBytes(), UTF_8);
-    }
+    return Curl.administrate(Path.of(data), method, path, body);
   }
 
   private static void assertCode(String code, Executable call) {

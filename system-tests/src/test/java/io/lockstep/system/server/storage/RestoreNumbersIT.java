@@ -9,11 +9,6 @@ import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,12 +72,7 @@ class RestoreNumbersIT {
   }
 
   private static void download(TestNodeProcess node, Path file) throws Exception {
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      URI uri = node.uri("/v1/backup");
-      HttpResponse<Path> answer =
-          client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofFile(file));
-      assertEquals(200, answer.statusCode());
-    }
+    Http.download(node.uri("/v1/backup"), file, Duration.ofMinutes(1));
   }
 
   private static void refusesWhatIsNotWhole(Path directory, Path backup) throws Exception {
