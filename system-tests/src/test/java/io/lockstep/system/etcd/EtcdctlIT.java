@@ -14,12 +14,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An unchanged etcdctl against three nodes. */
-@Tag("clients")
 class EtcdctlIT {
   @TempDir static Path folder;
   private static Cluster cluster;

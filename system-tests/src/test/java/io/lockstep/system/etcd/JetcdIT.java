@@ -41,14 +41,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An unchanged jetcd against three nodes. */
 @Timeout(180)
-@Tag("clients")
 class JetcdIT {
   @TempDir static Path folder;
   private static Cluster cluster;

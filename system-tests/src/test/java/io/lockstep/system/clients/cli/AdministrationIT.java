@@ -6,11 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.Bytes;
+import io.lockstep.client.ClusterStatus.Member;
 import io.lockstep.client.Json;
+import io.lockstep.client.Lockstep;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Members;
 import io.lockstep.conformance.Await;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.ClientCluster;
+import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.TestNodeProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +24,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,14 +36,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands for administrators against three nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("clients")
 class AdministrationIT {
   private static final Path LAUNCHER = Path.of(System.getProperty("lockstep.home"), "bin/lockstep");
 
@@ -175,6 +180,43 @@ class AdministrationIT {
       assertHas(run("member", "remove", "n4").failed(1), "member-not-found");
     } finally {
       node.destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
+  void javaClientPromotesAndRemovesAnObserver(@TempDir Path work) throws Exception {
+    String leader = cluster.endpoints().get(cluster.leader()).toString();
+    try (LocalCluster joiners = LocalCluster.of(0, work);
+        Lockstep client =
+            Lockstep.builder()
+                .environment(Map.of())
+                .endpoints(leader)
+                .timeout(Duration.ofSeconds(90))
+                .build()) {
+      TestNodeProcess n5 = joiners.layOut("n5", work).argument("--join", leader);
+      n5.argument("--join-as", "observer").start().awaitReady(Duration.ofMinutes(1));
+      Members members = client.admin().members();
+      Await.until("n5 observes", () -> rolesOf("n5", members).equals(List.of("observer")));
+
+      Await.until("n5 has caught up", () -> promotes("n5", members));
+      Await.until("n5 votes", () -> rolesOf("n5", members).equals(List.of("voter")));
+
+      members.remove("n5");
+      Await.until("n5 is gone", () -> rolesOf("n5", members).isEmpty());
+    }
+  }
+
+  private static List<String> rolesOf(String id, Members members) {
+    return members.list().stream().filter(one -> one.id().equals(id)).map(Member::role).toList();
+  }
+
+  private static boolean promotes(String id, Members members) {
+    try {
+      members.promote(id);
+      return true;
+    } catch (LockstepException refused) {
+      assertEquals(409, refused.status(), refused::toString);
+      return false;
     }
   }
 

@@ -19,12 +19,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports from a real etcd. The tests share both servers, and each has its own prefix. */
-@Tag("clients")
 class ImportEtcdIT {
   @TempDir static Path folder;
   private static EtcdServer server;
