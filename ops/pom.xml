@@ -53,11 +53,16 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- The packages contain the command line. A node does not use it. -->
+    <!-- The packages contain the command line. A node uses only its reader of settings. -->
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-cli</artifactId>
-      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.lockstep</groupId>
+          <artifactId>lockstep-client</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>

@@ -1,5 +1,6 @@
 package io.lockstep.ops;
 
+import io.lockstep.ops.cli.BackupSummaryCommand;
 import io.lockstep.ops.cli.BuildVersion;
 import io.lockstep.ops.cli.CertsCommand;
 import io.lockstep.ops.cli.ExtractCommand;
@@ -15,6 +16,7 @@ import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.node.Libraries;
 import io.lockstep.ops.node.LogQueue;
 import io.lockstep.ops.rehearsal.RehearseCommand;
+import io.lockstep.settings.Secrets;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.List;
@@ -38,6 +40,7 @@ public final class Main {
           RestoreCommand.class,
           RecoverCommand.class,
           ExtractCommand.class,
+          BackupSummaryCommand.class,
           CertsCommand.class,
           LauncherCommand.Prepare.class,
           RehearseCommand.class,
@@ -79,7 +82,8 @@ public final class Main {
         (failure, line, parsed) -> {
           if (failure instanceof StartupException refused) {
             LogQueue.ofProcess().stop();
-            LogQueue.printLast(err, "lockstep: " + refused.getMessage());
+            LogQueue.printLast(
+                err, "lockstep: " + Secrets.hide(String.valueOf(refused.getMessage())));
             return refused.exitCode().status();
           }
           throw failure;
@@ -94,7 +98,7 @@ public final class Main {
         node.setDefaultValueProvider(defaults);
         program.setParameterExceptionHandler(new UsageErrors(defaults::withOrigins));
       } catch (IllegalArgumentException wrong) {
-        err.println("lockstep: " + wrong.getMessage());
+        err.println("lockstep: " + Secrets.hide(String.valueOf(wrong.getMessage())));
         err.flush();
         return ExitCode.USAGE.status();
       }

@@ -38,8 +38,9 @@ class MainTest {
           verison --help       | 'verison' is not a command; did you mean version?
           --hepl               | '--hepl' is not an option of lockstep; did you mean --help?
           node --idd n1        | '--idd' is not an option of lockstep node; did you mean --id?
-          node n1              | 'n1' is not an argument of lockstep node
-          restore --dta=/x f   | '--dta=/x' is not an option of lockstep restore; did you mean
+          node n1              | lockstep node has too many arguments
+          restore --dta=/x f   | '--dta' is not an option of lockstep restore; did you mean
+          restore -1st.backup  | If it is a name, put it after --
           node --id n1         | Missing required options: '--data=DIR', '--client=HOST:PORT'
           restore f --id=n --data=d --above=-1 | --above is a revision of at least 0
           up                   | bin/lockstep

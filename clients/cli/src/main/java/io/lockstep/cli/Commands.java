@@ -2,6 +2,8 @@ package io.lockstep.cli;
 
 import io.lockstep.cli.admin.AuthCommands;
 import io.lockstep.cli.admin.BackupCommands;
+import io.lockstep.cli.admin.DebugCommand;
+import io.lockstep.cli.admin.LimitCommands;
 import io.lockstep.cli.admin.MemberAddCommand;
 import io.lockstep.cli.admin.MemberCommands;
 import io.lockstep.cli.admin.QuotaCommands;
@@ -15,6 +17,7 @@ import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.data.AddCommand;
 import io.lockstep.cli.data.ChangesCommand;
+import io.lockstep.cli.data.CompactCommand;
 import io.lockstep.cli.data.DeleteCommand;
 import io.lockstep.cli.data.ElectionsCommand;
 import io.lockstep.cli.data.ExportCommand;
@@ -27,12 +30,13 @@ import io.lockstep.cli.data.LeaseRenewCommand;
 import io.lockstep.cli.data.LeaseRevokeCommand;
 import io.lockstep.cli.data.LeaseShowCommand;
 import io.lockstep.cli.data.ListCommand;
-import io.lockstep.cli.data.LockReleaseCommand;
 import io.lockstep.cli.data.LocksCommand;
 import io.lockstep.cli.data.NextIdCommand;
 import io.lockstep.cli.data.PutCommand;
+import io.lockstep.cli.data.ReleaseCommand;
 import io.lockstep.cli.data.RevertCommand;
 import io.lockstep.cli.data.SemaphoresCommand;
+import io.lockstep.cli.data.ShowCommand;
 import io.lockstep.cli.data.TxnCommand;
 import io.lockstep.cli.data.WatchCommand;
 import io.lockstep.cli.etcd.ImportEtcdCommand;
@@ -76,9 +80,14 @@ final class Commands {
           command("watch", WatchCommand.class),
           command("changes", ChangesCommand.class),
           command("locks", LocksCommand.class),
-          command("locks release", LockReleaseCommand.class),
+          command("locks show", ShowCommand.OfLock.class),
+          command("locks release", ReleaseCommand.OfLock.class),
           command("elections", ElectionsCommand.class),
+          command("elections show", ShowCommand.OfElection.class),
+          command("elections release", ReleaseCommand.OfElection.class),
           command("semaphores", SemaphoresCommand.class),
+          command("semaphores show", ShowCommand.OfSemaphore.class),
+          command("semaphores release", ReleaseCommand.OfSemaphore.class),
           group("lease", "Create, renew and end leases."),
           command("lease grant", LeaseGrantCommand.class),
           command("lease list", LeaseListCommand.class),
@@ -98,6 +107,10 @@ final class Commands {
           command("transfer", MemberCommands.Transfer.class),
           command("leader-zone", MemberCommands.LeaderZone.class),
           command("upgrade", MemberCommands.Upgrade.class),
+          command("limits", LimitCommands.Show.class),
+          command("limits set", LimitCommands.Change.class),
+          command("compact", CompactCommand.class),
+          command("debug", DebugCommand.class),
           group("backup", "Save, check and read backups."),
           command("backup save", BackupCommands.Save.class),
           command("backup verify", BackupCommands.Verify.class),

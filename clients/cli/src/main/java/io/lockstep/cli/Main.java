@@ -83,10 +83,14 @@ public final class Main {
     CommandLine parser = entry.build();
     try {
       if (help || parser.parseArgs(rest.toArray(new String[0])).isUsageHelpRequested()) {
+        // The parser also reads a word such as -hello as the option -h.
+        if (!help && !rest.contains("-h") && !rest.contains("--help")) {
+          throw UsageErrors.noOption(entry, parser, "");
+        }
         return print(invocation, Help.ofCommand(entry, parser));
       }
     } catch (ParameterException e) {
-      throw UsageErrors.of(entry, e);
+      throw UsageErrors.of(entry, rest, e);
     }
     BaseCommand command = parser.getCommand();
     return command.execute(invocation, rest);

@@ -2,10 +2,12 @@ package io.lockstep.cli;
 
 import io.lockstep.cli.Commands.Entry;
 import io.lockstep.cli.common.CommandException;
-import io.lockstep.cli.common.Spelling;
+import io.lockstep.settings.Secrets;
+import io.lockstep.settings.Spelling;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -33,52 +35,71 @@ final class UsageErrors {
     return CommandException.usage(name + " has no command '" + word + "': " + remedy);
   }
 
-  static CommandException of(Entry command, ParameterException failure) {
+  /** Quotes an argument only if it has the form of an option: a value may be a secret. */
+  static CommandException of(Entry command, List<String> arguments, ParameterException failure) {
     String name = "lockstep " + command.name();
-    String seeHelp = "see '" + name + " --help'";
+    CommandLine parser = failure.getCommandLine();
     // A mistyped option explains more than the required option that is then missing.
     List<String> unmatched =
         failure instanceof UnmatchedArgumentException e
             ? e.getUnmatched()
-            : failure.getCommandLine().getUnmatchedArguments();
+            : parser.getUnmatchedArguments();
     if (!unmatched.isEmpty()) {
       String word = unmatched.get(0);
-      if (word.startsWith("-")) {
-        // The value after the equals sign may be a secret.
-        String option = word.split("=", 2)[0];
-        Optional<String> nearest =
-            Spelling.nearest(
-                option, failure.getCommandLine().getCommandSpec().optionsMap().keySet());
-        String remedy =
-            nearest
-                .filter(found -> option.length() > 2)
-                .map(found -> "did you mean " + found + "?")
-                .orElse(seeHelp);
-        return CommandException.usage(name + " has no option " + option + ": " + remedy);
+      int end = arguments.indexOf("--");
+      if (word.startsWith("-") && (end < 0 || arguments.indexOf(word) < end)) {
+        return noOption(command, parser, arguments.contains(word) ? word : "");
       }
       String remedy =
           Spelling.nearest(word, subcommands(command))
               .map(nearest -> "did you mean '" + name + " " + nearest + " [OPTIONS]'?")
-              .orElse(seeHelp);
-      return CommandException.usage(name + " does not expect '" + word + "': " + remedy);
+              .orElse(end < 0 ? seeHelp(command) : "put the options before --");
+      return CommandException.usage(name + " has too many arguments: " + remedy);
     }
     ArgSpec argument = failure.getArgSpec();
     if (argument != null && argument.type().isEnum() && failure.getValue() != null) {
       String values = String.join(" or ", argument.completionCandidates()).toLowerCase(Locale.ROOT);
+      // The parser reads a word such as -oops as the option -o with a value.
+      boolean attached = arguments.stream().anyMatch(word -> word.matches("-[a-zA-Z][^=].*"));
       return CommandException.usage(
-          "'"
-              + failure.getValue()
-              + "' is not a valid "
-              + argument.paramLabel()
-              + ": give "
-              + values);
+          argument.paramLabel()
+              + " is not valid: give "
+              + values
+              + (attached ? afterDashes(parser) : ""));
     }
     String cause =
         String.valueOf(failure.getMessage())
             .replaceFirst("^Error: ", "")
+            .replaceFirst("(?s) but found '.*", ": write OPTION=VALUE if the value begins with -")
+            .replaceFirst("(?s)'[^']*' is not a boolean$", "it takes no value")
             .replaceFirst("is not (an int|a long)$", "is not an integer, or is too large");
     return CommandException.usage(
-        Character.toLowerCase(cause.charAt(0)) + cause.substring(1) + "; " + seeHelp);
+        Character.toLowerCase(cause.charAt(0)) + cause.substring(1) + "; " + seeHelp(command));
+  }
+
+  /** An argument begins with a dash, but is not an option. An empty word stands for any. */
+  static CommandException noOption(Entry command, CommandLine parser, String word) {
+    String option = word.split("=", 2)[0];
+    Optional<String> nearest =
+        Spelling.nearest(option, parser.getCommandSpec().optionsMap().keySet())
+            .filter(found -> option.length() > 2 && found.length() > 2);
+    String cause =
+        nearest.isPresent() || Secrets.isOptionName(option)
+            ? " has no option " + option
+            : " got an argument that begins with -, but is not an option";
+    String remedy = nearest.map(found -> "did you mean " + found + "?").orElse(seeHelp(command));
+    return CommandException.usage(
+        "lockstep " + command.name() + cause + ": " + remedy + afterDashes(parser));
+  }
+
+  private static String afterDashes(CommandLine parser) {
+    return parser.getCommandSpec().positionalParameters().isEmpty()
+        ? ""
+        : " (if it is a name or a value, put it after --)";
+  }
+
+  private static String seeHelp(Entry command) {
+    return "see 'lockstep " + command.name() + " --help'";
   }
 
   private static List<String> subcommands(Entry parent) {

@@ -2,6 +2,7 @@ package io.lockstep.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.cli.Commands.Entry;
@@ -39,7 +40,7 @@ class MainTest {
           member rmove n1              | did you mean 'lockstep member remove'?
           member --timeout 1s remove   | options follow the command
           member remove                | missing required parameter: 'ID'
-          member remove n1 n2          | does not expect 'n2'
+          member remove n1 n2          | has too many arguments
           status --endpoint=secret     | has no option --endpoint: did you mean --endpoints?
           status --timeout 5           | '5' is not a duration
           status --timeout 1ms         | between 100 ms and 24 h
@@ -64,6 +65,29 @@ class MainTest {
   void versionIsACommandAndAnOption(String argument) {
     assertEquals(0, run(argument));
     assertTrue(out.toString(UTF_8).startsWith("Lockstep "), out::toString);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          kv put key -s3cret                     | put it after --
+          kv put key --s3cret                    | put it after --
+          kv put key -hs3cret                    | put it after --
+          kv put key -os3cret                    | put it after --
+          kv put key --password=s3cret           | no option --password
+          kv put key my s3cret                   | too many arguments
+          kv put -- key s3cret --ttl=1m          | put the options before --
+          kv put key --keep-lease=s3cret         | it takes no value
+          kv put key --content-type --ttl=s3cret | OPTION=VALUE
+          status --client-config=lockstep_0123456789abcdef_s3cret | does not exist
+          """)
+  void messageNamesTheRemedyWithoutRepeatingASecret(String arguments, String expected) {
+    assertEquals(2, run(arguments.split(" ")));
+    String message = err.toString(UTF_8);
+    assertTrue(message.contains(expected), message);
+    assertFalse(message.contains("3cret"), message);
   }
 
   @Test

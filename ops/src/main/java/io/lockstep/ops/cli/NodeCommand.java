@@ -17,9 +17,11 @@ import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.config.TlsFolders;
 import io.lockstep.ops.config.TokenIssuer;
 import io.lockstep.ops.node.NodeProcess;
+import io.lockstep.ops.node.StartCheck;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.identity.ClusterId;
 import io.lockstep.raft.peer.PeerAddress;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -56,6 +58,13 @@ public final class NodeCommand implements Callable<Integer> {
   @SuppressWarnings("UnusedVariable") // Only for --help; class Defaults reads the file.
   @Option(names = "--config", paramLabel = "FILE", description = "A file with these options.")
   private @Nullable String config;
+
+  @Option(
+      names = "--check",
+      description =
+          "Checks options, certificates, data directory, disk and ports, and exits with the status"
+              + " of a failed start, or with 0. Writes nothing.")
+  private boolean check;
 
   @Option(
       names = "--id",
@@ -296,7 +305,7 @@ public final class NodeCommand implements Callable<Integer> {
       description =
           "The maximum size of the cluster's state, in MiB or with a unit such as 512MB or 2g"
               + " (default: half of the heap). Used only at the first start of the cluster; change"
-              + " it later with POST /v1/cluster/limits.")
+              + " it later with 'lockstep limits set'.")
   private int quotaMebibytes;
 
   @Option(
@@ -310,6 +319,10 @@ public final class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws StartupException, InterruptedException {
+    if (check) {
+      PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+      return StartCheck.run(toConfig(), out::println).status();
+    }
     return NodeProcess.run(toConfig()).status();
   }
 

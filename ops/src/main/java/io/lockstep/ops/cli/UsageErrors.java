@@ -1,7 +1,8 @@
 package io.lockstep.ops.cli;
 
 import io.lockstep.ops.config.ExitCode;
-import io.lockstep.ops.config.NearestWord;
+import io.lockstep.settings.Secrets;
+import io.lockstep.settings.Spelling;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +34,8 @@ public final class UsageErrors implements IParameterExceptionHandler {
     String message =
         unknown.isEmpty()
             ? addOrigins.apply(String.valueOf(wrong.getMessage()))
-            : unknownWord(command, unknown.getFirst());
-    command.getErr().println("lockstep: " + message);
+            : unknownWord(command, unknown.getFirst().split("=", 2)[0]);
+    command.getErr().println("lockstep: " + Secrets.hide(message));
     command.getErr().flush();
     return ExitCode.USAGE.status();
   }
@@ -53,14 +54,26 @@ public final class UsageErrors implements IParameterExceptionHandler {
           + "Commands: "
           + String.join(", ", commands(command));
     }
-    String kind = word.startsWith("-") ? "an option" : "an argument";
-    return "'" + word + "' is not " + kind + " of " + name + suggestion + "See " + name + " --help";
+    String seeHelp = suggestion + "See " + name + " --help";
+    if (!word.startsWith("-")) {
+      return name + " has too many arguments" + seeHelp;
+    }
+    String subject =
+        nearest != null || Secrets.isOptionName(word)
+            ? "'" + word + "'"
+            : "an argument that begins with -";
+    boolean takesArguments = !command.getCommandSpec().positionalParameters().isEmpty();
+    return subject
+        + " is not an option of "
+        + name
+        + seeHelp
+        + (takesArguments ? ". If it is a name, put it after --" : "");
   }
 
   private static @Nullable String nearest(CommandLine command, String word) {
     Collection<String> words =
         word.startsWith("-") ? command.getCommandSpec().optionsMap().keySet() : commands(command);
-    return NearestWord.among(words, word.replaceFirst("=.*", ""));
+    return Spelling.nearest(word, words).orElse(null);
   }
 
   /** The launcher names the commands that it passes to the command line instead of this program. */

@@ -1,5 +1,6 @@
 package io.lockstep.ops.config;
 
+import io.lockstep.settings.Setting;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -1,5 +1,11 @@
 package io.lockstep.ops.config;
 
+import io.lockstep.settings.Setting;
+import io.lockstep.settings.SettingsReader;
+import io.lockstep.settings.Spelling;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -73,7 +79,20 @@ public final class Defaults implements IDefaultValueProvider {
       String[] arguments, Map<String, String> environment, CommandLine command) {
     OptionNames names = new OptionNames(command);
     String path = configFile(arguments, environment);
-    return new Defaults(environment, names, path == null ? Map.of() : ConfigFile.read(path, names));
+    return new Defaults(environment, names, path == null ? Map.of() : read(path, names));
+  }
+
+  private static Map<String, Setting> read(String path, OptionNames names) {
+    try {
+      return SettingsReader.read(Path.of(path), names.known());
+    } catch (NoSuchFileException missing) {
+      throw new IllegalArgumentException("there is no configuration file " + path, missing);
+    } catch (IOException unreadable) {
+      String cause = ErrorMessage.of(unreadable);
+      throw new IllegalArgumentException(
+          "configuration file " + (cause.startsWith(path) ? cause : path + ": " + cause),
+          unreadable);
+    }
   }
 
   private static @Nullable String configFile(String[] arguments, Map<String, String> environment) {
@@ -149,8 +168,8 @@ public final class Defaults implements IDefaultValueProvider {
   }
 
   private String unknown(String variable) {
-    String name = names.plain(variable);
-    String nearest = NearestWord.among(names.known(), name);
+    String name = SettingsReader.plainName(variable);
+    String nearest = Spelling.nearest(name, names.known()).orElse(null);
     return "the environment variable "
         + variable
         + " is not one of Lockstep's and has no effect"

@@ -1,5 +1,6 @@
 package io.lockstep.ops.config;
 
+import io.lockstep.settings.Setting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;

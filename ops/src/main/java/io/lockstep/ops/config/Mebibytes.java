@@ -1,6 +1,7 @@
 package io.lockstep.ops.config;
 
 import io.lockstep.http.request.Sizes;
+import io.lockstep.settings.Setting;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

@@ -22,7 +22,7 @@ final class OptionNames {
 
   /** Whether the option can be set in the environment or a file. */
   static boolean isSetting(OptionSpec option) {
-    return !option.usageHelp() && !option.versionHelp();
+    return !option.usageHelp() && !option.versionHelp() && !of(option).equals("check");
   }
 
   /** The option's name without dashes in front. */
@@ -41,13 +41,5 @@ final class OptionNames {
 
   SortedSet<String> known() {
     return Collections.unmodifiableSortedSet(known);
-  }
-
-  /** Normalizes a name that may have capitals, underscores, or the prefix {@code LOCKSTEP_}. */
-  String plain(String written) {
-    return Setting.strip(written)
-        .toLowerCase(Locale.ROOT)
-        .replace('_', '-')
-        .replaceFirst("^(--|lockstep-)", "");
   }
 }

@@ -72,7 +72,7 @@ final class NodeStorage {
     return directory;
   }
 
-  private static void checkFounders(NodeConfig config) throws StartupException {
+  static void checkFounders(NodeConfig config) throws StartupException {
     try {
       if (config.isFounder()) {
         config.checkFounders();

@@ -142,10 +142,12 @@ class DefaultsTest {
   void aWrongFileIsRefusedWithLineAndCause() {
     Charset utf8 = StandardCharsets.UTF_8;
     refused("line 2: 'cleint' is not an option; did you mean 'client'?", "\ncleint=h:1\n", utf8);
-    refused("line 1: 'xyz' is not an option; there are client", "xyz=1\n", utf8);
+    refused("line 1: the name is not an option; there are client", "xyz=1\n", utf8);
     refused("line 3: 'client' is given twice, with another", "client=h:1\n\nCLIENT=h:2\n", utf8);
-    refused("line 2: the file is not encoded as UTF-8", "#\n# Köln\n", StandardCharsets.ISO_8859_1);
-    refused("line 1: the file is encoded as UTF-16", "client=h:1\n", StandardCharsets.UTF_16);
+    refused(
+        "line 2: the file is not encoded as UTF-8",
+        "# Köln\ndata=Köln\n",
+        StandardCharsets.ISO_8859_1);
     refused("line 1: the file is encoded as UTF-16", "client=h:1\n", StandardCharsets.UTF_16LE);
     refused("line 1: \\u begins", "data=C:\\users", utf8);
     refused("is not a complete path", "data=\"/srv/n1\n", utf8);

@@ -20,6 +20,12 @@ class OpsArchitectureTest {
   }
 
   @Test
+  void usesOnlyTheReaderOfSettingsFromTheCommandLine() {
+    Architecture.never("io.lockstep.cli..", "io.lockstep.client..", "io.lockstep.linearizability..")
+        .check(MAIN);
+  }
+
+  @Test
   void nothingKnowsChronicle() {
     Architecture.never("net.openhft..").check(MAIN);
   }

@@ -73,10 +73,8 @@ public final class DataDirectory implements AutoCloseable {
     this.lock = lock;
     this.format = root.resolve("format");
     ReserveFile reserve = new ReserveFile(root, disk);
-    this.identityFile =
-        new IdentityFile(new CheckedFile(root, "identity", "identity", disk, reserve));
-    this.hardState =
-        new HardStateFile(new CheckedFile(root, "hard-state", "hard state", disk, reserve));
+    this.identityFile = identityFile(root, disk, reserve);
+    this.hardState = hardStateFile(root, disk, reserve);
     this.joined = new JoinedFile(new CheckedFile(root, "joined", "joined", disk, reserve));
     this.repair = new RepairFile(new CheckedFile(root, "repair", "repair", disk, reserve));
     this.divergence =
@@ -108,12 +106,20 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  static IdentityFile identityFile(Path root, Disk disk, ReserveFile reserve) {
+    return new IdentityFile(new CheckedFile(root, "identity", "identity", disk, reserve));
+  }
+
+  static HardStateFile hardStateFile(Path root, Disk disk, ReserveFile reserve) {
+    return new HardStateFile(new CheckedFile(root, "hard-state", "hard state", disk, reserve));
+  }
+
   /**
    * Creates the files of a new directory. The format file is written last: if it is missing after a
    * crash, the next start creates the files again.
    */
   private void initialize(Identity empty) throws IOException {
-    checkUnused();
+    checkUnused(root, identityFile);
     createDirectory(log().toAbsolutePath(), disk);
     identityFile.save(empty);
     hardState.save(HardState.INITIAL);
@@ -123,7 +129,8 @@ public final class DataDirectory implements AutoCloseable {
     disk.forceDirectory(root);
   }
 
-  private void checkUnused() throws IOException {
+  static void checkUnused(Path root, IdentityFile identityFile) throws IOException {
+    Path log = root.resolve("log");
     for (String name : names(root)) {
       if (!OWN_NAMES.contains(name) && !name.endsWith(UNFINISHED)) {
         throw new DataDirectoryException(
@@ -133,13 +140,18 @@ public final class DataDirectory implements AutoCloseable {
       }
     }
     boolean started = identityFile.exists() && identityFile.load().startNumber() > 0;
-    if (started || Files.isDirectory(log()) && !names(log()).isEmpty()) {
+    if (started || Files.isDirectory(log) && !names(log).isEmpty()) {
       throw new DataDirectoryException(
-          Reason.DAMAGED, format, "missing in a directory that was in use");
+          Reason.DAMAGED, root.resolve("format"), "missing in a directory that was in use");
     }
   }
 
-  private Identity start(NodeId node) throws IOException {
+  /** Checks a directory that has a format file, and returns its identity. Writes nothing. */
+  static Identity checkUsed(
+      Path root, NodeId node, IdentityFile identityFile, HardStateFile hardState)
+      throws IOException {
+    Path format = root.resolve("format");
+    Path log = root.resolve("log");
     if (!Files.readString(format, StandardCharsets.ISO_8859_1).equals(FORMAT)) {
       throw new DataDirectoryException(
           Reason.FOREIGN, format, "this program does not know the format of the directory");
@@ -150,9 +162,14 @@ public final class DataDirectory implements AutoCloseable {
           Reason.FOREIGN, root, "the data directory of " + found.node() + ", not of " + node);
     }
     hardState.load();
-    if (!Files.isDirectory(log())) {
-      throw new DataDirectoryException(Reason.DAMAGED, log(), "the log is missing");
+    if (!Files.isDirectory(log)) {
+      throw new DataDirectoryException(Reason.DAMAGED, log, "the log is missing");
     }
+    return found;
+  }
+
+  private Identity start(NodeId node) throws IOException {
+    Identity found = checkUsed(root, node, identityFile, hardState);
     createDirectory(snapshots().toAbsolutePath(), disk);
     Identity started = found.nextRun();
     identityFile.save(started);

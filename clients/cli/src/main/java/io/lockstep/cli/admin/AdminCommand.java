@@ -4,18 +4,21 @@ import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Failures;
+import io.lockstep.cli.common.Targets;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.ApiRequest.Retry;
+import io.lockstep.client.ApiStream;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** A command that can reach a node at its endpoint or at its socket for administrators. */
-abstract class AdminCommand extends ClusterCommand {
+public abstract class AdminCommand extends ClusterCommand {
   @Option(
       names = "--socket",
       paramLabel = "FILE",
@@ -25,8 +28,30 @@ abstract class AdminCommand extends ClusterCommand {
               + " and needs no credentials.")
   @Nullable Path socket;
 
-  final Json get(String target) {
+  protected final Json get(String target) {
     return send("GET", target, null, ApiRequest.get(target));
+  }
+
+  /** Returns the items in {@code field} of all pages of a list. */
+  protected final List<Json> getAll(String target, String field) {
+    List<Json> items = new ArrayList<>();
+    String after = null;
+    do {
+      Json page = get(Targets.query(target, "after", after));
+      items.addAll(page.list(field));
+      after = page.flag("more") ? page.text("next") : null;
+    } while (after != null);
+    return items;
+  }
+
+  /** Starts a GET whose response may be large. */
+  final Download download(String target) throws InterruptedException {
+    if (socket != null) {
+      return new AdminSocket(socket, settings().timeout()).open("GET", target, null);
+    }
+    ApiStream response = api().open(ApiRequest.get(target));
+    return new Download(
+        response.endpoint(), response::header, new BackupDownload(response, settings().timeout()));
   }
 
   /** A PUT replaces its object, so the client may repeat it. */
@@ -41,7 +66,11 @@ abstract class AdminCommand extends ClusterCommand {
 
   /** A repeated DELETE would report its own success as an unknown name. */
   final Json delete(String target) {
-    return send("DELETE", target, null, ApiRequest.delete(target).retry(Retry.AT_MOST_ONCE));
+    return delete(target, Retry.AT_MOST_ONCE);
+  }
+
+  protected final Json delete(String target, Retry retry) {
+    return send("DELETE", target, null, ApiRequest.delete(target).retry(retry));
   }
 
   private Json send(String method, String target, @Nullable Json body, ApiRequest request) {

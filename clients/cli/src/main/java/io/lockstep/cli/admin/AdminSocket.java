@@ -15,18 +15,21 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a request to a node's Unix socket, which the client library cannot reach. */
 record AdminSocket(Path file, Duration timeout) {
-  private static final Pattern HEAD =
-      Pattern.compile("HTTP/1\\.1 (\\d{3}) .*?\r\n\r\n", Pattern.DOTALL);
-
   /** Returns the body of a successful response. */
   Json send(String method, String target, @Nullable Json body) {
+    try (Download response = open(method, target, body)) {
+      return Json.parse(response.body().readAllBytes());
+    } catch (IOException | IllegalArgumentException e) {
+      throw noResponse(method, e);
+    }
+  }
+
+  /** Returns when the headers of a successful response have arrived. */
+  Download open(String method, String target, @Nullable Json body) {
     byte[] content = body == null ? new byte[0] : body.toBytes();
     // The node gives up a little earlier, so that its reason still arrives.
     long nodeMillis = Math.max(100, Math.min(60_000, timeout.toMillis() * 9 / 10));
@@ -39,18 +42,34 @@ record AdminSocket(Path file, Duration timeout) {
             "Request-Timeout: " + nodeMillis + "ms",
             "Content-Length: " + content.length,
             "\r\n");
-    try (SocketChannel channel = connect()) {
-      CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
-          .execute(() -> abort(channel));
+    SocketChannel channel = connect();
+    SocketResponse response = new SocketResponse(channel, timeout);
+    CompletableFuture<Boolean> sent = response.closeIfSilent();
+    try {
       OutputStream out = Channels.newOutputStream(channel);
       out.write(head.getBytes(UTF_8));
       out.write(content);
-      return parse(new String(Channels.newInputStream(channel).readAllBytes(), UTF_8));
+      sent.complete(true);
+      int status = response.readHead();
+      if (status < 300) {
+        return new Download(file.toString(), response::header, response);
+      }
+      Json problem = Json.parse(response.readAllBytes());
+      response.close();
+      Outcome outcome =
+          problem.text("outcome", "").equals("unknown") ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+      throw new LockstepException(
+          problem.text("code"), outcome, status, problem.text("detail"), null);
     } catch (IOException | IllegalArgumentException e) {
-      String message = "the node at " + file + " gave no complete response in time: see its log";
-      Outcome outcome = method.equals("GET") ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
-      throw new LockstepException("unreachable", outcome, 0, message, e);
+      response.close();
+      throw noResponse(method, e);
     }
+  }
+
+  private LockstepException noResponse(String method, Exception cause) {
+    String message = "the node at " + file + " gave no complete response in time: see its log";
+    Outcome outcome = method.equals("GET") ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
+    return new LockstepException("unreachable", outcome, 0, message, cause);
   }
 
   private SocketChannel connect() {
@@ -64,28 +83,5 @@ record AdminSocket(Path file, Duration timeout) {
           : new CommandException(
               ExitStatus.UNREACHABLE, cause + "give the admin.sock of a node that runs");
     }
-  }
-
-  private static void abort(SocketChannel channel) {
-    try {
-      channel.close();
-    } catch (IOException ignored) {
-      // The channel counts as closed all the same, which ends the read.
-    }
-  }
-
-  private static Json parse(String response) throws IOException {
-    Matcher head = HEAD.matcher(response);
-    if (!head.lookingAt()) {
-      throw new IOException("the response is not HTTP");
-    }
-    int status = Integer.parseInt(head.group(1));
-    Json body = Json.parse(response.substring(head.end()));
-    if (status < 300) {
-      return body;
-    }
-    Outcome outcome =
-        body.text("outcome", "").equals("unknown") ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
-    throw new LockstepException(body.text("code"), outcome, status, body.text("detail"), null);
   }
 }

@@ -2,12 +2,14 @@ package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Permissions;
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
 import io.lockstep.client.ApiRequest.Retry;
 import io.lockstep.client.Json;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The commands for the mode of permissions. */
@@ -23,9 +25,11 @@ public final class AuthCommands {
         "Administrators also see the requests to this node that had no permission."
       })
   public static final class Status extends AdminCommand {
+    @Mixin final StaleOption consistency = new StaleOption();
+
     @Override
     protected int run() {
-      Json auth = get(AUTH);
+      Json auth = get(consistency.addTo(AUTH));
       if (output().isJson()) {
         output().json(auth);
         return ExitStatus.OK;

@@ -1,7 +1,6 @@
 package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.BaseCommand;
-import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
@@ -9,8 +8,6 @@ import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.PrivateFile;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Text;
-import io.lockstep.client.ApiRequest;
-import io.lockstep.client.ApiStream;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import java.io.EOFException;
@@ -49,7 +46,7 @@ public final class BackupCommands {
         "The file has mode 600. It appears, or replaces an older one, only"
             + " when it is complete and checked."
       })
-  public static final class Save extends ClusterCommand {
+  public static final class Save extends AdminCommand {
     @Parameters(paramLabel = "FILE", description = "The file, or - for the standard output.")
     Path file = STANDARD_STREAM;
 
@@ -66,11 +63,11 @@ public final class BackupCommands {
         if (output().isTerminal()) {
           throw CommandException.usage("a backup is binary: give a file, or redirect the output");
         }
-        download(output()::bytes);
+        save(output()::bytes);
         return ExitStatus.OK;
       }
       try (PrivateFile out = PrivateFile.create(file)) {
-        Json saved = download(out.stream()::write).put("file", file.toString());
+        Json saved = save(out.stream()::write).put("file", file.toString());
         out.commit();
         output()
             .result(
@@ -86,12 +83,10 @@ public final class BackupCommands {
       return ExitStatus.OK;
     }
 
-    private Json download(BackupCheck.Sink out) throws IOException, InterruptedException {
-      try (ApiStream response = open()) {
-        String node = response.header("Lockstep-Node").orElse(response.endpoint());
-        BackupCheck check =
-            new BackupCheck(
-                new BackupDownload(response, settings().timeout()), out, "the response of " + node);
+    private Json save(BackupCheck.Sink out) throws IOException, InterruptedException {
+      try (Download response = open()) {
+        String node = response.header("Lockstep-Node").orElse(response.source());
+        BackupCheck check = new BackupCheck(response.body(), out, "the response of " + node);
         BackupCommands.run(check, output());
         if (stale) {
           String age = response.header("Lockstep-Staleness-Ms").orElse("");
@@ -113,10 +108,9 @@ public final class BackupCommands {
       }
     }
 
-    private ApiStream open() throws InterruptedException {
+    private Download open() throws InterruptedException {
       try {
-        return api()
-            .open(ApiRequest.get("/v1/backup").query("consistency", stale ? "stale" : null));
+        return download(stale ? "/v1/backup?consistency=stale" : "/v1/backup");
       } catch (LockstepException e) {
         if (stale || !List.of("no-leader", "not-confirmed").contains(e.code())) {
           throw e;
@@ -157,8 +151,11 @@ public final class BackupCommands {
   /** {@code backup verify}. */
   @Command(
       description = {
-        "Check that a backup is complete and unchanged.",
-        "The command compares checksums and needs no cluster. The file may be compressed with gzip."
+        "Check that a backup is complete and unchanged, and describe it.",
+        "The command compares checksums and needs no cluster. The file may be compressed with"
+            + " gzip.",
+        "With the server's package and a regular file, it also shows the revision, time, level,"
+            + " counts and largest prefixes. That needs memory for the whole state."
       })
   public static final class Verify extends BaseCommand {
     @Parameters(paramLabel = "FILE", description = "The file, or - for the standard input.")

@@ -34,6 +34,11 @@ final class BackupDownload extends InputStream {
     return count;
   }
 
+  @Override
+  public void close() {
+    response.close();
+  }
+
   private boolean fill() throws IOException {
     try {
       while (!unread.hasRemaining()) {

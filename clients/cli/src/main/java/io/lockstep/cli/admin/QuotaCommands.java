@@ -2,12 +2,14 @@ package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -165,9 +167,12 @@ public final class QuotaCommands {
   /** {@code quota list}. */
   @Command(description = "List the quotas with their usage.")
   public static final class ListAll extends AdminCommand {
+    @Mixin final StaleOption consistency = new StaleOption();
+
     @Override
     protected int run() {
-      UsageTables.print(output(), get("/v1/quotas"), "There are no quotas that you may see.");
+      UsageTables.print(
+          output(), get(consistency.addTo("/v1/quotas")), "There are no quotas that you may see.");
       return ExitStatus.OK;
     }
   }
@@ -181,9 +186,11 @@ public final class QuotaCommands {
         description = "The folder to look into. Default: all keys.")
     String prefix = "";
 
+    @Mixin final StaleOption consistency = new StaleOption();
+
     @Override
     protected int run() {
-      Json usage = get("/v1/usage?prefix=" + ApiRequest.escape(prefix));
+      Json usage = get(consistency.addTo("/v1/usage?prefix=" + ApiRequest.escape(prefix)));
       UsageTables.print(output(), usage, "There are no folders of keys that you may see.");
       return ExitStatus.OK;
     }

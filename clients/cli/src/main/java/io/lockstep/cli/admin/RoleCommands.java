@@ -4,6 +4,7 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Permissions;
 import io.lockstep.cli.common.SmallFiles;
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
 import io.lockstep.client.Json;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -41,9 +43,11 @@ public final class RoleCommands {
   /** {@code role list}. */
   @Command(description = "List the roles with their permissions.")
   public static final class ListAll extends AdminCommand {
+    @Mixin final StaleOption consistency = new StaleOption();
+
     @Override
     protected int run() {
-      Json roles = get(ROLES);
+      Json roles = get(consistency.addTo(ROLES));
       output().result(roles, table(roles.list("roles")));
       return ExitStatus.OK;
     }
@@ -55,9 +59,11 @@ public final class RoleCommands {
     @Parameters(paramLabel = "ROLE", description = "The name of the role.")
     String name = "";
 
+    @Mixin final StaleOption consistency = new StaleOption();
+
     @Override
     protected int run() {
-      Json role = get(path(ROLES, name));
+      Json role = get(consistency.addTo(path(ROLES, name)));
       output().result(role, table(List.of(role)));
       return ExitStatus.OK;
     }

@@ -6,6 +6,7 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.PrivateFile;
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.ApiRequest.Retry;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -99,9 +101,11 @@ public final class TokenCommands {
     @Parameters(paramLabel = "USER", description = "The name of the user.")
     String user = "";
 
+    @Mixin final StaleOption consistency = new StaleOption();
+
     @Override
     protected int run() {
-      List<Json> tokens = get(path(UserCommands.USERS, user)).list("tokens");
+      List<Json> tokens = get(consistency.addTo(path(UserCommands.USERS, user))).list("tokens");
       Table table = new Table("ID", "ROLES", "EXPIRES IN", "LABEL");
       for (Json token : tokens) {
         table.row(

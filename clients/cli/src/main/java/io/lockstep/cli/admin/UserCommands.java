@@ -3,15 +3,15 @@ package io.lockstep.cli.admin;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.SmallFiles;
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
-import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,14 +36,11 @@ public final class UserCommands {
   /** {@code user list}. */
   @Command(description = "List the users.")
   public static final class ListAll extends AdminCommand {
+    @Mixin final StaleOption consistency = new StaleOption();
+
     @Override
     protected int run() {
-      Json page = get(USERS);
-      List<Json> users = new ArrayList<>(page.list("users"));
-      while (page.flag("more")) {
-        page = get(USERS + "?after=" + ApiRequest.escape(page.text("next")));
-        users.addAll(page.list("users"));
-      }
+      List<Json> users = getAll(consistency.addTo(USERS), "users");
       output().result(Json.object().put("users", users), table(users));
       return ExitStatus.OK;
     }
@@ -55,9 +52,11 @@ public final class UserCommands {
     @Parameters(paramLabel = "USER", description = "The name of the user.")
     String name = "";
 
+    @Mixin final StaleOption consistency = new StaleOption();
+
     @Override
     protected int run() {
-      Json user = get(path(USERS, name));
+      Json user = get(consistency.addTo(path(USERS, name)));
       output().result(user, table(List.of(user)));
       return ExitStatus.OK;
     }

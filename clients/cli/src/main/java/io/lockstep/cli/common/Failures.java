@@ -78,6 +78,7 @@ public final class Failures {
       case "forbidden" -> "An administrator can add the permission with 'lockstep role put'";
       case "prefix-quota-exceeded", "user-quota-exceeded", "rate-limited" ->
           "'lockstep usage' shows the quotas";
+      case "no-such-route", "unknown-parameter" -> "The node may be older than this command";
       case "level-too-low" -> "Raise the level with 'lockstep upgrade'";
       case "no-leader", "not-confirmed", "quorum-would-be-lost", "member-not-found" ->
           "'lockstep status' shows the members";

@@ -3,6 +3,7 @@ package io.lockstep.cli.common;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lockstep.client.Json;
+import io.lockstep.settings.Secrets;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -91,7 +92,7 @@ public final class Output {
 
   /** Writes a message to the standard error. */
   public void note(String message) {
-    toError("lockstep: " + Text.printable(message) + "\n");
+    toError("lockstep: " + Text.printable(Secrets.hide(message)) + "\n");
   }
 
   /** Writes the pending output, and then a question to the standard error. */
@@ -102,7 +103,7 @@ public final class Output {
 
   public void warn(String message) {
     String label = paint(Color.YELLOW, "warning:", invocation.errIsTerminal());
-    toError("lockstep: " + label + " " + Text.printable(message) + "\n");
+    toError("lockstep: " + label + " " + Text.printable(Secrets.hide(message)) + "\n");
   }
 
   /**

@@ -3,6 +3,7 @@ package io.lockstep.cli.data;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiRequest;

@@ -1,10 +1,11 @@
 package io.lockstep.cli.data;
 
-import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.admin.AdminCommand;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Progress;
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
-import io.lockstep.client.ApiRequest;
+import io.lockstep.cli.common.Targets;
 import io.lockstep.client.Json;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Lists locks, elections or semaphores: one row for each holder, the oldest grant first. */
-abstract class GrantListCommand extends ClusterCommand {
+abstract class GrantListCommand extends AdminCommand {
   @Option(
       names = "--prefix",
       paramLabel = "PREFIX",
@@ -52,7 +53,7 @@ abstract class GrantListCommand extends ClusterCommand {
   protected final int run() {
     List<Json> items;
     try (Progress progress = output().progress(() -> "reading the list")) {
-      items = Pages.readAll(api(), this::request, "items");
+      items = getAll(target(), "items");
     }
     items.sort(Comparator.comparingLong(GrantListCommand::longestHeld).reversed());
     if (output().isJson()) {
@@ -63,12 +64,10 @@ abstract class GrantListCommand extends ClusterCommand {
     return ExitStatus.OK;
   }
 
-  private ApiRequest request() {
-    return consistency
-        .addTo(ApiRequest.get(path))
-        .query("prefix", prefix)
-        .query("held_over", heldOver)
-        .query("waiting", waiting ? true : null);
+  private String target() {
+    String target = Targets.query(consistency.addTo(path), "prefix", prefix);
+    target = Targets.query(target, "held_over", heldOver);
+    return Targets.query(target, "waiting", waiting ? true : null);
   }
 
   private static long longestHeld(Json item) {

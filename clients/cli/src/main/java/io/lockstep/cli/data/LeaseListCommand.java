@@ -1,10 +1,11 @@
 package io.lockstep.cli.data;
 
-import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.admin.AdminCommand;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Progress;
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
-import io.lockstep.client.ApiRequest;
+import io.lockstep.cli.common.Targets;
 import io.lockstep.client.Json;
 import java.util.List;
 import java.util.StringJoiner;
@@ -14,8 +15,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code lockstep lease list}. */
-@Command(description = "List the leases, the oldest first.")
-public final class LeaseListCommand extends ClusterCommand {
+@Command(description = "List the leases with their users, owners and contents, the oldest first.")
+public final class LeaseListCommand extends AdminCommand {
   @Option(names = "--mine", description = "List only your own leases. This needs no permission.")
   boolean mine;
 
@@ -32,7 +33,7 @@ public final class LeaseListCommand extends ClusterCommand {
   protected int run() {
     List<Json> leases;
     try (Progress progress = output().progress(() -> "reading the list")) {
-      leases = Pages.readAll(api(), this::request, "leases");
+      leases = getAll(target(), "leases");
     }
     if (output().isJson()) {
       output().json(Json.object().put("leases", leases));
@@ -42,15 +43,13 @@ public final class LeaseListCommand extends ClusterCommand {
     return ExitStatus.OK;
   }
 
-  private ApiRequest request() {
-    return consistency
-        .addTo(ApiRequest.get("/v1/leases"))
-        .query("mine", mine ? true : null)
-        .query("label", label);
+  private String target() {
+    String target = Targets.query(consistency.addTo("/v1/leases"), "mine", mine ? true : null);
+    return Targets.query(target, "label", label);
   }
 
   static Table table(List<Json> leases) {
-    Table table = new Table("ID", "TTL", "EXPIRES", "KEYS", "LABELS");
+    Table table = new Table("ID", "TTL", "EXPIRES", "KEYS", "LABELS", "USER", "OWNER", "CONTENTS");
     for (Json lease : leases) {
       StringJoiner labels = new StringJoiner(",");
       lease.get("labels").fields().forEach((name, text) -> labels.add(name + "=" + text.asText()));
@@ -59,8 +58,22 @@ public final class LeaseListCommand extends ClusterCommand {
           Fields.duration(lease, "ttl_ms"),
           Fields.duration(lease, "expires_in_ms"),
           lease.number("key_count"),
-          labels);
+          labels,
+          Fields.text(lease, "user"),
+          Fields.text(lease, "owner"),
+          contents(lease));
     }
     return table;
+  }
+
+  private static String contents(Json lease) {
+    StringJoiner text = new StringJoiner(", ");
+    List<Json> shown = lease.list("preview");
+    for (Json item : shown) {
+      String name = Fields.preview(Fields.bytes(item, "name"));
+      text.add((item.flag("waiting") ? "waits for " : "") + item.text("kind") + " " + name);
+    }
+    long others = lease.number("key_count") + lease.number("lock_count", 0) - shown.size();
+    return others > 0 && !shown.isEmpty() ? text + " and " + others + " more" : text.toString();
   }
 }

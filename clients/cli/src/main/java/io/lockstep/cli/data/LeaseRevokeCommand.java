@@ -1,6 +1,6 @@
 package io.lockstep.cli.data;
 
-import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.admin.AdminCommand;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.client.ApiRequest;
 import picocli.CommandLine.Command;
@@ -8,12 +8,12 @@ import picocli.CommandLine.Mixin;
 
 /** {@code lockstep lease revoke}. */
 @Command(description = "End a lease, and with it its keys and grants.")
-public final class LeaseRevokeCommand extends ClusterCommand {
+public final class LeaseRevokeCommand extends AdminCommand {
   @Mixin final LeaseArgument lease = new LeaseArgument();
 
   @Override
   protected int run() {
-    output().result(api().call(ApiRequest.delete(lease.path())).json(), "Ended the lease.");
+    output().result(delete(lease.path(), ApiRequest.Retry.KEYED), "Ended the lease.");
     return ExitStatus.OK;
   }
 }

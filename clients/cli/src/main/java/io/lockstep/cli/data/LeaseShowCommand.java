@@ -1,8 +1,8 @@
 package io.lockstep.cli.data;
 
-import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.admin.AdminCommand;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.client.ApiRequest;
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.client.Json;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -10,14 +10,13 @@ import picocli.CommandLine.Mixin;
 
 /** {@code lockstep lease show}. */
 @Command(description = "Show a lease, and everything that it holds or waits for.")
-public final class LeaseShowCommand extends ClusterCommand {
+public final class LeaseShowCommand extends AdminCommand {
   @Mixin final LeaseArgument lease = new LeaseArgument();
   @Mixin final StaleOption consistency = new StaleOption();
 
   @Override
   protected int run() {
-    ApiRequest request = consistency.addTo(ApiRequest.get(lease.path())).query("attached", true);
-    Json found = api().call(request).json();
+    Json found = get(consistency.addTo(lease.path() + "?attached=true"));
     if (output().isJson()) {
       output().json(found);
       return ExitStatus.OK;

@@ -14,23 +14,6 @@ final class Pages {
   private Pages() {}
 
   /**
-   * Returns the items of all pages.
-   *
-   * @param request creates the request for the first page
-   * @param field the field of a page that has the items
-   */
-  static List<Json> readAll(HttpApi api, Supplier<ApiRequest> request, String field) {
-    List<Json> items = new ArrayList<>();
-    String after = null;
-    do {
-      Json page = api.call(request.get().query("after", after)).json();
-      items.addAll(page.list(field));
-      after = page.flag("more") ? page.text("next") : null;
-    } while (after != null);
-    return items;
-  }
-
-  /**
    * Follows the pages until it has {@code limit} changes. Returns them in the form of one page,
    * whose field {@code more} is true only if a further change exists.
    */

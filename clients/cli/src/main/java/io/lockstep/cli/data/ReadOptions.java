@@ -3,6 +3,7 @@ package io.lockstep.cli.data;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Invocation;
 import io.lockstep.cli.common.Output;
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.KeyValues;

@@ -49,7 +49,7 @@ final class GatewayException extends RuntimeException {
               + " etcd, --auth-token-file or --certs for Lockstep");
     }
     if (says("database space exceeded")) {
-      return withRemedy(ExitStatus.REFUSED, "Raise quota_bytes in /v1/cluster/limits");
+      return withRemedy(ExitStatus.REFUSED, "Raise quota_bytes with 'lockstep limits set'");
     }
     int status = code == UNAVAILABLE ? ExitStatus.UNREACHABLE : ExitStatus.REFUSED;
     return new CommandException(status, String.valueOf(getMessage()));

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class CommonOptionsTest {
@@ -95,14 +96,21 @@ class CommonOptionsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "endpoint=a:1, did you mean endpoints?",
-    "endpoints, has no '='",
+    "endpoint=a:1, did you mean 'endpoints'?",
+    "pasted-s3cret, line 1: the name is not an option",
     "timeout=5, client.properties: '5' is not a duration"
   })
   void wrongLineIsNamed(String line, String expected) throws Exception {
     write("client.properties", line);
     String message = assertThrows(CommandException.class, this::settings).getMessage();
     assertTrue(message.contains(expected), message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"timeout=\"20s\"", "timeout=20s # slow link", "LOCKSTEP_TIMEOUT='20s'"})
+  void fileHasTheSyntaxOfTheFileOfANode(String line) throws Exception {
+    write("client.properties", line);
+    assertEquals(Duration.ofSeconds(20), settings().timeout());
   }
 
   @Test

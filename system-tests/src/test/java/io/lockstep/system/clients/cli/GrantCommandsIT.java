@@ -105,7 +105,7 @@ class GrantCommandsIT {
   void leaseIsListedShownAndEndsWithItsKey() {
     String id = run("lease", "grant", "--ttl", "1h", "--label", "gc-host=db1").ok().strip();
     run("kv", "put", "gc-leased", "up", "--lease", id).ok();
-    String row = id + " +1h +\\S+ +1 +gc-host=db1";
+    String row = id + " +1h +\\S+ +1 +gc-host=db1 +- +- +key gc-leased";
     assertLinesMatch(List.of("ID .*", row), lines("lease", "list", "--label", "gc-host"));
     assertLinesMatch(
         List.of("ID .*", row, "  holds the key gc-leased"), lines("lease", "show", id));

@@ -1,4 +1,4 @@
-package io.lockstep.cli.common;
+package io.lockstep.settings;
 
 import java.util.Collection;
 import java.util.Locale;

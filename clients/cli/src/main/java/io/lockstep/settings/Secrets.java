@@ -16,6 +16,11 @@ public final class Secrets {
 
   private Secrets() {}
 
+  /** Whether a message may quote a word, because it has the form of an option and of no secret. */
+  public static boolean isOptionName(String word) {
+    return word.matches("-[a-zA-Z]|--[a-z][a-z-]{0,23}");
+  }
+
   /** Replaces tokens, private keys, and the user, password and query of each URL. */
   public static String hide(String text) {
     String rest = CREDENTIAL.matcher(text).replaceAll("***");

@@ -1,4 +1,4 @@
-package io.lockstep.ops.config;
+package io.lockstep.settings;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * @param written the text before quotes and comments are removed
  * @param origin the variable, or the file and line, for messages
  */
-record Setting(String written, String origin) {
+public record Setting(String written, String origin) {
   private static final String BLANK = "[\\s\\p{Z}\\uFEFF\\u200B]";
   private static final Pattern AROUND = Pattern.compile("^" + BLANK + "+|" + BLANK + "+$");
   private static final Pattern COMMENT = Pattern.compile("(^|" + BLANK + ")#.*", Pattern.DOTALL);
@@ -18,7 +18,7 @@ record Setting(String written, String origin) {
           "(\"([^\"]*)\"|'([^']*)'|“([^”]*)”|‘([^’]*)’)" + BLANK + "*(#.*)?", Pattern.DOTALL);
 
   /** The value without its quotes, surrounding blanks, and the comment after it. */
-  String value() {
+  public String value() {
     String text = strip(written);
     Matcher quoted = QUOTED.matcher(text);
     if (quoted.matches()) {
@@ -29,7 +29,7 @@ record Setting(String written, String origin) {
   }
 
   /** Removes blanks around the text, including Unicode blanks such as the no-break space. */
-  static String strip(String text) {
+  public static String strip(String text) {
     return AROUND.matcher(text).replaceAll("");
   }
 }

@@ -1,16 +1,20 @@
-package io.lockstep.cli.data;
+package io.lockstep.cli.common;
 
 import io.lockstep.client.ApiRequest;
 import picocli.CommandLine.Option;
 
 /** The option of reads that also work without a leader. */
-final class StaleOption {
+public final class StaleOption {
   @Option(
       names = "--stale",
       description = "Read the state of one node, of any age. This also works without a leader.")
-  boolean stale;
+  public boolean stale;
 
-  ApiRequest addTo(ApiRequest request) {
+  public ApiRequest addTo(ApiRequest request) {
     return request.query("consistency", stale ? "stale" : null);
+  }
+
+  public String addTo(String target) {
+    return Targets.query(target, "consistency", stale ? "stale" : null);
   }
 }

@@ -1,0 +1,106 @@
+package io.lockstep.ops.cli;
+
+import io.lockstep.http.request.Times;
+import io.lockstep.http.request.Utf8;
+import io.lockstep.kv.apply.State;
+import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.key.KeySpace;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.ops.config.ExitCode;
+import io.lockstep.ops.config.StartupException;
+import io.lockstep.ops.node.BackupReader;
+import io.lockstep.raft.bytes.Bytes;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * The second half of {@code lockstep backup verify}: describes the state in a backup. The launcher
+ * runs it after the command line has compared the checksums.
+ */
+@Command(name = "backup verify", hidden = true)
+public final class BackupSummaryCommand implements Callable<Integer> {
+  private static final int PREFIXES_MAX = 10;
+
+  @Spec private @Nullable CommandSpec spec;
+
+  @Parameters(paramLabel = "FILE")
+  private String file = "";
+
+  /** The keys with one prefix, and their size as the quota counts it. */
+  private record Share(Bytes prefix, long keys, long bytes) {
+    Share plus(Share other) {
+      return new Share(prefix, keys + other.keys, bytes + other.bytes);
+    }
+  }
+
+  @Override
+  public Integer call() throws StartupException {
+    State state = BackupReader.read(Path.of(file)).state();
+    PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+    long millis = state.log().latest().stamp().timeMillis();
+    out.println("Revision  " + state.revision());
+    out.println(
+        "Time      " + (millis == 0 ? "unknown" : Times.text(millis) + " (the last change)"));
+    out.println("Level     " + state.level());
+    out.println("Keys      " + state.keys().size() + " (" + size(state.keys().weightBytes()) + ")");
+    out.println("Leases    " + state.leases().size());
+    out.println("Locks     " + state.locks().held() + " held");
+    out.println("Users     " + state.access().table().userCount());
+    out.println("Roles     " + state.access().table().roleCount());
+    if (state.keys().size() > 0) {
+      out.printf("%n%10s %11s  %s%n", "KEYS", "SIZE", "PREFIX");
+      for (Share share : largestPrefixes(state.keys())) {
+        String prefix = share.prefix.isEmpty() ? "(no slash)" : Utf8.printable(share.prefix.utf8());
+        out.printf("%10s %11s  %s%n", share.keys, size(share.bytes), prefix);
+      }
+    }
+    out.flush();
+    return ExitCode.OK.status();
+  }
+
+  /** A prefix ends at the first slash after the part that all keys have in common. */
+  private static List<Share> largestPrefixes(KeySpace keys) {
+    Bytes first = Objects.requireNonNull(keys.cursor().nextKey());
+    int common = 0;
+    while (common < first.length() && keys.count(first.slice(0, common + 1)) == keys.size()) {
+      common++;
+    }
+    Map<Bytes, Share> shares = new HashMap<>();
+    MapCursor<Bytes, KeyRecord> cursor = keys.cursor();
+    for (KeyRecord record = cursor.nextValue(); record != null; record = cursor.nextValue()) {
+      Bytes prefix = prefixOf(record.key(), common);
+      shares.merge(prefix, new Share(prefix, 1, record.weightBytes()), Share::plus);
+    }
+    return shares.values().stream()
+        .sorted(Comparator.comparingLong(Share::bytes).reversed().thenComparing(Share::prefix))
+        .limit(PREFIXES_MAX)
+        .toList();
+  }
+
+  /** Without a further slash, the prefix is the key's own folder. */
+  private static Bytes prefixOf(Bytes key, int common) {
+    int end = 0;
+    for (int i = 0; i < key.length() && end <= common; i++) {
+      end = key.at(i) == '/' ? i + 1 : end;
+    }
+    return key.slice(0, end);
+  }
+
+  private static String size(long bytes) {
+    return bytes < 1 << 20
+        ? String.format(Locale.ROOT, "%.1f KiB", bytes / 1024.0)
+        : String.format(Locale.ROOT, "%.1f MiB", bytes / 1024.0 / 1024);
+  }
+}
