@@ -21,6 +21,7 @@ public final class ApiDescription {
           "base",
           "keys",
           "revert",
+          "undo",
           "changes",
           "leases",
           "locks",

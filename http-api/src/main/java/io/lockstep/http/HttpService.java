@@ -28,6 +28,7 @@ import io.lockstep.http.keys.KvResource;
 import io.lockstep.http.keys.RevertResource;
 import io.lockstep.http.keys.TouchResource;
 import io.lockstep.http.keys.TxnResource;
+import io.lockstep.http.keys.UndoResource;
 import io.lockstep.http.leases.LeasesResource;
 import io.lockstep.http.locks.FencesResource;
 import io.lockstep.http.locks.GrantSigner;
@@ -365,6 +366,7 @@ public final class HttpService {
         .prefix(WatchResource.PREFIX, watch)
         .exact(TxnResource.PATH, new TxnResource(coordinator, mutations))
         .prefix(RevertResource.PREFIX, new RevertResource(mutations, reads))
+        .prefix(UndoResource.PREFIX, new UndoResource(mutations, reads))
         .prefix(CountersResource.PREFIX, new CountersResource(mutations))
         .prefix(IdsResource.PREFIX, new IdsResource(mutations))
         .prefix(LatchesResource.PREFIX, new LatchesResource(coordinator, mutations, reads))

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.Command.FirstQuota;
 import io.lockstep.kv.command.Command.PublishKey;
@@ -68,6 +69,19 @@ class ContractLimitsTest {
     assertEquals(5_000_000, cluster.view().limits().quotaBytes());
     cluster.apply(new FirstQuota(6_000_000));
     assertEquals(5_000_000, cluster.view().limits().quotaBytes());
+  }
+
+  @Test
+  void onlyAClusterThatIsSetUpAtLevelFourKeepsItsHistoryForADay() {
+    cluster.apply(new FirstQuota(5_000_000));
+    cluster.apply(new Command.RaiseLevel(4));
+    cluster.apply(new FirstQuota(5_000_000));
+    assertEquals(3_600_000, cluster.view().limits().historyMillisMax());
+
+    TestMachine created = TestMachine.newest();
+    created.apply(new FirstQuota(5_000_000));
+    assertEquals(86_400_000, created.view().limits().historyMillisMax());
+    assertEquals(3_600_000, created.view().limits().historyMillisExpected());
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Reverted;
+import io.lockstep.kv.key.Differences;
 import io.lockstep.kv.key.KeyDifferences;
 import io.lockstep.kv.snapshot.Chunks;
 import io.lockstep.kv.watch.EventLog;
@@ -174,7 +175,7 @@ class ContractRevertTest {
     List<Bytes> found = new ArrayList<>();
     int steps = 0;
     for (; !differences.isDone(); steps++) {
-      KeyDifferences.Difference difference = differences.step();
+      Differences.Difference difference = differences.step();
       if (difference != null) {
         found.add(difference.key());
       }

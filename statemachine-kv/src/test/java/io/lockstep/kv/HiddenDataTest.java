@@ -51,7 +51,7 @@ class HiddenDataTest {
     for (long seed = 1; seed <= SEEDS; seed++) {
       HiddenDataTest run = new HiddenDataTest();
       try {
-        run.play(new CommandGenerator(seed, Profile.CLIENTS).withAllGuards());
+        run.play(new CommandGenerator(seed, Profile.CLIENTS).withAllGuards().withUndo());
       } catch (AssertionError e) {
         throw new AssertionError("seed " + seed, e);
       }

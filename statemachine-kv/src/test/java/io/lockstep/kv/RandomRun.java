@@ -83,6 +83,9 @@ final class RandomRun {
     entriesAtSecondLevel = seed % 2 * ENTRIES / 3;
     lastLevel = seed / 2 % 2 == 0 ? Level.NEWEST : Level.THIRD;
     generator = new CommandGenerator(seed, profile);
+    if (profile == Profile.CLIENTS) {
+      generator.withUndo();
+    }
     this.resultCounts = resultCounts;
     members = new MemberGenerator(new SplittableRandom(seed));
     access = new AccessGenerator(new SplittableRandom(seed));

@@ -55,6 +55,7 @@ class ReleasedBytesTest {
             "RenewWithTtl",
             "SetLeaderZone",
             "Revert",
+            "Undo",
             "SetQuota"),
         typesOfLaterReleases("requests.txt", Command.class));
   }

@@ -44,6 +44,8 @@ public final class AuditChanges {
       begin(json, "compact").field("revision", revision).end();
     } else if (command instanceof Command.Revert revert) {
       begin(json, "revert").field("revision", revert.toRevision()).end();
+    } else if (command instanceof Command.Undo(long revision)) {
+      begin(json, "undo").field("revision", revision).end();
     } else if (command instanceof Command.RaiseRevision(long revision)) {
       begin(json, "raise_revision").field("revision", revision).end();
     } else if (command instanceof Command.SetLeaderZone(String zone)) {

@@ -4,6 +4,7 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.RequestOutcome;
+import io.lockstep.http.request.Times;
 import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.PathVerb;
@@ -142,6 +143,10 @@ public final class ClusterResource implements Resource {
         .field("oldest_revision", view.compactedRevision() + 1)
         .field("lease_reads", status.membership().leaseReads())
         .field("lease_ms", status.membership().leaseMillis());
+    long oldestTime = view.events().oldestTimeMillis();
+    if (oldestTime != 0) {
+      json.field("oldest_time", Times.text(oldestTime));
+    }
     writeLevel(json, view.level());
     String leaderZone = view.members().leaderZone();
     if (!leaderZone.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.lockstep.http.cluster;
 
+import io.lockstep.http.request.PastTimes;
 import io.lockstep.http.request.Query;
-import io.lockstep.http.request.Times;
 import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;
@@ -40,7 +40,7 @@ public final class HistoryResource implements Resource {
     }
     Query query = exchange.query();
     long revision = query.revision("before_revision");
-    long millis = Times.of(query, "before_time", coordinator.wallMillis());
+    long millis = PastTimes.of(query, "before_time", coordinator.wallMillis());
     query.finish();
     exchange.refuseBody();
     if ((revision == 0) == (millis == 0)) {

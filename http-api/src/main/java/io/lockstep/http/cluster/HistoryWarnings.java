@@ -15,7 +15,7 @@ final class HistoryWarnings {
     }
     return List.of(
         "The history reaches back only "
-            + (configured - shortfall) / 1_000
+            + (view.limits().historyMillisExpected() - shortfall) / 1_000
             + " s, but history_age_max is "
             + configured / 1_000
             + " s: older changes did not fit into a quarter of the quota. Raise quota_bytes,"

@@ -1,5 +1,6 @@
 package io.lockstep.http.keys;
 
+import io.lockstep.http.request.PastTimes;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
@@ -24,9 +25,13 @@ record PastRevision(long revision, long timeMillis) {
     return new PastRevision(revision, timeMillis);
   }
 
-  /** Reads a time from the query, as {@link Times#of} does with this node's clock. */
+  /** Reads a time from the query, as {@link PastTimes#of} does with this node's clock. */
   static long time(Exchange exchange, String parameter) {
-    return Times.of(exchange.query(), parameter, exchange.serverContext().nodeInfo().wallMillis());
+    return PastTimes.of(exchange.query(), parameter, nowMillis(exchange));
+  }
+
+  static long nowMillis(Exchange exchange) {
+    return exchange.serverContext().nodeInfo().wallMillis();
   }
 
   /** The revision to read in {@code view}. Throws if it is compacted or does not exist yet. */

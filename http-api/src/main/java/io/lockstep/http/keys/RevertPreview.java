@@ -4,50 +4,71 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
+import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.ListResponse;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Result.Reverted;
+import io.lockstep.kv.key.Differences;
 import io.lockstep.kv.key.RevertPlan;
 import io.lockstep.kv.key.RevertPlan.Change;
 import io.lockstep.kv.lease.LeaseView;
-import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the preview of a revert in steps, and sends it. Owned by the exchange's loop. */
+/**
+ * Computes the preview of a revert or an undo in steps, and sends it. Owned by the exchange's loop.
+ */
 final class RevertPreview {
   private static final int KEYS_OF_STEP = 1_000;
+  private static final int LIMIT_DEFAULT = 100;
+  private static final int LIMIT_MAX = 10_000;
 
   private final Exchange exchange;
-  private final long revision;
-  private final long toRevision;
+  private final KvView view;
   private final int limit;
   private final RevertPlan plan;
+  private final Consumer<JsonWriter> heading;
 
-  /** Throws if the history of {@code view} does not contain {@code toRevision}. */
-  RevertPreview(Exchange exchange, KvView view, Bytes prefix, long toRevision, int limit) {
-    if (!view.readable(toRevision)) {
-      throw new ProblemException(
-          Problems.of(
-              new Failure.RevertOutOfHistory(
-                  toRevision, view.compactedRevision() + 1, view.revision()),
-              null));
-    }
+  /**
+   * Creates a preview; {@link #advance} computes and sends it.
+   *
+   * @param heading writes the fields that name the earlier state
+   */
+  RevertPreview(
+      Exchange exchange,
+      KvView view,
+      Differences differences,
+      int limit,
+      Consumer<JsonWriter> heading) {
     this.exchange = exchange;
-    this.revision = view.revision();
-    this.toRevision = toRevision;
+    this.view = view;
     this.limit = limit;
+    this.heading = heading;
     this.plan =
         new RevertPlan(
-            view.events().keysAt(toRevision),
-            view.events().keys(),
-            prefix,
+            differences,
             id -> acceptsKeys(view.lease(id, 0)),
             view.limits().keysOfRevertMax(view.level()));
+  }
+
+  /** Reads the parameter {@code limit}. */
+  static int limit(Query query) {
+    return (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT);
+  }
+
+  /** Throws if the history of {@code view} does not contain {@code revision}. */
+  static void requireInHistory(KvView view, long revision) {
+    if (!view.readable(revision)) {
+      Failure failure =
+          new Failure.RevertOutOfHistory(revision, view.compactedRevision() + 1, view.revision());
+      throw new ProblemException(Problems.of(failure, null));
+    }
   }
 
   private static boolean acceptsKeys(@Nullable LeaseView lease) {
@@ -60,6 +81,9 @@ final class RevertPreview {
       return;
     }
     Failure refusal = plan.refusal();
+    if (refusal instanceof Failure.Forbidden(Need missing)) {
+      exchange.access().require(view, missing); // Throws, and records the refusal.
+    }
     if (refusal != null) {
       exchange.problem(Problems.of(refusal, null));
     } else {
@@ -69,10 +93,12 @@ final class RevertPreview {
 
   private void send() {
     List<Change> all = plan.changes();
-    new ListResponse(exchange, revision)
-        .then(json -> write(json.begin().field("to_revision", toRevision), plan.totals()))
+    new ListResponse(exchange, view.revision())
+        .then(json -> heading.accept(json.begin()))
+        .then(json -> write(json, plan.totals()))
         .list("changes", all.subList(0, Math.min(limit, all.size())), RevertPreview::write)
-        .then(json -> json.field("more", all.size() > limit).field("revision", revision).end())
+        .then(
+            json -> json.field("more", all.size() > limit).field("revision", view.revision()).end())
         .send();
   }
 

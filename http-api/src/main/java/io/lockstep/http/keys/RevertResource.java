@@ -5,6 +5,7 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Query;
+import io.lockstep.http.request.Times;
 import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
@@ -19,6 +20,10 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.key.Differences;
+import io.lockstep.kv.key.KeyDifferences;
+import io.lockstep.kv.watch.EventLog;
+import io.lockstep.kv.watch.Revision;
 import io.lockstep.raft.bytes.Bytes;
 
 /**
@@ -29,8 +34,8 @@ public final class RevertResource implements Resource {
   /** The part of a path before the prefix. */
   public static final String PREFIX = "/v1/revert/";
 
-  private static final int LIMIT_DEFAULT = 100;
-  private static final int LIMIT_MAX = 10_000;
+  /** The last time with a year of four digits. */
+  private static final long TIME_MILLIS_MAX = 253_402_300_799_999L;
 
   private final Mutations mutations;
   private final Reads reads;
@@ -58,21 +63,30 @@ public final class RevertResource implements Resource {
     AcceptHeader.json(exchange);
     Bytes prefix = Keys.of(exchange, PREFIX);
     Query query = exchange.query();
-    long toRevision = query.revision("to_revision");
-    long toMillis = PastRevision.time(exchange, "to_time");
-    int limit = (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT);
+    RevertTarget target = RevertTarget.of(exchange);
+    int limit = RevertPreview.limit(query);
     query.finish();
-    if ((toRevision == 0) == (toMillis == 0)) {
-      throw Query.bad("to_revision", "or to_time must name the earlier state: send one of them");
-    }
     Keys.requirePrefix(prefix);
     reads.current(
         exchange,
         new Need.OnRange(ObjectKind.KEY, Verb.READ, KeyRange.prefix(prefix)),
         (x, view) -> {
-          long target = toRevision == 0 ? PastRevision.at(view, toMillis) : toRevision;
-          new RevertPreview(x, view, prefix, target, limit).advance();
+          EventLog log = view.events();
+          long revision = target.in(view);
+          Differences keys = new KeyDifferences(log.keysAt(revision), log.keys(), prefix);
+          new RevertPreview(x, view, keys, limit, json -> write(json, log.at(revision), target))
+              .advance();
         });
+  }
+
+  private static void write(JsonWriter json, Revision revision, RevertTarget target) {
+    json.field("to_revision", revision.number());
+    if (revision.stamp().isKnown()) {
+      json.field("to_time", Times.text(revision.stamp().timeMillis()));
+    }
+    if (target.timeMillis() != 0) {
+      json.field("requested_time", Times.text(Math.min(target.timeMillis(), TIME_MILLIS_MAX)));
+    }
   }
 
   private void revert(Exchange exchange) {
@@ -98,7 +112,7 @@ public final class RevertResource implements Resource {
         });
   }
 
-  private static void reverted(Exchange exchange, AppliedResult applied, Result.Success result) {
+  static void reverted(Exchange exchange, AppliedResult applied, Result.Success result) {
     JsonWriter json = exchange.json().begin();
     RevertPreview.write(json, Mutations.expect(Result.Reverted.class, result));
     exchange.answer(200, applied.revision(), json.field("revision", applied.revision()).end());

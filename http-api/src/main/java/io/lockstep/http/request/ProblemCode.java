@@ -124,7 +124,10 @@ public enum ProblemCode {
       "Semaphore limit differs",
       "The semaphore is in use with a different limit. The limit can change only when no client"
           + " holds or waits for permits. Wait until then, or use another name."),
-  KEYS_CHANGED(409, "Keys changed", "A key changed after the preview of the revert."),
+  KEYS_CHANGED(
+      409,
+      "Keys changed",
+      "A key changed after the preview of a revert, or after the revision of an undo."),
   CONDITIONS_FALSE(
       409,
       "Conditions false",

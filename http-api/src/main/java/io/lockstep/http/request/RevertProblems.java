@@ -14,8 +14,8 @@ final class RevertProblems {
         Problem problem =
             Problem.of(
                 ProblemCode.KEYS_CHANGED,
-                "a key under the prefix changed after the preview, so nothing was reverted: get a"
-                    + " new preview");
+                "a key changed after the preview of the revert, or after the revision to undo, so"
+                    + " nothing was changed: get a new preview of a revert");
         yield Utf8.valid(key) ? problem.with("key", key.utf8()) : problem;
       }
       case Failure.RevertTooLarge(long keysMax) ->

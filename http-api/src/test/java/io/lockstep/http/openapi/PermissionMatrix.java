@@ -29,6 +29,9 @@ final class PermissionMatrix {
   private final TestUsers users;
   private final String administrator;
 
+  /** A revision that has changed a key, so that its undo needs permissions. */
+  private long revisionOfKey;
+
   PermissionMatrix(Contract contract, HttpTestNode node) {
     this.contract = contract;
     this.node = node;
@@ -47,6 +50,8 @@ final class PermissionMatrix {
       } else {
         String lease =
             node.client().post("/v1/leases", "", administrator).json().get("id").asText();
+        revisionOfKey =
+            node.client().put("/v1/kv/matrix", "", administrator).json().get("revision").asLong();
         expect(401, operation, lease);
         expect(401, operation, lease, WRONG);
         check(operation, lease, needs);
@@ -113,6 +118,9 @@ final class PermissionMatrix {
 
   /** The target of the example, with a lease that another user owns. */
   private String target(Operation operation, String lease) {
+    if (operation.path().startsWith("/v1/undo/")) {
+      return "/v1/undo/" + revisionOfKey;
+    }
     return operation.path().startsWith("/v1/leases/{id}") && !lease.isEmpty()
         ? operation.path().replace("{id}", lease)
         : contract.description.example(operation);

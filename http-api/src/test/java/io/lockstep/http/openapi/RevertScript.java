@@ -8,9 +8,11 @@ import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 
-/** Previews and applies reverts for {@link ContractTest}. */
+/** Previews and applies reverts and undos for {@link ContractTest}. */
 final class RevertScript {
   private final Contract contract;
   private final HttpTestNode node;
@@ -57,7 +59,40 @@ final class RevertScript {
     assertEquals("not-allowed", future.get("code").asText());
     request(422, "POST", "/v1/revert/undo/", body(seen + 1_000, seen));
     request(422, "POST", "/v1/revert/undo/", body(good, seen + 1_000));
+    nameTheTargetAsTyped(good);
+    undo();
     exceedQuota();
+  }
+
+  private void nameTheTargetAsTyped(long revision) throws IOException {
+    JsonNode byNumber = request(200, "GET", "/v1/revert/undo/?to=" + revision, "");
+    String time = byNumber.get("to_time").asText();
+    String local = Instant.parse(time).atOffset(ZoneOffset.ofHours(9)).toLocalDateTime().toString();
+    JsonNode byTime = request(200, "GET", "/v1/revert/undo/?time_zone=Asia/Tokyo&to=" + local, "");
+    assertEquals(time, byTime.get("to_time").asText());
+    assertEquals(time, byTime.get("requested_time").asText());
+    request(200, "GET", "/v1/revert/undo/?to_time=9999-12-31T23:59-18:00", "");
+    for (String wrong : List.of(local, "0546", "20261228", "1&to_revision=1")) {
+      request(400, "GET", "/v1/revert/undo/?to=" + wrong, "");
+    }
+  }
+
+  private void undo() throws IOException {
+    long revision = putBoth("undo/a", "undone");
+    String target = "/v1/undo/" + revision;
+    JsonNode preview = request(200, "GET", target, "");
+    assertEquals(List.of("update", "delete"), preview.findValuesAsText("action"));
+    assertEquals(preview.at("/changes/0/current/time"), preview.get("time"));
+
+    JsonNode done = http.post(target, "", "Idempotency-Key: undo-of-both-keys").json();
+    assertEquals(1, done.get("deleted").asLong());
+    assertEquals(done, http.post(target, "", "Idempotency-Key: undo-of-both-keys").json());
+    request(200, "POST", "/v1/undo/" + put("undone", "4"), "");
+    for (String method : List.of("GET", "POST")) {
+      assertEquals("undo/a", request(409, method, target, "").get("key").asText());
+      request(422, method, "/v1/undo/" + (revision + 1_000), "");
+      request(400, method, "/v1/undo/15m", "");
+    }
   }
 
   /** The large key keeps the history within its share of the quota, so that it is not compacted. */
@@ -68,6 +103,7 @@ final class RevertScript {
     long quota = node.coordinator.view().limits().quotaBytes();
     Compaction.setQuota(node, node.coordinator.view().usedBytes());
     request(507, "POST", "/v1/revert/undo/e", body(good, seen));
+    request(507, "POST", "/v1/undo/" + seen, "");
     Compaction.setQuota(node, quota);
     request(200, "DELETE", "/v1/kv/undo/?prefix", "");
   }
@@ -76,11 +112,22 @@ final class RevertScript {
   void exceedLowLimits() throws IOException {
     String lease = request(201, "POST", "/v1/leases", "{\"ttl\":\"1h\"}").get("id").asText();
     long good = put("undo/a?lease=" + lease, "1");
-    put("undo/a", "2");
+    long detached = put("undo/a", "2");
     long seen = put("undo/b?lease=" + lease, "2");
+    request(429, "POST", "/v1/undo/" + detached, "");
     request(429, "POST", "/v1/revert/undo/a", body(good, seen));
     request(422, "POST", "/v1/revert/undo/", body(good, seen));
     request(422, "GET", "/v1/revert/undo/?to_revision=" + good, "");
+    String both = "/v1/undo/" + putBoth("undo/c", "undo/d");
+    request(422, "GET", both, "");
+    request(422, "POST", both, "");
+  }
+
+  /** Writes two keys at one revision, and returns that revision. */
+  private long putBoth(String one, String other) throws IOException {
+    String step = "{\"put\":\"%s\",\"value\":\"3\"}";
+    String body = "{\"then\":[" + step.formatted(one) + "," + step.formatted(other) + "]}";
+    return request(200, "POST", "/v1/txn", body).get("revision").asLong();
   }
 
   private long put(String target, String value) throws IOException {

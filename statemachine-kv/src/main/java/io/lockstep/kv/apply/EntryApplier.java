@@ -170,6 +170,7 @@ public final class EntryApplier {
       case Add add -> KeyCommands.add(draft, add);
       case Txn txn -> Transactions.run(draft, txn);
       case Command.Revert revert -> RevertCommands.revert(draft, revert, request.principal());
+      case Command.Undo undo -> RevertCommands.undo(draft, undo.revision(), request.principal());
       case LeaseGrant grant -> LeaseCommands.grant(draft, grant);
       case NamedLeaseGrant grant -> LeaseCommands.grant(draft, grant);
       case Renew renew -> LeaseCommands.renew(draft, renew);
@@ -210,6 +211,7 @@ public final class EntryApplier {
       case FirstQuota first -> {
         if (draft.limits.quotaBytes() == 0) {
           draft.limits = draft.limits.withQuotaBytes(first.bytes());
+          draft.limits = draft.level < Level.FOURTH ? draft.limits : draft.limits.withLongHistory();
         }
         yield new Done();
       }

@@ -49,7 +49,9 @@ final class HistoryBudget {
 
   /** The cost of a command that has put no key. Closes its revision. */
   static long costWithoutPuts(Draft draft, State before, Command command) {
-    if (command instanceof Command.Txn || command instanceof Command.Revert) {
+    if (command instanceof Command.Txn
+        || command instanceof Command.Revert
+        || command instanceof Command.Undo) {
       return 0;
     }
     draft.closeRevision();

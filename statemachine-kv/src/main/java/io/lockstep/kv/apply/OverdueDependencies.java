@@ -31,6 +31,7 @@ import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.primitive.StoredAnswer;
 import io.lockstep.kv.primitive.WorkerPool;
+import io.lockstep.kv.watch.Event;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -105,6 +106,7 @@ final class OverdueDependencies {
       case Command.Add add -> key(add.key());
       case Command.Txn txn -> transaction(txn.transaction());
       case Command.Revert revert -> revert(revert);
+      case Command.Undo undo -> undo(undo.revision());
       case Command.NamedLeaseGrant grant -> lease(new LeaseId(0, grant.name()));
       case Command.Renew renew -> renew.renewals().forEach(this::renewal);
       case Command.LeaseRevoke revoke -> lease(revoke.lease());
@@ -156,6 +158,20 @@ final class OverdueDependencies {
       KeyRange range = KeyRange.prefix(revert.prefix());
       range(range);
       range(draft.log().keysAt(revert.toRevision(), draft.meter), range);
+    }
+  }
+
+  private void undo(long revision) {
+    if (!readsRanges || !draft.log().contains(revision)) {
+      return;
+    }
+    List<Event> events = draft.log().at(revision).events();
+    for (int i = 0; i < events.size() && mayExamine(1); i++) {
+      if (events.get(i) instanceof Event.OfKey change) {
+        KeyRecord previous = change.previous();
+        key(change.key());
+        lease(previous == null ? null : previous.meta().lease());
+      }
     }
   }
 

@@ -11,8 +11,9 @@ import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.key.Differences;
+import io.lockstep.kv.key.Differences.Difference;
 import io.lockstep.kv.key.KeyDifferences;
-import io.lockstep.kv.key.KeyDifferences.Difference;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.key.RevertPlan;
 import io.lockstep.kv.key.RevertPlan.Action;
@@ -24,7 +25,7 @@ import io.lockstep.kv.watch.EventLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Returns the keys under a prefix to an earlier revision: all of them, or none. */
+/** Returns the keys of a prefix or of a revision to an earlier state: all of them, or none. */
 final class RevertCommands {
   /** After one change, two key spaces no longer share a tree node with about this many keys. */
   private static final int KEYS_PER_CHANGE = 16;
@@ -42,16 +43,29 @@ final class RevertCommands {
     if (refusal != null) {
       return refusal;
     }
+    KeySpace target = keysToCompare(draft, revert, revert.toRevision());
+    return apply(draft, new KeyDifferences(target, draft.keys, revert.prefix()), principal);
+  }
+
+  static Result undo(Draft draft, long revision, String principal) {
+    EventLog log = draft.log();
+    if (!log.contains(revision)) {
+      return new RevertOutOfHistory(revision, log.compacted() + 1, draft.revision());
+    }
+    boolean isEnforced = draft.access.table().mode() == AuthMode.ENFORCE;
+    Authorization client = isEnforced ? Authorization.of(draft, principal) : null;
+    return apply(draft, UndoneKeys.toChange(log, revision, client, draft.meter), principal);
+  }
+
+  private static Result apply(Draft draft, Differences differences, String principal) {
     RevertPlan plan =
         new RevertPlan(
-            keysToCompare(draft, revert, revert.toRevision()),
-            draft.keys,
-            revert.prefix(),
+            differences,
             id -> acceptsKeys(draft.leases.get(id)),
             draft.limits.keysOfRevertMax(draft.level));
     plan.advance(Long.MAX_VALUE);
     draft.meter.search(plan.changes().size());
-    refusal = plan.refusal();
+    Failure refusal = plan.refusal();
     if (refusal == null) {
       refusal = forbiddenLease(draft, plan, principal);
     }

@@ -172,7 +172,7 @@ public record State(
   }
 
   /**
-   * The time by which the history is shorter than {@link Limits#historyMillisMax} for lack of
+   * The time by which the history is shorter than {@link Limits#historyMillisExpected} for lack of
    * space; 0 if it is not. The state does not record the cause of a compaction. But only a lack of
    * space leaves fewer revisions than the minimum, or a history that fills its share.
    */
@@ -184,7 +184,7 @@ public record State(
             || log.weightBytes() > limits.historyBytesMax() / 8 * 7;
     return isComplete || !lacksSpace
         ? 0
-        : Math.max(0, limits.historyMillisMax() - (now - oldest.clusterTimeMillis()));
+        : Math.max(0, limits.historyMillisExpected() - (now - oldest.clusterTimeMillis()));
   }
 
   /** Whether less than an eighth of the quota is free. */

@@ -95,6 +95,12 @@ public sealed interface Command {
     public static final int BYTES_MAX = 16 << 20;
   }
 
+  /**
+   * Returns the keys that {@code revision} has changed to their values before it, in one new
+   * revision. Fails if one of them has changed since. It has the limits and results of a revert.
+   */
+  record Undo(long revision) implements Command {}
+
   /** Executes one branch of a transaction: all of it at one revision, or nothing. */
   record Txn(Transaction transaction, List<LockGuard> guards) implements Command, Guarded {
     public Txn {

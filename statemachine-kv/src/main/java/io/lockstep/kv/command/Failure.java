@@ -37,7 +37,7 @@ public sealed interface Failure extends Result {
   /** The key has no lease that could be renewed. */
   record KeyWithoutLease() implements Failure {}
 
-  /** Failures of {@link Command.Revert}. */
+  /** Failures of {@link Command.Revert} and {@link Command.Undo}. */
   sealed interface OfRevert extends Failure {}
 
   /** This key, and perhaps others, was written, created or deleted after the preview. */

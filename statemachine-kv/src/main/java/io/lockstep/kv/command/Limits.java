@@ -84,6 +84,9 @@ public record Limits(
   /** The upper bound of the keys of a revert, and of a range delete below {@link Level#FOURTH}. */
   public static final int SMALL_RANGE_KEYS_MAX = 10_000;
 
+  /** The {@link #historyMillisMax} of a cluster that is set up at {@link Level#FOURTH} or later. */
+  private static final long LONG_HISTORY_MILLIS = 86_400_000;
+
   private static final long HISTORY_BYTES_WITHOUT_QUOTA = 64L << 20;
 
   /** The limits of a new cluster, before its level is raised. */
@@ -141,6 +144,21 @@ public record Limits(
     return keysOfRangeDeleteMax == SMALL_RANGE_KEYS_MAX
         ? with(Limit.KEYS_OF_RANGE_DELETE_MAX, LARGE_RANGE_KEYS_MAX)
         : this;
+  }
+
+  /** Returns these limits with a history of a day, unless an operator has changed that limit. */
+  public Limits withLongHistory() {
+    return historyMillisMax == DEFAULT.historyMillisMax
+        ? with(Limit.HISTORY_AGE_MAX, LONG_HISTORY_MILLIS)
+        : this;
+  }
+
+  /**
+   * A history that is shorter than this deserves a warning. The default of a day applies only as
+   * far as there is room, so a busy cluster is expected to keep an hour of it.
+   */
+  public long historyMillisExpected() {
+    return historyMillisMax == LONG_HISTORY_MILLIS ? DEFAULT.historyMillisMax : historyMillisMax;
   }
 
   /** The most keys that one revert covers. */

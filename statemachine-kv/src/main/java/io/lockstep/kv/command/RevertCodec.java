@@ -13,6 +13,7 @@ import io.lockstep.raft.bytes.Bytes;
 /** The encodings of {@link Revert} and its results. */
 final class RevertCodec {
   static final int REVERT = 120;
+  static final int UNDO = 121;
   static final int REVERTED = 120;
   static final int KEYS_CHANGED = 121;
   static final int TOO_LARGE = 122;

@@ -10,15 +10,7 @@ import org.jspecify.annotations.Nullable;
  * order. It skips the tree nodes that both key spaces share, so the time depends on the changes,
  * not on the number of keys. Owned by one thread.
  */
-public final class KeyDifferences {
-  /**
-   * A key with different records at the two revisions.
-   *
-   * @param earlier null if the key did not exist at the earlier revision
-   * @param later null if the key does not exist at the later revision
-   */
-  public record Difference(Bytes key, @Nullable KeyRecord earlier, @Nullable KeyRecord later) {}
-
+public final class KeyDifferences implements Differences {
   private final Bytes prefix;
   private final MapCursor<Bytes, KeyRecord> earlierKeys;
   private final MapCursor<Bytes, KeyRecord> laterKeys;
@@ -34,12 +26,12 @@ public final class KeyDifferences {
     later = next(laterKeys);
   }
 
-  /** Whether all keys under the prefix were compared. */
+  @Override
   public boolean isDone() {
     return earlier == null && later == null;
   }
 
-  /** Compares the next key. Returns null if it has not changed, or if there is none. */
+  @Override
   public @Nullable Difference step() {
     KeyRecord before = earlier;
     KeyRecord after = later;

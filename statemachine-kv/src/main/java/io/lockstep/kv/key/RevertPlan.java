@@ -1,11 +1,12 @@
 package io.lockstep.kv.key;
 
 import io.lockstep.kv.command.Command.Revert;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.RevertTooLarge;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Result.Reverted;
-import io.lockstep.kv.key.KeyDifferences.Difference;
+import io.lockstep.kv.key.Differences.Difference;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that return the keys under a prefix to an earlier revision. The preview and the
+ * The changes that return keys to an earlier state, for a revert or an undo. The preview and the
  * command both use this class, so they agree. Owned by one thread.
  */
 public final class RevertPlan {
@@ -42,7 +43,7 @@ public final class RevertPlan {
     }
   }
 
-  private final KeyDifferences differences;
+  private final Differences differences;
   private final Predicate<LeaseId> acceptsKeys;
   private final long keysMax;
   private final List<Change> changes = new ArrayList<>();
@@ -53,20 +54,15 @@ public final class RevertPlan {
    * Creates an empty plan; {@link #advance} fills it.
    *
    * @param acceptsKeys whether a lease is alive, and was not made for the TTL of one key
-   * @param keysMax how many keys may have been written since {@code target}
+   * @param keysMax how many differences the plan may have
    */
-  public RevertPlan(
-      KeySpace target,
-      KeySpace current,
-      Bytes prefix,
-      Predicate<LeaseId> acceptsKeys,
-      long keysMax) {
-    this.differences = new KeyDifferences(target, current, prefix);
+  public RevertPlan(Differences differences, Predicate<LeaseId> acceptsKeys, long keysMax) {
+    this.differences = differences;
     this.acceptsKeys = acceptsKeys;
     this.keysMax = keysMax;
   }
 
-  /** Compares up to {@code steps} keys. Returns whether the plan is complete or too large. */
+  /** Compares up to {@code steps} keys. Returns whether the plan is complete or refused. */
   public boolean advance(long steps) {
     for (long i = 0; i < steps && !isOver(); i++) {
       Difference difference = differences.step();
@@ -81,12 +77,14 @@ public final class RevertPlan {
     return differences.isDone() || refusal() != null;
   }
 
-  /** Null if the plan is within its limits. */
-  public @Nullable RevertTooLarge refusal() {
-    return keys > keysMax || bytes > Revert.BYTES_MAX ? new RevertTooLarge(keysMax) : null;
+  /** Null if the plan may be applied. */
+  public @Nullable Failure refusal() {
+    return keys > keysMax || bytes > Revert.BYTES_MAX
+        ? new RevertTooLarge(keysMax)
+        : differences.refusal();
   }
 
-  /** The changes, in key order. */
+  /** The changes, in the order of the differences. */
   public List<Change> changes() {
     return changes;
   }

@@ -61,7 +61,7 @@ class OverdueDependenciesRandomTest {
   }
 
   private void run(int seed, Profile profile) {
-    CommandGenerator generator = new CommandGenerator(seed, profile).withAllGuards();
+    CommandGenerator generator = new CommandGenerator(seed, profile).withAllGuards().withUndo();
     State state = State.EMPTY;
     for (Command setUp :
         List.of(new Command.RaiseLevel(Level.NEWEST), new Command.RaiseRevision(FIRST_REVISION))) {

@@ -48,7 +48,9 @@ class WorkMeterRandomTest {
   void membersCountTheSameWorkAndARefusalChangesNothing() {
     for (int seed = 0; seed < SEEDS; seed++) {
       for (Profile profile : List.of(Profile.EVERYTHING, Profile.LOCKS)) {
-        run(new CommandGenerator(seed, profile).withAllGuards(), "seed " + seed + " of " + profile);
+        run(
+            new CommandGenerator(seed, profile).withAllGuards().withUndo(),
+            "seed " + seed + " of " + profile);
       }
     }
     assertTrue(refusals > 5 * SEEDS, refusals + " refusals only");

@@ -20,7 +20,8 @@ class CommandTraitsTest {
 
   private static List<Command> commands() {
     List<Command> commands = new ArrayList<>();
-    CommandGenerator generator = new CommandGenerator(1, Profile.EVERYTHING).withAllGuards();
+    CommandGenerator generator =
+        new CommandGenerator(1, Profile.EVERYTHING).withAllGuards().withUndo();
     for (int i = 0; i < 20_000; i++) {
       commands.add(generator.next().command());
     }

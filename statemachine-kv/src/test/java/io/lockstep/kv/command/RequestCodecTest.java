@@ -23,7 +23,8 @@ class RequestCodecTest {
 
   @Test
   void decodedRequestEqualsTheOriginal() {
-    CommandGenerator generator = new CommandGenerator(3, Profile.EVERYTHING).withAllGuards();
+    CommandGenerator generator =
+        new CommandGenerator(3, Profile.EVERYTHING).withAllGuards().withUndo();
     for (int i = 0; i < REQUESTS; i++) {
       Request request = generator.next();
       assertEquals(request, RequestCodec.decode(RequestCodec.encode(request)));

@@ -141,6 +141,7 @@ public final class KvModel {
       case Add add -> keys.add(add);
       case Txn txn -> txns.run(txn);
       case Command.Revert revert -> new ModelReverts(this).revert(revert);
+      case Command.Undo undo -> new ModelReverts(this).undo(undo.revision());
       case LeaseGrant grant -> leases.grant(grant);
       case Command.NamedLeaseGrant grant -> leases.grant(grant);
       case Renew renew -> leases.renew(renew);
@@ -184,6 +185,7 @@ public final class KvModel {
       case Command.FirstQuota first -> {
         boolean none = limits.quotaBytes() == 0;
         limits = none ? limits.withQuotaBytes(first.bytes()) : limits;
+        limits = none && level >= 4 ? limits.withLongHistory() : limits;
         yield new Done();
       }
     };

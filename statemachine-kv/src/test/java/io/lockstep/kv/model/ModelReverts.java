@@ -1,15 +1,22 @@
 package io.lockstep.kv.model;
 
 import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.Revert;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyCondition.Always;
+import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Transaction;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Event.KeyChange;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -18,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Contract (Writes and transactions): reverts. Compares all keys of both revisions. */
 final class ModelReverts {
@@ -44,9 +52,59 @@ final class ModelReverts {
     if (written.size() > model.limits.keysOfRangeDeleteMax()) {
       return new Failure.RevertTooLarge(model.limits.keysOfRangeDeleteMax());
     }
+    return restoreAllOrNone(written, model.history.at(revert.toRevision()).keys());
+  }
+
+  Result undo(long revision) {
+    if (model.level < 4) {
+      return new Failure.LevelTooLow(4);
+    }
+    if (revision <= model.history.compacted || revision > model.revision()) {
+      return new Failure.RevertOutOfHistory(
+          revision, model.history.compacted + 1, model.revision());
+    }
+    List<Bytes> changedSince = writtenSince(revision, Bytes.EMPTY);
+    List<Bytes> written = new ArrayList<>();
+    Map<Bytes, KeyRecord> target = new TreeMap<>();
+    for (Event event : model.history.at(revision).events()) {
+      if (event instanceof Event.OfKey change) {
+        Failure forbidden = forbidden(change.key());
+        if (forbidden != null) {
+          return forbidden;
+        }
+        if (changedSince.contains(change.key())) {
+          return new Failure.KeysChanged(change.key());
+        }
+        written.add(change.key());
+        if (written.size() > model.limits.keysOfRangeDeleteMax()) {
+          return new Failure.RevertTooLarge(model.limits.keysOfRangeDeleteMax());
+        }
+        if (change.previous() != null) {
+          target.put(change.key(), change.previous());
+        }
+      }
+    }
+    return restoreAllOrNone(written, target);
+  }
+
+  private @Nullable Failure forbidden(Bytes key) {
+    if (model.access.mode != AuthMode.ENFORCE) {
+      return null;
+    }
+    Transaction read =
+        new Transaction(List.of(), List.of(new Operation.Get(KeyRange.of(key), 1, false)), null);
+    if (model.access.missing(model.clock.principal, new Command.Txn(read, List.of())) != null) {
+      return new Failure.Forbidden(Need.on(ObjectKind.KEY, Verb.READ));
+    }
+    Command write = new Command.Delete(key, new Always(), List.of(), false);
+    Need missing = model.access.missing(model.clock.principal, write);
+    return missing == null ? null : new Failure.Forbidden(missing);
+  }
+
+  private Result restoreAllOrNone(List<Bytes> written, Map<Bytes, KeyRecord> target) {
     Map<Bytes, KeyRecord> before = new TreeMap<>(model.keys.records);
     Runnable restoreLeases = model.leases.savepoint();
-    Result result = restore(written, model.history.at(revert.toRevision()).keys());
+    Result result = restore(written, target);
     if (result instanceof Failure) {
       model.keys.records.clear();
       model.keys.records.putAll(before);

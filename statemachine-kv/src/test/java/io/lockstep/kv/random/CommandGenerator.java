@@ -66,6 +66,7 @@ public final class CommandGenerator {
   private final LockGenerator locks;
   private final GuardGenerator guardsOfAllKinds;
   private boolean allGuards;
+  private boolean undoes;
   private long requestCount;
 
   public CommandGenerator(long seed, Profile profile) {
@@ -257,11 +258,20 @@ public final class CommandGenerator {
     return some;
   }
 
+  /** Replaces a third of the reverts with undos, which no released program can read. */
+  public CommandGenerator withUndo() {
+    undoes = true;
+    return this;
+  }
+
   /** A revert that mostly follows its preview at once. */
   private Command revert() {
     long preview = random.nextInt(4) == 0 ? revisions.any() : revisions.all().getLast();
     long back = random.nextBoolean() ? 0 : random.nextInt(100);
     Bytes some = prefix();
+    if (undoes && requestCount % 3 == 0) {
+      return new Command.Undo(Math.max(0, preview - back % 4));
+    }
     // A revert of all keys often exceeds a lowered limit.
     Bytes prefix = requestCount % 2 == 0 ? Bytes.EMPTY : some;
     return new Command.Revert(prefix, Math.max(0, revisions.any() - back), preview);

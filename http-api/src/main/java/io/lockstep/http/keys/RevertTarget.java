@@ -1,0 +1,78 @@
+package io.lockstep.http.keys;
+
+import io.lockstep.http.request.PastTimes;
+import io.lockstep.http.request.Query;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state to which a client wants to revert: a revision or a time.
+ *
+ * @param revision 0 for a time
+ * @param timeMillis 0 for a revision
+ * @param digits the revision as a person has typed it; null if it cannot be a time
+ */
+record RevertTarget(long revision, long timeMillis, @Nullable String digits) {
+  /** The user's clock may be ahead of this node's. */
+  private static final Duration SKEW_MAX = Duration.ofMinutes(5);
+
+  private static final Pattern REVISION = Pattern.compile("0{0,5}[1-9]\\d{0,15}");
+
+  /** Reads one of the parameters {@code to}, {@code to_revision} and {@code to_time}. */
+  static RevertTarget of(Exchange exchange) {
+    Query query = exchange.query();
+    String typed = query.text("to");
+    long revision = query.revision("to_revision");
+    long timeMillis = PastRevision.time(exchange, "to_time");
+    if (Stream.of("to", "to_revision", "to_time").filter(query::has).count() != 1) {
+      query.finish();
+      throw Query.bad(
+          "to_revision", "or to_time or to must name the earlier state: send one of them");
+    }
+    try {
+      return typed == null
+          ? new RevertTarget(revision, timeMillis, null)
+          : parse(
+              typed,
+              query.text("time_zone"),
+              Instant.ofEpochMilli(PastRevision.nowMillis(exchange)));
+    } catch (IllegalArgumentException e) {
+      throw Query.bad("to", "is wrong: " + e.getMessage());
+    }
+  }
+
+  /** Parses the parameter {@code to}. Throws {@link IllegalArgumentException} if it is wrong. */
+  static RevertTarget parse(String typed, @Nullable String zone, Instant now) {
+    String text = typed.strip();
+    if (REVISION.matcher(text).matches()) {
+      return new RevertTarget(Long.parseLong(text), 0, text);
+    }
+    Instant time = PastTimes.parse(text, zone, now);
+    if (time.isAfter(now.plus(SKEW_MAX))) {
+      throw new IllegalArgumentException(
+          time + " is in the future: check the date and the time zone");
+    }
+    return new RevertTarget(0, Math.max(1, time.toEpochMilli()), null);
+  }
+
+  /** Advice for people if the revision was meant as a time; otherwise null. */
+  @Nullable String advice(long oldest, long newest) {
+    return digits == null ? null : TimeLikeNumbers.advice(digits, oldest, newest);
+  }
+
+  /** The revision in {@code view}. Throws if it is not in the history. */
+  long in(KvView view) {
+    String advice = advice(view.compactedRevision() + 1, view.revision());
+    if (advice != null) {
+      throw Query.bad("to", "is wrong: " + advice);
+    }
+    long target = revision == 0 ? PastRevision.at(view, timeMillis) : revision;
+    RevertPreview.requireInHistory(view, target);
+    return target;
+  }
+}
