@@ -6,29 +6,18 @@ import queue
 import signal
 import sys
 import threading
-import time
 from types import FrameType
 from typing import TYPE_CHECKING, Any
 
 import lockstep
+from driver_base import Json, boot_ms, describe
 
 if TYPE_CHECKING:
     from driver import DrivenClient
 
-Json = dict[str, Any]
-
 _LIBRARY = os.path.dirname(lockstep.__file__) + os.sep
 # TimeoutError is an OSError, so a client can mistake it for a failure of the network.
 SIGNAL_ERRORS = {"interrupt": KeyboardInterrupt, "timeout": TimeoutError, "exit": SystemExit}
-
-
-def boot_ms() -> float:
-    return time.clock_gettime(time.CLOCK_BOOTTIME) * 1000
-
-
-def describe(error: lockstep.LockstepError) -> Json:
-    code = "busy" if isinstance(error, lockstep.BusyError) else error.code
-    return {"error": code, "outcome": error.outcome, "detail": error.message}
 
 
 class Task:

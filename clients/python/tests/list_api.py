@@ -11,8 +11,10 @@ from collections.abc import Callable, Iterator
 from inspect import Parameter
 
 import lockstep
+import lockstep.aio
 
 PROTOCOLS = {"__bool__", "__enter__", "__exit__", "__iter__", "__len__", "__next__"}
+PROTOCOLS |= {"__aenter__", "__aexit__", "__aiter__", "__anext__", "__await__", "__call__"}
 POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 VARIADIC = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
 
@@ -68,5 +70,10 @@ def describe_function(name: str, function: Callable[..., object]) -> Iterator[st
 
 
 if __name__ == "__main__":
-    lines = {line for name in lockstep.__all__ for line in describe(name, getattr(lockstep, name))}
+    lines = {
+        line
+        for prefix, package in (("", lockstep), ("aio.", lockstep.aio))
+        for name in package.__all__
+        for line in describe(prefix + name, getattr(package, name))
+    }
     print("\n".join(sorted(lines)))

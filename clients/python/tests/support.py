@@ -27,12 +27,12 @@ def node_url():
     return os.environ["LOCKSTEP_TEST_ENDPOINT"]
 
 
-def send(method, target, body=None, headers=None):
+def send(method, target, body=None, headers=None, status=200):
     connection = HTTPConnection(urlsplit(node_url()).netloc, timeout=BOUND)
     try:
         connection.request(method, target, body and json.dumps(body), headers or {})
         response = connection.getresponse()
-        assert response.status == 200, response.read()
+        assert response.status == status, response.read()
         return json.load(response)
     finally:
         connection.close()

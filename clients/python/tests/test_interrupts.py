@@ -134,6 +134,22 @@ class InterruptsTest(LeasesTestCase):
         self.jumped += BOUND
         wait_until(lambda: not self.leases())
 
+    def test_interrupted_mutex_or_registration_leaves_nothing(self):
+        for name, interruption in self.interruptions():
+            mutex = self.ls.mutex(name, ttl=TTL)
+            if interruption.run(mutex.__enter__):
+                mutex.release()
+            self.assertRaises(RuntimeError, mutex.release)
+        for name, interruption in self.interruptions():
+            mutex = self.ls.mutex(name, ttl=TTL)
+            mutex.acquire()
+            interruption.run(mutex.release)
+        for name, interruption in self.interruptions():
+            if registration := interruption.run(partial(self.ls.register, name, "", ttl=TTL)):
+                registration.close()
+        self.jumped += BOUND
+        wait_until(lambda: not self.leases())
+
     def test_interrupted_release_is_finished(self):
         for kind in ("lock", "lease"):
             for name, interruption in self.interruptions():

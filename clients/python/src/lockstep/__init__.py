@@ -2,10 +2,12 @@
 
 with lockstep.connect() as ls, ls.lock("backup", wait=30) as grant:
     ls.kv.put("jobs/last", "done", if_held=grant)
+
+The package lockstep.aio has the same client for asyncio.
 """
 
 from ._client import Client, connect
-from ._election import Election, Leader, Leadership
+from ._election import Election, Leader, Leadership, LeaderWatch
 from ._errors import (
     BusyError,
     CancelledError,
@@ -16,11 +18,17 @@ from ._errors import (
     UnavailableError,
 )
 from ._grant import Grant
+from ._history import History, HistoryEntry
 from ._ids import Ids, WorkerId
 from ._key_value import KeyValue
 from ._keys import Keys
 from ._lease import Lease
+from ._lock_status import Holder, LockStatus, Waiter
+from ._monitor import ConnectionState, Subscription
+from ._mutex import Mutex
 from ._once import Claim
+from ._prefix_cache import PrefixCache
+from ._registration import Registration
 from ._timer import GrantState
 from ._transaction import Compare, Step, TransactionResult
 from ._watch import Change, Changes, Reset, State, Watch
@@ -34,23 +42,34 @@ __all__ = [
     "Client",
     "Compare",
     "ConditionError",
+    "ConnectionState",
     "Election",
     "Grant",
     "GrantLostError",
     "GrantState",
+    "History",
+    "HistoryEntry",
+    "Holder",
     "Ids",
     "KeyValue",
     "Keys",
     "Leader",
+    "LeaderWatch",
     "Leadership",
     "Lease",
+    "LockStatus",
     "LockstepError",
+    "Mutex",
     "Outcome",
+    "PrefixCache",
+    "Registration",
     "Reset",
     "State",
     "Step",
+    "Subscription",
     "TransactionResult",
     "UnavailableError",
+    "Waiter",
     "Watch",
     "WorkerId",
     "connect",

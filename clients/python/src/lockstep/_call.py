@@ -9,9 +9,10 @@ from ._attempt import Attempt, Reader
 from ._channel import TIMED_OUT, UNTRUSTED, NetworkError
 from ._credentials import Credentials
 from ._deadline import Deadline
-from ._errors import CancelledError, LockstepError, Outcome, UnavailableError, UntrustedError
+from ._errors import LockstepError, Outcome, UnavailableError, UntrustedError, cancelled
 from ._request import Receipt, Request
 from ._routes import Route
+from ._scope import current_scope
 from ._transport import Transport
 
 T = TypeVar("T")
@@ -33,7 +34,8 @@ class Call:
         self._request = request
         self._receipt = receipt
         self._clock = transport.clock
-        now = self._clock()
+        self._scope = current_scope()
+        now = self._scope.start_of_call(self._clock())
         total = (request.timeout or transport.settings.timeout) + request.wait
         self._wait_end = now + request.wait
         self._end = min(
@@ -67,6 +69,8 @@ class Call:
                 self._refused(result, attempt.credentials)
             else:
                 self._served(attempt.credentials)
+                if self._request.method != "GET":
+                    self._transport.written_at = self._clock()
                 return result
             if self._request.single_attempt:
                 raise self._unavailable()
@@ -152,8 +156,8 @@ class Call:
     def _check(self) -> None:
         if self._transport.closed and not self._request.after_close:
             self._transport.check_open(self._outcome())
-        if self._request.cancelled and self._request.cancelled():
-            raise CancelledError("cancelled", "The wait was cancelled.", self._outcome())
+        if self._scope.is_cancelled or (self._request.cancelled and self._request.cancelled()):
+            raise cancelled(self._outcome())
 
     def _deadline(self) -> Deadline:
         return Deadline(time.monotonic() + self._end - self._clock(), self._check)

@@ -1,5 +1,6 @@
 """The entry point of the library."""
 
+import math
 import os
 import threading
 import time
@@ -15,7 +16,12 @@ from ._ids import Ids
 from ._keys import Keys
 from ._lease import Lease, take_lease
 from ._leases import Leases, Take
+from ._lock_status import LockStatus, read_lock_status
+from ._monitor import ConnectionState, Subscription
+from ._mutex import Mutex
 from ._once import Claim, period_at
+from ._prefix_cache import PrefixCache
+from ._registration import Registration, take_registration
 from ._request import Request
 from ._settings import Settings, read_settings
 from ._watch import Watch
@@ -82,6 +88,17 @@ class Client:
         fields = {"mode": "shared" if shared else None}
         return self._leases.acquire(self._take(Target("lock", names), fields, wait, ttl, cancel))
 
+    def mutex(
+        self, name: str, *, wait: Duration = math.inf, ttl: Duration = 15, shared: bool = False
+    ) -> Mutex:
+        """Returns a reusable object for a lock. `wait` applies to its blocks and its decorator."""
+        target, fields = Target("lock", (name,)), {"mode": "shared" if shared else None}
+        return Mutex(self._leases, name, wait, lambda w: self._take(target, fields, w, ttl, None))
+
+    def lock_status(self, name: str) -> LockStatus:
+        """Returns the holders and the queue of a lock."""
+        return read_lock_status(self._api, name)
+
     def semaphore(
         self,
         name: str,
@@ -135,6 +152,10 @@ class Client:
         request = Request("POST", "/v1/leases", body=body)
         return self._leases.acquire(take_lease(self._leases, Lease, request))
 
+    def register(self, key: Data, value: Data, *, ttl: Duration = 15) -> Registration:
+        """Writes a key that exists while this client runs, and for at most `ttl` longer."""
+        return self._leases.acquire(take_registration(self._leases, key, value, ttl))
+
     def watch(
         self,
         key: Data,
@@ -142,14 +163,24 @@ class Client:
         prefix: bool = False,
         initial: bool = False,
         from_revision: int | None = None,
+        previous: bool = False,
     ) -> Watch:
         """Watches a key, or all keys with a prefix, from now on.
 
         Args:
             initial: the first event is the present State.
             from_revision: the watch begins with the changes of this revision.
+            previous: each change also has the key as it was before.
         """
-        return Watch(self._api, key, prefix, initial, from_revision)
+        return Watch(self._api, key, prefix, initial, from_revision, previous)
+
+    def cache(self, prefix: Data) -> PrefixCache:
+        """Loads the keys with a prefix into a local copy, which follows their changes."""
+        return PrefixCache(self._api, prefix)
+
+    def on_connection_change(self, listener: Callable[[ConnectionState], object]) -> Subscription:
+        """Reports the present state and each change. An idle client checks it once a second."""
+        return Subscription(self._api, listener)
 
     def close(self) -> None:
         """Ends calls, watches and renewals, and gives open clean-ups up to 2 s.

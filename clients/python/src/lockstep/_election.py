@@ -7,12 +7,14 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from ._acquire import Acquisition
+from ._api import Api
 from ._cleanup import Cleanup
-from ._encoding import Duration, read_value
+from ._encoding import Duration, Json, read_value
 from ._errors import CancelledError, GrantLostError, LockstepError, UnavailableError
 from ._grant import Grant, Target
 from ._leases import Leases, Take
 from ._request import Request
+from ._stream import Stream
 from ._timer import GrantState
 
 _RETRY_PAUSE = 0.5
@@ -27,6 +29,35 @@ class Leader:
     token: int
 
 
+class LeaderWatch(Stream[Leader | None]):
+    """Yields the present leader, and then each change of the leader or its value.
+
+    None means that nobody leads. The rest is as for a Watch. After an outage that is longer than
+    the cluster's history, it skips to the present leader.
+    """
+
+    def __init__(self, api: Api, name: str) -> None:
+        self._reported: list[Leader | None] = []
+        super().__init__(api, name, {"kind": "election"}, initial=True, from_revision=None)
+
+    def _on_state(self, revision: int, items: list[Json]) -> list[Leader | None]:
+        return self._report(items)
+
+    def _on_change(self, frame: Json) -> list[Leader | None]:
+        return self._report(frame["events"])
+
+    def _report(self, events: list[Json]) -> list[Leader | None]:
+        """A transfer has two events in one revision, of which the last one counts."""
+        is_vacant = not events or events[-1]["type"] == "vacant"
+        before, self._reported = self._reported, [None if is_vacant else _read_leader(events[-1])]
+        return [] if self._reported == before else self._reported
+
+
+def _read_leader(body: Json) -> Leader:
+    value = read_value(body) if "value" in body or "value_base64" in body else b""
+    return Leader(body.get("owner", ""), value.decode(errors="replace"), body["token"])
+
+
 class Leadership(Grant):
     """The grant of an election."""
 
@@ -35,7 +66,9 @@ class Leadership(Grant):
         if self.state is GrantState.LOST:
             raise self._timer.lost_error()
         path = f"{self._acquired.target.path()}:proclaim"
-        body = {"lease": self.lease_id, "value": value}
+        # A late duplicate would change the value of a later leadership on the same lease.
+        self._prevent_reuse()
+        body = {"lease": self._acquired.lease_id, "value": value}
         try:
             self._leases.api.call(Request("POST", path, body=body))
         except GrantLostError as error:
@@ -62,8 +95,11 @@ class Election:
             if error.code == "election-vacant":
                 return None
             raise
-        value = read_value(body) if "value" in body or "value_base64" in body else b""
-        return Leader(body.get("owner", ""), value.decode(errors="replace"), body["token"])
+        return _read_leader(body)
+
+    def observe(self) -> LeaderWatch:
+        """Follows the leader without campaigning."""
+        return LeaderWatch(self._leases.api, self._target.names[0])
 
     def campaign(self, *, wait: Duration = 0, cancel: threading.Event | None = None) -> Leadership:
         """Becomes the leader, or raises BusyError after `wait`. The rest is as for a lock."""
@@ -88,20 +124,26 @@ class Election:
         try:
             while True:
                 try:
-                    leadership = self._leases.acquire(take)
+                    leadership = self._await_leadership(take, cancel)
                 except CancelledError:
                     return
-                except UnavailableError as error:
-                    message = "%s is not available, and the campaign goes on. %s"
-                    self._leases.api.log.warning(message, self._target.subject(), str(error))
-                    self._leases.api.pause(_RETRY_PAUSE, cancel.is_set if cancel else None)
-                    continue
                 if _lead(work, leadership):
                     return
         except BaseException:
             for leadership in latest:
                 leadership._abandon()
             raise
+
+    def _await_leadership(
+        self, take: Take[Leadership], cancel: threading.Event | None
+    ) -> Leadership:
+        while True:
+            try:
+                return self._leases.acquire(take)
+            except UnavailableError as error:
+                message = "%s is not available, and the campaign goes on. %s"
+                self._leases.api.log.warning(message, self._target.subject(), str(error))
+                self._leases.api.pause(_RETRY_PAUSE, cancel.is_set if cancel else None)
 
     def _take(self, wait: Duration, cancel: threading.Event | None) -> Take[Leadership]:
         fields = {**self._fields, "owner": self._leases.api.settings.owner_name()}

@@ -3,7 +3,8 @@
 import base64
 import json
 import math
-from datetime import timedelta
+import operator
+from datetime import datetime, timedelta, timezone
 from typing import Any, NoReturn
 from urllib.parse import quote
 
@@ -99,6 +100,29 @@ def value_field(value: Data) -> Json:
 
 def read_value(body: Json) -> bytes:
     return to_bytes(body["value"]) if "value" in body else base64.b64decode(body["value_base64"])
+
+
+def read_time(body: Json) -> datetime | None:
+    # Python 3.10 does not know the suffix Z.
+    return datetime.fromisoformat(body["time"].replace("Z", "+00:00")) if "time" in body else None
+
+
+def moment_field(setting: str, moment: int | datetime | None, revision: str, time: str) -> Json:
+    """Returns the parameter with the name `revision` or `time`, as the moment needs."""
+    if isinstance(moment, datetime):
+        if moment.utcoffset() is None:
+            raise ValueError(f"{setting} has no time zone. Give an aware datetime.")
+        text = moment.astimezone(timezone.utc).isoformat(timespec="milliseconds")
+        return {time: text.replace("+00:00", "Z")}
+    if isinstance(moment, bool) or not isinstance(moment, int | None):
+        raise TypeError(f"{setting} is {moment!r}. Give a revision or a datetime.")
+    return {revision: moment}
+
+
+def addition_fields(delta: int, minimum: int | None, maximum: int | None) -> Json:
+    """The numbers are text, to be exact beyond 2**53."""
+    numbers = {"delta": operator.index(delta), **without_none({"min": minimum, "max": maximum})}
+    return {name: str(operator.index(number)) for name, number in numbers.items()}
 
 
 def trim(text: str) -> str:

@@ -45,7 +45,7 @@ class CancelledError(LockstepError):
 
 
 class ConditionError(LockstepError):
-    """The key does not have the revision that the write demands."""
+    """The key does not have the demanded revision, or a counter would leave its bounds."""
 
 
 class GrantLostError(LockstepError):
@@ -64,7 +64,7 @@ def error_type(code: str) -> type[LockstepError]:
     """Returns the exception for an error code of the HTTP API."""
     if code in ("lock-held", "period-running", "period-done"):
         return BusyError
-    if code in ("revision-mismatch", "key-exists", "key-missing"):
+    if code in ("revision-mismatch", "key-exists", "key-missing", "out-of-bounds"):
         return ConditionError
     if code in ("grant-lost", "grant-forgotten", "not-holder", "stale-token"):
         return GrantLostError
@@ -76,6 +76,10 @@ def error_type(code: str) -> type[LockstepError]:
 def is_temporary(error: LockstepError) -> bool:
     """Returns whether the same call may succeed later. After 401, new credentials may arrive."""
     return isinstance(error, UnavailableError) or error.status in (401, 429) or error.status >= 500
+
+
+def cancelled(outcome: Outcome = "not_applied") -> CancelledError:
+    return CancelledError("cancelled", "The wait was cancelled.", outcome)
 
 
 def bad_response(fault: str) -> LockstepError:

@@ -1,8 +1,9 @@
 """A key with its value."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from datetime import datetime
 
-from ._encoding import Json, read_key, read_value
+from ._encoding import Json, read_key, read_time, read_value
 
 
 @dataclass(frozen=True)
@@ -13,6 +14,8 @@ class KeyValue:
         key: bytes that are not UTF-8 appear as surrogate escapes, as in file names. Every method
             accepts such a key, and `key.encode(errors="surrogateescape")` returns its bytes.
         version: the number of writes since the creation of the key.
+        time: the time of the last put, by the leader's clock. It is None below cluster level 3.
+        author: the user who made the change; None if the cluster made it, as at an expiry.
     """
 
     key: str
@@ -22,6 +25,8 @@ class KeyValue:
     mod_revision: int
     version: int
     lease_id: str | None
+    time: datetime | None = field(default=None, compare=False)
+    author: str | None = field(default=None, compare=False)
 
     @property
     def text(self) -> str:
@@ -29,13 +34,17 @@ class KeyValue:
         return self.value.decode()
 
 
-def read_key_value(body: Json, key_field: str = "key") -> KeyValue:
+def read_key_value(body: Json, key: str | None = None, revision: Json | None = None) -> KeyValue:
+    """`key` and `revision`, which has the time and author, are in `body` unless you give them."""
+    revision = revision or body
     return KeyValue(
-        read_key(body, key_field),
+        read_key(body, "key") if key is None else key,
         read_value(body),
         body.get("content_type", "text/plain; charset=utf-8"),
         body["create_revision"],
         body["mod_revision"],
         body["version"],
         body.get("lease"),
+        read_time(revision),
+        revision.get("author"),
     )

@@ -1,25 +1,29 @@
 """Keys, counters and transactions."""
 
-import operator
+import random
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from datetime import datetime
 
 from ._api import Api
 from ._encoding import (
     Data,
     Duration,
     Json,
+    addition_fields,
     escape,
     key_field,
     key_target,
+    moment_field,
     read_key,
     to_bytes,
     ttl_text,
 )
-from ._errors import LockstepError
-from ._grant import Grant, guard_headers
+from ._errors import ConditionError, LockstepError
+from ._grant import Guard, guard_headers
+from ._history import History, read_history
 from ._key_value import KeyValue, read_key_value
-from ._lease import Lease
+from ._lease import LeaseRef
 from ._request import Request
 from ._transaction import Compare, Step, TransactionResult, lease_id
 
@@ -38,37 +42,46 @@ class Keys:
     def __init__(self, api: Api) -> None:
         self._api = api
 
-    def get(self, key: Data, *, stale: bool = False) -> KeyValue | None:
-        """Returns None for a missing key."""
-        body = self._unless_missing(_request("GET", key, _consistency(stale)))
+    def get(
+        self, key: Data, *, stale: bool = False, at: int | datetime | None = None
+    ) -> KeyValue | None:
+        """Returns None for a missing key. `at` reads the state at a past revision or time."""
+        body = self._unless_missing(_request("GET", key, _state(stale, at)))
         return None if body is None else read_key_value(body)
 
-    def items(self, prefix: Data, *, stale: bool = False) -> Iterator[KeyValue]:
+    def items(
+        self, prefix: Data, *, stale: bool = False, at: int | datetime | None = None
+    ) -> Iterator[KeyValue]:
         """Yields the keys with a prefix, in order and as of one revision. It reads page by page."""
-        position = _consistency(stale)
-        while True:
-            query = {"prefix": True, "limit": _PAGE_KEYS, **position}
-            page = self._api.call(_request("GET", prefix, query)).body
-            yield from map(read_key_value, page["items"])
-            if not page.get("more"):
-                return
-            # The state of a revision is the same on every node, so the leader need not confirm it.
-            position = {
-                **_consistency(stale=True),
-                "at_revision": position.get("at_revision", page["revision"]),
-                **key_field("after", read_key(page, "next")),
-            }
+        for page in self._pages(prefix, stale, at):
+            yield from page
+
+    def history(
+        self,
+        key: Data,
+        *,
+        prefix: bool = False,
+        since: int | datetime | None = None,
+        newest_first: bool = False,
+        limit: int = 100,
+        stale: bool = False,
+    ) -> History:
+        """Returns the changes after a revision or time, as far as the cluster still has them."""
+        path, query = key_target("/v1/changes/", key)
+        query.update(prefix=prefix, order="newest" if newest_first else "oldest", **_state(stale))
+        query.update(moment_field("since", since, "since", "since_time"))
+        return read_history(self._api, path, query, limit)
 
     def put(
         self,
         key: Data,
         value: Data,
         *,
-        lease: Lease | str | None = None,
+        lease: LeaseRef | str | None = None,
         ttl: Duration | None = None,
         content_type: str | None = None,
         if_revision: int | None = None,
-        if_held: Grant | None = None,
+        if_held: Guard | None = None,
     ) -> int:
         """Returns the revision. The key ends with `lease` or after `ttl`, if you give one."""
         headers = guard_headers(if_held)
@@ -81,21 +94,60 @@ class Keys:
         request = Request("PUT", path, query, to_bytes(value), headers)
         return int(self._api.call(request).body["revision"])
 
+    def update(
+        self, key: Data, function: Callable[[bytes | None], Data], *, if_held: Guard | None = None
+    ) -> bytes:
+        """Replaces the value by the result of the function, and returns the new value.
+
+        The function gets None for a missing key. After a concurrent write it runs again, so it
+        should have no side effects. Conflicts for a whole timeout raise ConditionError. The key
+        keeps its lease and content type.
+        """
+        end, pause = self._api.clock() + self._api.settings.timeout, 0.001
+        while True:
+            old, headers = self.get(key), guard_headers(if_held)
+            value = to_bytes(function(old.value if old else None))
+            path, query = key_target("/v1/kv/", key)
+            query["if_revision"] = old.mod_revision if old else 0
+            if old:
+                query["keep_lease"] = True if old.lease_id else None
+                headers["Content-Type"] = old.content_type
+            try:
+                self._api.call(Request("PUT", path, query, value, headers))
+                return value
+            except ConditionError as error:
+                if error.outcome != "not_applied" or self._api.clock() >= end:
+                    raise
+            # A random pause keeps the competing clients from meeting again.
+            self._api.pause(random.uniform(0, pause))
+            pause = min(2 * pause, 0.128)
+
     def delete(
-        self, key: Data, *, if_revision: int | None = None, if_held: Grant | None = None
+        self, key: Data, *, if_revision: int | None = None, if_held: Guard | None = None
     ) -> bool:
         """Returns whether the key existed."""
         request = _request("DELETE", key, {"if_revision": if_revision}, if_held)
         return self._unless_missing(request) is not None
 
-    def delete_prefix(self, prefix: Data, *, if_held: Grant | None = None) -> int:
+    def delete_prefix(self, prefix: Data, *, if_held: Guard | None = None) -> int:
         """Deletes the keys with a prefix, and returns their number. It refuses over 10,000."""
         request = _request("DELETE", prefix, {"prefix": True}, if_held)
         return int(self._api.call(request).body["deleted"])
 
-    def add(self, key: str, delta: int = 1, *, if_held: Grant | None = None) -> int:
-        """Adds to a counter, which starts at 0, and returns its new value."""
-        path, body = f"/v1/counters/{escape(key)}:add", {"delta": str(operator.index(delta))}
+    def add(
+        self,
+        key: str,
+        delta: int = 1,
+        *,
+        minimum: int | None = None,
+        maximum: int | None = None,
+        if_held: Guard | None = None,
+    ) -> int:
+        """Adds to a counter, which starts at 0, and returns its new value.
+
+        A sum outside the bounds raises ConditionError, and leaves the counter unchanged.
+        """
+        path, body = f"/v1/counters/{escape(key)}:add", addition_fields(delta, minimum, maximum)
         request = Request("POST", path, body=body, headers=guard_headers(if_held))
         return int(self._api.call(request).body["value"])
 
@@ -111,7 +163,7 @@ class Keys:
         when: Iterable[Compare] = (),
         then: Iterable[Step] = (),
         otherwise: Iterable[Step] = (),
-        if_held: Grant | None = None,
+        if_held: Guard | None = None,
     ) -> TransactionResult:
         """Runs `then` if all comparisons hold, else `otherwise`, at one revision."""
         body: Json = {
@@ -129,6 +181,22 @@ class Keys:
             return TransactionResult({"branch": "else", "results": []}, only_then=False)
         return TransactionResult(response.body, only_then=not (body["if"] and body["else"]))
 
+    def _pages(
+        self, prefix: Data, stale: bool, at: int | datetime | None
+    ) -> Iterator[list[KeyValue]]:
+        position = _state(stale, at)
+        while True:
+            query = {"prefix": True, "limit": _PAGE_KEYS, **position}
+            page = self._api.call(_request("GET", prefix, query)).body
+            yield list(map(read_key_value, page["items"]))
+            if not page.get("more"):
+                return
+            # The state of a revision is the same on every node, so the leader need not confirm it.
+            position = {
+                **_state(stale=True, at=position.get("at_revision") or page["revision"]),
+                **key_field("after", read_key(page, "next")),
+            }
+
     def _unless_missing(self, request: Request) -> Json | None:
         try:
             return self._api.call(request).body
@@ -138,10 +206,12 @@ class Keys:
             return None
 
 
-def _request(method: str, key: Data, options: Json, guard: Grant | None = None) -> Request:
+def _request(method: str, key: Data, options: Json, guard: Guard | None = None) -> Request:
     path, query = key_target("/v1/kv/", key)
     return Request(method, path, {**query, **options}, headers=guard_headers(guard))
 
 
-def _consistency(stale: bool) -> Json:
-    return {"consistency": "stale"} if stale else {}
+def _state(stale: bool, at: int | datetime | None = None) -> Json:
+    """Returns the parameters that choose the state for a read."""
+    consistency = "stale" if stale else None
+    return {"consistency": consistency, **moment_field("at", at, "at_revision", "at_time")}

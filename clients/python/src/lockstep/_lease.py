@@ -135,7 +135,13 @@ class Held(ABC):
             self._leases.clean_up(self._cleanup)
 
 
-class Lease(Held):
+class LeaseRef:
+    """The part of a lease that identifies it. A write takes it as `lease`."""
+
+    id: str
+
+
+class Lease(Held, LeaseRef):
     """The keys that you put with `lease=` end with this lease."""
 
     def __init__(self, leases: Leases, cleanup: Cleanup, granted: Response) -> None:

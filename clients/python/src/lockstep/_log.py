@@ -4,10 +4,15 @@ import atexit
 import logging
 import threading
 import time
+import traceback
 from collections import deque
+from collections.abc import Callable
 from dataclasses import dataclass
+from typing import TypeVar
 
 from ._process import PerProcess, start_thread
+
+T = TypeVar("T")
 
 _LOGGER = logging.getLogger("lockstep")
 _LINES_PER_MINUTE_MAX = 10
@@ -37,6 +42,13 @@ class Log:
 
     def warning(self, message: str, *arguments: object) -> None:
         self._add(logging.WARNING, message, arguments)
+
+    def call_listener(self, listener: Callable[[T], object], event: T) -> None:
+        """Logs an exception of the listener, so that the thread can deliver further events."""
+        try:
+            listener(event)
+        except Exception:
+            self.warning("A listener raised an exception. %s", traceback.format_exc())
 
     def _add(self, level: int, message: str, arguments: tuple[object, ...]) -> None:
         now, minute = time.monotonic(), self._minutes.get(message)

@@ -56,7 +56,7 @@ class Claim(Grant):
             self._cleanup.ending = lambda _: done
             self._is_completing = True
         if not self._is_completing:
-            raise GrantLostError("grant-lost", f"{self._timer.subject} was released.")
+            raise self._timer.released_error()
         try:
             self._send_end(done)
         except GrantLostError as error:

@@ -1,6 +1,5 @@
 """Renews the leases and grants of a client."""
 
-import inspect
 import threading
 import time
 import weakref
@@ -13,6 +12,7 @@ from ._errors import GrantLostError, LockstepError, is_temporary
 from ._expiry import Expiry
 from ._process import start_thread
 from ._request import Request, Response
+from ._scope import calling_place, current_scope
 from ._timer import LeaseTimer
 from ._workers import Workers
 
@@ -74,7 +74,8 @@ class Renewer:
     def watch(self, timer: LeaseTimer, holder: object) -> None:
         """The reference has no callback, because one could swallow the exception of a signal."""
         if entry := self._renewals.get(timer):
-            entry.place, entry.holder = _calling_place(), weakref.ref(holder)
+            entry.place = current_scope().place or calling_place()
+            entry.holder = weakref.ref(holder)
 
     def lose_all(self) -> None:
         for entry in self._entries():
@@ -192,11 +193,3 @@ def _confirms_grant(result: Json) -> bool:
 def _fail(batch: list[_Entry], error: Exception) -> None:
     for entry in batch:
         entry.timer.renewal_failed(error)
-
-
-def _calling_place() -> str:
-    """Returns the file and line from which this thread has entered the package."""
-    frame = inspect.currentframe()
-    while frame and frame.f_globals.get("__package__") == __package__:
-        frame = frame.f_back
-    return f"{frame.f_code.co_filename}:{frame.f_lineno}" if frame else "an unknown place"

@@ -86,7 +86,10 @@ class LeaseTimer:
         if state is GrantState.LOST:
             raise self.lost_error()
         if state is GrantState.RELEASED:
-            raise GrantLostError("grant-lost", f"{self.subject} was released.")
+            raise self.released_error()
+
+    def released_error(self) -> GrantLostError:
+        return GrantLostError("grant-lost", f"{self.subject} was released.")
 
     def lost_error(self) -> GrantLostError:
         reason = "it belongs to the parent process." if self.is_inherited() else self._loss_reason

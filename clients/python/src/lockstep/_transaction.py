@@ -1,21 +1,30 @@
 """The comparisons, steps and results of transactions."""
 
-import operator
 from dataclasses import dataclass
 from typing import Literal
 
-from ._encoding import Data, Duration, Json, key_field, ttl_text, value_field, without_none
+from ._encoding import (
+    Data,
+    Duration,
+    Json,
+    addition_fields,
+    key_field,
+    read_key,
+    ttl_text,
+    value_field,
+    without_none,
+)
 from ._errors import LockstepError
 from ._key_value import KeyValue, read_key_value
-from ._lease import Lease
+from ._lease import LeaseRef
 
 Operator = Literal["=", "!=", "<", ">"]
 
 
-def lease_id(lease: Lease | str | None) -> str | None:
-    if not isinstance(lease, Lease | str | None):
+def lease_id(lease: LeaseRef | str | None) -> str | None:
+    if not isinstance(lease, LeaseRef | str | None):
         raise TypeError(f"lease is of the type {type(lease).__name__}. Give a Lease or its id.")
-    return lease.id if isinstance(lease, Lease) else lease
+    return lease.id if isinstance(lease, LeaseRef) else lease
 
 
 @dataclass(frozen=True)
@@ -69,7 +78,7 @@ class Step:
         key: Data,
         value: Data,
         *,
-        lease: Lease | str | None = None,
+        lease: LeaseRef | str | None = None,
         ttl: Duration | None = None,
         content_type: str | None = None,
     ) -> "Step":
@@ -77,8 +86,11 @@ class Step:
         return Step({**key_field("put", key), **value_field(value), **without_none(options)})
 
     @staticmethod
-    def add(key: Data, delta: int = 1) -> "Step":
-        return Step({**key_field("add", key), "delta": str(operator.index(delta))})
+    def add(
+        key: Data, delta: int = 1, *, minimum: int | None = None, maximum: int | None = None
+    ) -> "Step":
+        """A sum outside the bounds makes the whole transaction raise ConditionError."""
+        return Step({**key_field("add", key), **addition_fields(delta, minimum, maximum)})
 
     @staticmethod
     def get(key: Data) -> "Step":
@@ -120,7 +132,7 @@ class TransactionResult:
 
     def get(self, step: int) -> KeyValue | None:
         result = self._result(step, "found", "Step.get")
-        return read_key_value(result, "get") if result["found"] else None
+        return read_key_value(result, read_key(result, "get")) if result["found"] else None
 
     def items(self, step: int) -> list[KeyValue]:
         return [read_key_value(item) for item in self._result(step, "items", "Step.items")["items"]]

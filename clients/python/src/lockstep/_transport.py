@@ -1,5 +1,6 @@
 """The state that the calls of one client share."""
 
+import math
 import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable
@@ -7,22 +8,28 @@ from collections.abc import Callable
 from ._connection import ConnectionPool
 from ._credentials import CredentialSource
 from ._deadline import Deadline
-from ._errors import LockstepError, Outcome
+from ._errors import LockstepError, Outcome, cancelled
 from ._leader_route import LeaderRoute
 from ._log import Log
 from ._process import PerProcess
 from ._routes import Route, Routes
+from ._scope import current_scope
 from ._settings import Settings
 
 
 class Transport(ABC):
-    """The routes, connections and credentials of a client."""
+    """The routes, connections and credentials of a client.
+
+    Attributes:
+        written_at: the end of the last successful write, on the client's clock.
+    """
 
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
         self.clock = settings.clock
         self.log = Log()
         self.closed = False
+        self.written_at = -math.inf
         self.routes = Routes(settings.endpoints, self.log)
         self.leader = LeaderRoute(self.routes, self.clock, self.ask_if_leader)
         self.credentials = CredentialSource(settings, self.log)
@@ -38,18 +45,24 @@ class Transport(ABC):
         following = self.routes.fail_over(failed, reason)
         return self.routes.current if was_leader else following
 
-    def pause(self, seconds: float, cancelled: Callable[[], bool] | None = None) -> None:
-        """Sleeps, but returns early if the client is closed or `cancelled` returns True."""
+    def pause(self, seconds: float, has_ended: Callable[[], bool] | None = None) -> None:
+        """Sleeps, but ends early if the client is closed, at a cancellation, or by `has_ended`."""
 
         def sleep(timeout: float) -> bool:
             time.sleep(timeout)
-            return self.closed or bool(cancelled and cancelled())
+            return self.closed or current_scope().is_cancelled or bool(has_ended and has_ended())
 
         Deadline(time.monotonic() + seconds, lambda: None).wait(sleep)
 
     def check_open(self, outcome: Outcome = "not_applied") -> None:
         if self.closed:
             raise LockstepError("closed", "The client is closed. Create a new one.", outcome)
+
+    def check_wait(self) -> None:
+        """Raises an exception if a wait that sends no request must end."""
+        self.check_open()
+        if current_scope().is_cancelled:
+            raise cancelled()
 
     def close(self) -> None:
         self.closed = True

@@ -1,0 +1,140 @@
+"""A lock object that a program creates once and uses many times."""
+
+import functools
+import inspect
+import math
+import threading
+from collections.abc import Callable
+from types import TracebackType
+from typing import ParamSpec, TypeVar
+
+from ._cleanup import Cleanup
+from ._encoding import Duration
+from ._errors import BusyError
+from ._grant import Grant
+from ._leases import Leases, Take
+from ._lock_status import read_lock_status
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+
+class _Hold(threading.local):
+    grant: Grant | None = None
+
+
+class Mutex:
+    """A lock of the cluster with the methods of threading.Lock, and a decorator.
+
+    Threads can share it. Each gets a grant of its own, which only that thread can release: after
+    a loss, it could otherwise release the grant of the next holder. It is not re-entrant.
+    """
+
+    def __init__(
+        self, leases: Leases, name: str, wait: Duration, take: Callable[[Duration], Take[Grant]]
+    ) -> None:
+        self.name = name
+        self._leases = leases
+        self._wait = wait
+        self._take = take
+        self._hold = _Hold()
+
+    @property
+    def grant(self) -> Grant:
+        """The grant of this thread, for `check` and `if_held`. Raises RuntimeError without one."""
+        if self._hold.grant is None:
+            raise self._not_held()
+        return self._hold.grant
+
+    def acquire(self, blocking: bool = True, timeout: Duration = -1) -> bool:
+        """Returns False if the lock stays busy. Raises UnavailableError if no node could tell."""
+        if not blocking and timeout != -1:
+            raise ValueError("A call that does not block has no timeout. Give only one of them.")
+        wait = 0 if not blocking else math.inf if timeout == -1 else timeout
+        self._check_not_held()
+        try:
+            self._acquire(wait)
+        except BaseException as error:
+            self._abandon()
+            if isinstance(error, BusyError):
+                return False
+            raise
+        return True
+
+    def release(self) -> None:
+        """Raises GrantLostError if the lock was lost. The thread can then acquire it again."""
+        grant, self._hold.grant = self._hold.grant, None
+        if grant is None:
+            raise self._not_held()
+        try:
+            grant.release()
+        except BaseException:
+            grant._abandon()
+            raise
+
+    def locked(self) -> bool:
+        """Asks the cluster whether any client holds the lock."""
+        return bool(read_lock_status(self._leases.api, self.name).holders)
+
+    def __enter__(self) -> Grant:
+        """Raises BusyError after the `wait` of the mutex."""
+        self._check_not_held()
+        try:
+            return self._acquire(self._wait).__enter__()
+        except BaseException:
+            self._abandon()
+            raise
+
+    def __exit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        traceback: TracebackType | None,
+    ) -> None:
+        grant, self._hold.grant = self._hold.grant, None
+        if grant is not None:
+            try:
+                grant.__exit__(kind, error, traceback)
+            except BaseException:
+                grant._abandon()
+                raise
+
+    def __call__(self, function: Callable[P, T]) -> Callable[P, T]:
+        """Returns a function that holds the lock during each call."""
+        if is_generator(function) or inspect.iscoroutinefunction(function):
+            raise TypeError(
+                "The body of a generator or coroutine would run after the release."
+                " Use a with block in the generator, or lockstep.aio."
+            )
+
+        @functools.wraps(function)
+        def guarded(*arguments: P.args, **options: P.kwargs) -> T:
+            with self:
+                return function(*arguments, **options)
+
+        return guarded
+
+    def _not_held(self) -> RuntimeError:
+        return RuntimeError(f"This thread does not hold the lock {self.name!r}. Acquire it.")
+
+    def _check_not_held(self) -> None:
+        if self._hold.grant is not None and not self._hold.grant._timer.is_inherited():
+            raise RuntimeError(f"This thread already holds the lock {self.name!r}. Release it.")
+
+    def _acquire(self, wait: Duration) -> Grant:
+        """An interrupt can come before the result is in a variable of the caller."""
+
+        def take(cleanups: list[Cleanup]) -> Grant:
+            self._hold.grant = self._take(wait)(cleanups)
+            return self._hold.grant
+
+        return self._leases.acquire(take)
+
+    def _abandon(self) -> None:
+        grant, self._hold.grant = self._hold.grant, None
+        if grant is not None:
+            grant._abandon()
+
+
+def is_generator(function: object) -> bool:
+    return inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function)

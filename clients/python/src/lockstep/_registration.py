@@ -1,0 +1,136 @@
+"""A key that exists as long as its client runs."""
+
+import contextlib
+import os
+import threading
+
+from ._cleanup import Cleanup
+from ._encoding import Data, Duration, to_bytes, ttl_text
+from ._errors import GrantLostError, LockstepError
+from ._keys import Keys
+from ._lease import Lease, take_lease
+from ._leases import Leases, Take
+from ._process import start_thread
+from ._request import Request
+from ._timer import GrantState
+
+_RETRY_PAUSE = 1.0
+
+
+class Registration:
+    """A key on a lease. If the lease is lost or the key is deleted, the client writes it again."""
+
+    def __init__(self, leases: Leases, key: Data, value: Data, ttl: Duration) -> None:
+        self.key = key
+        self._leases = leases
+        self._kv = Keys(leases.api)
+        self._value = to_bytes(value)
+        self._creation = Request("POST", "/v1/leases", body={"ttl": ttl_text(ttl)})
+        self._pid = os.getpid()
+        # The first lock orders the writes, so that the last one has the newest value.
+        self._writing, self._repairing = threading.RLock(), threading.Lock()
+        self._lease: Lease | None = None
+        self._is_written = self._closed = False
+
+    @property
+    def is_registered(self) -> bool:
+        """Whether the client has written the present value, and its lease is not in doubt."""
+        lease = self._lease
+        return self._is_written and lease is not None and lease.state is GrantState.HELD
+
+    def update(self, value: Data) -> None:
+        """Changes the value. If this fails, the client repeats the write in the background."""
+        if os.getpid() != self._pid:
+            raise RuntimeError("The registration belongs to the parent process.")
+        content = to_bytes(value)
+        with self._writing:
+            before = self._value
+            try:
+                self._is_written, self._value = False, content
+                self._write()
+            except BaseException as error:
+                if isinstance(error, LockstepError) and error.status in (413, 422):
+                    self._value = before  # No retry could write this value.
+                start_thread("registration", self._repair)
+                raise
+
+    def close(self) -> None:
+        """Deletes the key, unless another client has written it since. See `Lease.release`."""
+        self._closed = True
+        if self._lease:
+            self._lease.release()
+
+    def __enter__(self) -> "Registration":
+        return self
+
+    def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        try:
+            self.close()
+        except LockstepError:
+            # A failed deletion must not replace the exception of the block.
+            if error is None:
+                raise
+
+    def _abandon(self) -> None:
+        self._closed = True
+        if self._lease:
+            self._lease._abandon()
+
+    def _write(self) -> None:
+        with self._writing:
+            self._check_open()
+            if self._lease and self._lease._timer.is_live():
+                # The lease may have ended since its last renewal.
+                with contextlib.suppress(GrantLostError):
+                    self._kv.put(self.key, self._value, lease=self._lease)
+                    self._is_written = True
+                    return
+            self._leases.acquire(self._write_on_new_lease)
+
+    def _write_on_new_lease(self, cleanups: list[Cleanup]) -> "Registration":
+        old, self._is_written = self._lease, False
+        lease = take_lease(self._leases, Lease, self._creation)(cleanups)
+        self._kv.put(self.key, self._value, lease=lease)
+        self._lease = lease
+        if old:
+            old._abandon()
+        self._check_open()
+        self._is_written = True
+        lease.on_lost(self._repair)
+        lease.on_renewed(self._check_key)
+        return self
+
+    def _check_open(self) -> None:
+        if self._closed:
+            raise LockstepError("closed", "The registration is closed. Register the key again.")
+
+    def _check_key(self) -> None:
+        """Leaves a key that another client has written, so that two do not fight over it."""
+        with contextlib.suppress(LockstepError):  # The next renewal checks again.
+            if self.is_registered and self._kv.get(self.key) is None:
+                self._is_written = False
+                self._repair()
+
+    def _needs_repair(self) -> bool:
+        if self._closed or self._leases.api.closed:
+            return False
+        return not (self._is_written and self._lease and self._lease._timer.is_live())
+
+    def _repair(self) -> None:
+        api = self._leases.api
+        while self._needs_repair() and self._repairing.acquire(blocking=False):
+            try:
+                self._write()
+                api.log.info("The key %r is registered again.", self.key)
+            except LockstepError as error:
+                if self._needs_repair():
+                    message = "The key %r is not registered. The client keeps trying. %s"
+                    api.log.warning(message, self.key, str(error))
+                    api.pause(_RETRY_PAUSE)
+            finally:
+                self._repairing.release()
+
+
+def take_registration(leases: Leases, key: Data, value: Data, ttl: Duration) -> Take[Registration]:
+    """The result writes the key for the first time."""
+    return Registration(leases, key, value, ttl)._write_on_new_lease

@@ -1,0 +1,57 @@
+"""Lets asyncio cancel the calls that a thread makes on its behalf."""
+
+import inspect
+import threading
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import TypeVar
+
+T = TypeVar("T")
+
+
+@dataclass
+class Scope:
+    """Applies to all calls of one thread, but not to the clean-ups that they start.
+
+    Attributes:
+        queued_at: the start of the first call's timeout, on the client's clock.
+        place: the file and line from which the task has called the client.
+        is_cancelled: each call and wait ends with CancelledError, and sends nothing more.
+    """
+
+    queued_at: float | None = None
+    place: str = ""
+    is_cancelled: bool = False
+
+    def run(self, function: Callable[[], T]) -> T:
+        _current.scope = self
+        try:
+            return function()
+        finally:
+            _current.scope = _NONE
+
+    def start_of_call(self, now: float) -> float:
+        start, self.queued_at = self.queued_at, None
+        return now if start is None else start
+
+
+_NONE = Scope()
+
+
+class _Current(threading.local):
+    scope = _NONE
+
+
+_current = _Current()
+
+
+def current_scope() -> Scope:
+    return _current.scope
+
+
+def calling_place() -> str:
+    """Returns the file and line from which this thread has entered the package."""
+    frame, packages = inspect.currentframe(), (__package__, f"{__package__}.aio")
+    while frame and frame.f_globals.get("__package__") in packages:
+        frame = frame.f_back
+    return f"{frame.f_code.co_filename}:{frame.f_lineno}" if frame else "an unknown place"

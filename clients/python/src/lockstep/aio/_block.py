@@ -1,0 +1,52 @@
+"""Cancels the block of a grant in doubt."""
+
+import asyncio
+import sys
+import weakref
+from typing import Any
+
+from .._timer import GrantState, LeaseTimer
+from ._threads import on_loop
+
+if sys.version_info >= (3, 11):
+
+    def _count_cancellations(task: asyncio.Task[Any], change: int) -> int:
+        """Returns the number of open cancellations, after one was added or taken back."""
+        return task.uncancel() if change < 0 else task.cancelling()
+
+else:
+    _cancellations = weakref.WeakKeyDictionary[asyncio.Task[Any], int]()
+
+    def _count_cancellations(task: asyncio.Task[Any], change: int) -> int:
+        """Python 3.10 has no such count. This one knows only the cancellations by blocks."""
+        _cancellations[task] = _cancellations.get(task, 0) + change
+        return _cancellations[task]
+
+
+class Block:
+    """The time that the present task spends in an `async with` block."""
+
+    def __init__(self, timer: LeaseTimer) -> None:
+        task = asyncio.current_task()
+        if task is None:
+            raise RuntimeError("Doubt could not cancel this block. Enter it in a task.")
+        self.was_cancelled = False
+        self._task = task
+        self._timer = timer
+        self._earlier_cancellations = _count_cancellations(task, 0)
+        self._is_running = True
+        timer.on_doubt(on_loop(self._cancel))
+
+    def end(self) -> bool:
+        """Takes its cancellation back. Returns whether there was one, and no other."""
+        self._is_running = False
+        if not self.was_cancelled:
+            return False
+        return _count_cancellations(self._task, -1) <= self._earlier_cancellations
+
+    def _cancel(self) -> None:
+        # This runs on the loop, so the task is suspended and gets the exception inside the block.
+        is_needed = self._is_running and self._timer.state() is not GrantState.RELEASED
+        if is_needed and not self.was_cancelled:
+            self.was_cancelled = self._task.cancel(f"{self._timer.subject} is in doubt.")
+            _count_cancellations(self._task, int(self.was_cancelled))

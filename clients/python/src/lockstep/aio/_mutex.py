@@ -1,0 +1,64 @@
+"""A lock object that a program creates once and uses many times."""
+
+import asyncio
+import functools
+from collections.abc import Awaitable, Callable, Coroutine
+from types import TracebackType
+from typing import Any, ParamSpec, TypeVar
+
+from .._mutex import is_generator
+from ._held import Grant
+from ._opening import Opening
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+
+class Mutex:
+    """A lock of the cluster for `async with`, and a decorator for coroutine functions.
+
+    Tasks can share it. Each gets a grant of its own. It is not re-entrant.
+    """
+
+    def __init__(self, name: str, lock: Callable[[], Opening[Grant]]) -> None:
+        self.name = name
+        self._lock = lock
+        self._grants: dict[asyncio.Task[Any] | None, Grant] = {}
+
+    @property
+    def grant(self) -> Grant:
+        """The grant of this task, for `check` and `if_held`. Raises RuntimeError without one."""
+        if (grant := self._grants.get(asyncio.current_task())) is None:
+            raise RuntimeError(f"This task does not hold the lock {self.name!r}. Acquire it.")
+        return grant
+
+    async def __aenter__(self) -> Grant:
+        task = asyncio.current_task()
+        if task in self._grants:
+            raise RuntimeError(f"This task already holds the lock {self.name!r}. Release it.")
+        self._grants[task] = await self._lock().__aenter__()
+        return self._grants[task]
+
+    async def __aexit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        traceback: TracebackType | None,
+    ) -> None:
+        # Another task closes an asynchronous generator that its reader has left.
+        task = next(iter(self._grants)) if len(self._grants) == 1 else asyncio.current_task()
+        if task not in self._grants:
+            raise RuntimeError(f"Another task has entered the lock {self.name!r}. Leave it there.")
+        await self._grants.pop(task).__aexit__(kind, error, traceback)
+
+    def __call__(self, function: Callable[P, Awaitable[T]]) -> Callable[P, Coroutine[Any, Any, T]]:
+        """Returns a coroutine function that holds the lock during each call."""
+        if is_generator(function):
+            raise TypeError("The body of a generator would run after the release. Use async with.")
+
+        @functools.wraps(function)
+        async def guarded(*arguments: P.args, **options: P.kwargs) -> T:
+            async with self:
+                return await function(*arguments, **options)
+
+        return guarded

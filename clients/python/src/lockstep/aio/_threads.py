@@ -1,0 +1,178 @@
+"""Runs the calls of the blocking client on threads, and passes cancellations to them."""
+
+import asyncio
+import atexit
+import contextlib
+import functools
+import inspect
+import threading
+import time
+import weakref
+from collections.abc import Callable, Coroutine
+from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
+
+from .._clock import Clock
+from .._process import PerProcess
+from .._scope import Scope
+from .._workers import Workers
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+_SHORT_CALLS_MAX = 64
+_FINISH_MAX = 2.0
+_TICK = 0.01
+
+
+class Job(Generic[T]):
+    """A function on a thread. Its result goes either to the task or to `discard`."""
+
+    def __init__(
+        self, function: Callable[[], T], scope: Scope, discard: Callable[[T], object] | None
+    ) -> None:
+        self.scope = scope
+        self.has_ended = False
+        self._function = function
+        self._discard = discard
+        self._loop = asyncio.get_running_loop()
+        self._ended = asyncio.Event()
+        self._lock = threading.Lock()
+        self._results: list[T] = []
+        self._error: BaseException | None = None
+        self._is_abandoned = False
+
+    def run(self) -> None:
+        try:
+            self._results.append(self.scope.run(self._function))
+        except BaseException as error:
+            self._error = error
+        self._discard_if_abandoned()
+        self.has_ended = True
+        with contextlib.suppress(RuntimeError):  # The loop is closed.
+            self._loop.call_soon_threadsafe(self._ended.set)
+
+    async def result(self) -> T:
+        """After a cancellation, the caller may wait again, or must call `abandon`."""
+        await self._ended.wait()
+        if self._error:
+            raise self._error
+        return self._results[0]
+
+    def abandon(self) -> None:
+        self._is_abandoned = True
+        self._discard_if_abandoned()
+
+    def _discard_if_abandoned(self) -> None:
+        with self._lock:
+            if self._is_abandoned and self._results and self._discard:
+                # If no thread can start the clean-up, the lease expires.
+                with contextlib.suppress(RuntimeError):
+                    self._discard(self._results.pop())
+
+
+class Threads:
+    """Short calls share a limited pool. Waits and releases never queue, and hold up no call."""
+
+    def __init__(self, clock: Clock) -> None:
+        self._clock = clock
+        self._short = PerProcess(lambda: Workers("call", _SHORT_CALLS_MAX))
+        self._long = PerProcess(lambda: Workers("wait"))
+        self._abandoned = PerProcess(weakref.WeakSet[Job[Any]])
+        self._lock = PerProcess(threading.Lock)
+        _all.get().add(self)
+
+    async def call(
+        self,
+        function: Callable[[], T],
+        discard: Callable[[T], object] | None = None,
+        waits: bool = False,
+        place: str = "",
+    ) -> T:
+        """A cancellation ends the function's calls.
+
+        Args:
+            discard: ends a result that arrives in spite of a cancellation, and must not block.
+            waits: the function can take longer than the client's timeout.
+            place: the place of the call in the program, for the log.
+        """
+        job = Job(function, Scope(None if waits else self._clock(), place), discard)
+        try:
+            (self._long if waits else self._short).get().run(job.run)
+            return await job.result()
+        except BaseException:
+            job.scope.is_cancelled = True
+            self._abandon(job)
+            raise
+
+    async def finish(self, function: Callable[[], T]) -> T:
+        """A cancellation reaches the caller at once, but the function runs to its end."""
+        job = self.start(function)
+        try:
+            return await job.result()
+        except BaseException:
+            self._abandon(job)
+            raise
+
+    def start(self, function: Callable[[], T]) -> Job[T]:
+        job = Job(function, Scope(), None)
+        self._long.get().run(job.run)
+        return job
+
+    def await_abandoned(self, end: float | None = None) -> None:
+        """Gives the functions of cancelled tasks a little time to release their grants."""
+        end = end or time.monotonic() + _FINISH_MAX
+        with self._lock.get():
+            jobs = list(self._abandoned.get())
+        while not all(job.has_ended for job in jobs) and time.monotonic() < end:
+            time.sleep(_TICK)
+
+    def _abandon(self, job: Job[Any]) -> None:
+        job.abandon()
+        with self._lock.get():
+            self._abandoned.get().add(job)
+
+
+def on_thread(
+    method: Callable[Concatenate[Any, P], T],
+) -> Callable[Concatenate[Any, P], Coroutine[Any, Any, T]]:
+    """Makes a method for a class that has `_threads`, and the blocking object in `_blocking`."""
+
+    @functools.wraps(method)
+    async def call(self: Any, /, *arguments: P.args, **options: P.kwargs) -> T:
+        threads: Threads = self._threads
+        return await threads.call(functools.partial(method, self._blocking, *arguments, **options))
+
+    return call
+
+
+def on_loop(callback: Callable[P, object]) -> Callable[P, None]:
+    """Returns a function for any thread, which runs the callback on the present loop.
+
+    If the callback returns an awaitable, a new task awaits it.
+    """
+    loop = asyncio.get_running_loop()
+
+    def run(call: Callable[[], object]) -> None:
+        if inspect.isawaitable(result := call()):
+            task = asyncio.ensure_future(result)
+            _callbacks.add(task)
+            task.add_done_callback(_callbacks.discard)
+
+    def schedule(*arguments: P.args, **options: P.kwargs) -> None:
+        with contextlib.suppress(RuntimeError):  # The loop is closed.
+            loop.call_soon_threadsafe(run, functools.partial(callback, *arguments, **options))
+
+    return schedule
+
+
+def _finish_at_exit() -> None:
+    """Runs before the cleaner's function for the exit, which waits for the clean-ups."""
+    end = time.monotonic() + _FINISH_MAX
+    for threads in list(_all.get()):
+        threads.await_abandoned(end)
+
+
+# A loop keeps only weak references to its tasks.
+_callbacks: set[asyncio.Future[Any]] = set()
+_all = PerProcess(weakref.WeakSet[Threads])
+atexit.register(_finish_at_exit)

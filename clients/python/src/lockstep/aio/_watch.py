@@ -1,0 +1,109 @@
+"""Watches and caches."""
+
+from collections.abc import Callable
+from functools import partial
+from typing import Generic, TypeVar
+
+from .. import _prefix_cache
+from .._encoding import Data, Duration
+from .._key_value import KeyValue
+from .._stream import Stream
+from ._opening import Opening
+from ._threads import Job, Threads, on_loop
+
+E = TypeVar("E")
+
+
+class Watch(Generic[E]):
+    """An asynchronous iterator of events, for one task at a time. See `lockstep.Watch`.
+
+    A cancellation loses no event: the next iteration gets it.
+    """
+
+    def __init__(self, threads: Threads, stream: Stream[E]) -> None:
+        self._threads = threads
+        self._stream = stream
+        self._reading: Job[list[E]] | None = None
+        self._is_awaited = self._closed = False
+
+    def __aiter__(self) -> "Watch[E]":
+        return self
+
+    async def __anext__(self) -> E:
+        if self._is_awaited:
+            raise RuntimeError("Another task reads this watch. Open one for each task.")
+        self._reading = self._reading or self._threads.start(self._read)
+        self._is_awaited = True
+        try:
+            events = await self._reading.result()
+        except Exception:
+            self._reading = None
+            raise
+        finally:
+            self._is_awaited = False
+        self._reading = None
+        if self._closed or not events:
+            raise StopAsyncIteration
+        return events[0]
+
+    def close(self) -> None:
+        self._closed = True
+        self._stream.close()
+
+    async def __aenter__(self) -> "Watch[E]":
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        self.close()
+
+    def _read(self) -> list[E]:
+        for event in self._stream:
+            return [event]
+        return []
+
+
+def open_watch(threads: Threads, function: Callable[[], Stream[E]]) -> Opening[Watch[E]]:
+    async def run() -> Watch[E]:
+        return Watch(threads, await threads.call(function, Stream.close))
+
+    return Opening(run())
+
+
+class PrefixCache:
+    """A local copy of the keys with a prefix. See `lockstep.PrefixCache`."""
+
+    def __init__(self, threads: Threads, blocking: _prefix_cache.PrefixCache) -> None:
+        self._threads = threads
+        self._blocking = blocking
+
+    @property
+    def revision(self) -> int:
+        return self._blocking.revision
+
+    @property
+    def is_connected(self) -> bool:
+        return self._blocking.is_connected
+
+    def get(self, key: Data) -> KeyValue | None:
+        return self._blocking.get(key)
+
+    def items(self) -> list[KeyValue]:
+        return self._blocking.items()
+
+    async def await_revision(self, revision: int, wait: Duration) -> bool:
+        """Returns whether the copy has reached the revision in time, such as that of a write."""
+        function = partial(self._blocking.await_revision, revision, wait)
+        return await self._threads.call(function, waits=True)
+
+    def add_listener(self, listener: _prefix_cache.Listener) -> None:
+        """Passes the present State, and then each event, on the present loop."""
+        self._blocking.add_listener(on_loop(listener))
+
+    def close(self) -> None:
+        self._blocking.close()
+
+    async def __aenter__(self) -> "PrefixCache":
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        self.close()

@@ -1,0 +1,219 @@
+"""The driver of lockstep.aio. It runs each command as a task of one event loop."""
+
+import asyncio
+import contextlib
+import inspect
+import json
+import sys
+from collections import defaultdict
+
+import lockstep
+import lockstep.aio
+from driver_base import ClientBase, Json, boot_ms, data, describe, describe_value, set_up, write
+
+
+class DrivenClient(ClientBase):
+    def __init__(self, command: Json) -> None:
+        super().__init__(command)
+        self.ls = lockstep.aio.Client(self.settings)
+        self.uses: dict[str, Use] = {}
+        self.waits: dict[str, asyncio.Future[asyncio.Task]] = defaultdict(asyncio.Future)
+        self.work_finished = asyncio.Event()
+        self.closed = asyncio.Event()
+
+    async def do_close(self, command: Json) -> None:
+        self.closed.set()
+        self.work_finished.set()
+        await self.ls.close()
+
+    async def do_use(self, command: Json) -> Json:
+        return await self.use(command).run(command)
+
+    def do_inspect(self, command: Json) -> Json:
+        use = self.use(command)
+        return {"state": use.grant.state.value, "block": use.running_block}
+
+    def do_leave(self, command: Json) -> None:
+        self.use(command).leaves.put_nowait(True)
+
+    async def do_interrupt(self, command: Json) -> None:
+        await self.use(command).interrupt()
+
+    def use(self, command: Json) -> "Use":
+        return self.uses.setdefault(command["handle"], Use(self, command["handle"]))
+
+    async def do_acquire(self, command: Json) -> Json:
+        self.allow_cancel(command)
+        grant = await self.start_acquire(self.ls, command)
+        block = self.closed.wait if command.get("block_callbacks") else None
+        self.follow(command["handle"], grant, block)
+        return {"state": grant.state.value}
+
+    async def do_release(self, command: Json) -> None:
+        self.report(command["handle"], "stopped")
+        await self.grants[command["handle"]].release()
+
+    async def do_lead(self, command: Json) -> None:
+        handle = command["handle"]
+
+        async def work(leadership: lockstep.aio.Leadership) -> None:
+            self.follow(handle, leadership, None)
+            try:
+                await self.work_finished.wait()
+            except asyncio.CancelledError:
+                self.report(handle, "interrupted")
+                await self.work_finished.wait()
+                raise
+            finally:
+                self.report(handle, "stopped")
+
+        self.allow_cancel(command)
+        await self.ls.election(command["name"], ttl=command["ttl_ms"] / 1000).run(work)
+
+    def do_finish_work(self, command: Json) -> None:
+        self.work_finished.set()
+
+    def allow_cancel(self, command: Json) -> None:
+        if self.waits[command["handle"]].done():
+            del self.waits[command["handle"]]
+        self.waits[command["handle"]].set_result(asyncio.current_task())
+
+    async def do_cancel(self, command: Json) -> None:
+        (await self.waits[command["handle"]]).cancel()
+
+    async def do_put(self, command: Json) -> None:
+        await self.ls.kv.put(data(command, "key"), data(command, "value"))
+
+    async def do_put_many(self, command: Json) -> None:
+        values = map(str, range(command["count"]))
+        await asyncio.gather(*(self.ls.kv.put(command["key"], value) for value in values))
+
+    async def do_get(self, command: Json) -> Json:
+        return describe_value(await self.ls.kv.get(data(command, "key")))
+
+    async def do_add(self, command: Json) -> Json:
+        return {"value": await self.ls.kv.add(command["key"], command["delta"])}
+
+    async def do_watch(self, command: Json) -> None:
+        watch = await self.ls.watch(command["prefix"], prefix=True, initial=True)
+
+        async def forward() -> None:
+            async for event in watch:
+                self.report_watch_event(command["handle"], event)
+
+        start(forward())
+
+
+class Use:
+    """The command `use`. Each kind of interrupt is a cancellation of its task."""
+
+    def __init__(self, client: DrivenClient, handle: str) -> None:
+        self.leaves = asyncio.Queue[bool]()
+        self.grant: lockstep.aio.Grant | None = None
+        self.running_block = self._blocks = 0
+        self._client = client
+        self._handle = handle
+        self._task = asyncio.Future[asyncio.Task]()
+        self._result: Json = {"raised": []}
+
+    async def run(self, command: Json) -> Json:
+        self._task.set_result(asyncio.current_task())
+        try:
+            await self._use_once(command)
+            await self._use_again(command.get("again"))
+        except (asyncio.CancelledError, BlockError) as error:
+            self._result.update(error="own", caught=[type(error).__name__])
+        return {"ended_ms": int(boot_ms()), **self._result}
+
+    async def interrupt(self) -> None:
+        if (await self._task).cancel():
+            self._result["raised"] = ["CancelledError"]
+
+    async def _use_once(self, command: Json) -> None:
+        try:
+            if command["kind"] == "counter":
+                self._result["value"] = await self._client.ls.kv.add(command["name"], 1)
+                return
+            async with self._client.start_acquire(self._client.ls, command) as self.grant:
+                self._result["token"] = self.grant.token
+                self._client.follow(self._handle, self.grant, None)
+                await self._block(command["block"])
+        except lockstep.LockstepError as error:
+            self._result.update(describe(error), ended_ms=int(boot_ms()))
+
+    async def _block(self, ending: str) -> None:
+        if ending == "nest":
+            with contextlib.suppress(lockstep.LockstepError, RuntimeError):
+                async with self.grant:
+                    await self._work("held")
+        await self._work("held")
+        if ending == "throw":
+            self._result["raised"] = ["BlockError"]
+            raise BlockError
+        if ending == "release":
+            await self.grant.release()
+        else:
+            self._result["work_done"] = True
+
+    async def _use_again(self, how: str | None) -> None:
+        if self.grant is None:
+            return
+        with contextlib.suppress(lockstep.LockstepError, RuntimeError):
+            if how == "release":
+                await self.grant.release()
+            elif how == "enter":
+                before = self.grant.state.value
+                async with self.grant:
+                    await self._work(before)
+
+    async def _work(self, state_before: str) -> None:
+        self.running_block = self._blocks = self._blocks + 1
+        try:
+            self._client.report(self._handle, "entered", block=self._blocks, before=state_before)
+            await self.leaves.get()
+        finally:
+            self.running_block = 0
+
+
+class BlockError(Exception):
+    """The program's own exception."""
+
+
+clients: dict[str, DrivenClient] = {}
+tasks: set[asyncio.Task] = set()
+
+
+def start(coroutine) -> None:
+    task = asyncio.create_task(coroutine)
+    tasks.add(task)
+    task.add_done_callback(tasks.discard)
+
+
+async def serve(command: Json) -> None:
+    result = None
+    try:
+        if command["do"] == "ping":
+            result = {"signals": False}
+        elif command["do"] == "connect":
+            clients[command["client"]] = DrivenClient(command)
+        else:
+            result = getattr(clients[command["client"]], f"do_{command['do']}")(command)
+            if inspect.isawaitable(result):
+                result = await result
+    except lockstep.LockstepError as error:
+        result = describe(error)
+    except asyncio.CancelledError:
+        result = {"error": "cancelled"}
+    except Exception as error:
+        result = {"error": repr(error)}
+    write({"id": command["id"], **(result or {})})
+
+
+async def main() -> None:
+    while line := await asyncio.to_thread(sys.stdin.buffer.readline):
+        start(serve(json.loads(line)))
+
+
+if __name__ == "__main__":
+    set_up()
+    asyncio.run(main())

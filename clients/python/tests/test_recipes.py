@@ -1,0 +1,171 @@
+"""Mutexes, registrations, observers, and the state of locks and of the connection."""
+
+import queue
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
+
+import lockstep
+from lockstep import ConnectionState
+from proxy import Proxy
+from support import BOUND, TTL, LeasesTestCase, NodeTestCase, node_url, send, wait_until
+
+
+class MutexTest(NodeTestCase):
+    def setUp(self):
+        super().setUp()
+        self.mutex = self.ls.mutex(self.name, ttl=TTL)
+        self.other_thread = ThreadPoolExecutor(1)
+        self.addCleanup(self.other_thread.shutdown)
+
+    def elsewhere(self, function, *arguments):
+        return self.other_thread.submit(function, *arguments).result(BOUND)
+
+    def test_decorated_function_runs_on_one_thread_at_a_time(self):
+        @self.mutex
+        def increment(step: int) -> None:
+            count = self.ls.kv.get(self.name)
+            value = str(step + int(count.text if count else 0))
+            self.ls.kv.put(self.name, value, if_held=self.mutex.grant)
+
+        with ThreadPoolExecutor(4) as threads:
+            list(threads.map(increment, [2] * 20))
+        self.assertEqual(("40", False), (self.ls.kv.get(self.name).text, self.mutex.locked()))
+
+    def test_busy_lock_gives_false_or_an_error(self):
+        with self.mutex:
+            self.assertTrue(self.mutex.locked())
+            self.assertFalse(self.elsewhere(self.mutex.acquire, False))
+            self.assertFalse(self.elsewhere(self.mutex.acquire, True, 0.05))
+            self.assertRaises(lockstep.BusyError, self.ls.mutex(self.name, wait=0).__enter__)
+
+    def test_misuse_raises_and_keeps_the_grant(self):
+        async def coroutine() -> None: ...
+
+        with self.mutex as grant:
+            self.assertRaisesRegex(RuntimeError, "already holds", self.mutex.acquire)
+            self.assertRaisesRegex(RuntimeError, "already holds", self.mutex.__enter__)
+            self.assertRaisesRegex(RuntimeError, "not hold", self.elsewhere, self.mutex.release)
+            self.assertRaises(ValueError, self.mutex.acquire, False, 1)
+            grant.check()
+        for function in (coroutine, lambda: (yield)):
+            self.assertRaises(TypeError, self.mutex, function)
+
+    def test_release_after_a_loss_raises_and_leaves_the_next_holder_alone(self):
+        self.mutex.acquire()
+        send("DELETE", f"/v1/locks/{self.name}?force=true&reason=test")
+        self.assertTrue(self.elsewhere(self.mutex.acquire))
+        self.assertRaises(lockstep.GrantLostError, self.mutex.release)
+        self.assertTrue(self.mutex.locked())
+        self.elsewhere(self.mutex.release)
+        with self.mutex:
+            pass
+
+
+class RegistrationTest(LeasesTestCase):
+    def setUp(self):
+        super().setUp()
+        self.proxy = Proxy(self)
+        self.client = self.connect(self.proxy.url)
+        self.registration = self.client.register(self.name, "a", ttl=TTL)
+        # The jumps of the clock must not affect the reader.
+        self.reader = lockstep.connect(node_url(), timeout=BOUND)
+        self.addCleanup(self.reader.close)
+
+    def value(self) -> str | None:
+        item = self.reader.kv.get(self.name)
+        return item and item.text
+
+    def test_key_returns_with_its_latest_value_after_its_lease_has_ended(self):
+        self.registration.update("b")
+        send("DELETE", f"/v1/leases/{self.reader.kv.get(self.name).lease_id}")
+        self.jumped += 0.5 * TTL
+        wait_until(lambda: self.value() == "b" and self.registration.is_registered)
+        self.registration.close()
+        self.assertEqual((None, set()), (self.value(), self.leases()))
+        with self.assert_code("closed"):
+            self.registration.update("c")
+
+    def test_key_moves_to_a_new_lease_after_an_outage(self):
+        (old,), self.proxy.refuse = self.leases(), "."
+        self.jumped += TTL
+        self.assertFalse(self.registration.is_registered)
+        self.proxy.refuse = None
+        wait_until(lambda: self.registration.is_registered and old not in self.leases())
+        self.assertEqual("a", self.value())
+
+    def test_deleted_key_returns_after_a_renewal(self):
+        self.reader.kv.delete(self.name)
+        self.jumped += 0.5 * TTL
+        wait_until(lambda: self.value() == "a")
+
+    def test_failed_update_is_repeated_unless_the_value_is_too_large(self):
+        self.proxy.forbid = "^PUT"
+        with self.assert_code("forbidden"):
+            self.registration.update("b")
+        self.proxy.forbid = None
+        wait_until(lambda: self.value() == "b")
+        with self.reader.register(f"{self.name}-2", "a", ttl=TTL) as direct:
+            self.assertRaises(lockstep.LockstepError, direct.update, bytes(2 << 20))
+            wait_until(lambda: direct.is_registered)
+
+    def test_refused_registration_leaves_no_lease(self):
+        self.registration.close()
+        self.proxy.forbid = "^PUT"
+        with self.assert_code("forbidden"):
+            self.client.register(self.name, "a", ttl=TTL)
+        wait_until(lambda: not self.leases())
+
+
+class ObserversTest(NodeTestCase):
+    def test_observer_gets_each_leader_and_value_and_no_gap_at_a_transfer(self):
+        election = self.ls.election(self.name, ttl=TTL, value="a")
+        with election.observe() as leaders:
+            self.assertIsNone(next(leaders))
+            first = election.campaign()
+            first.proclaim("b")
+            path = f"/v1/elections/{self.name}"
+            lease = send("POST", "/v1/leases", {"ttl": "600s"}, status=201)["id"]
+            candidate = {"lease": lease, "keep": True, "owner": "next", "value": "c"}
+            send("POST", f"{path}:campaign", candidate, status=202)
+            send("POST", f"{path}:transfer", {"token": first.token, "to": "next"})
+            self.assertEqual(["a", "b", "c"], [next(leaders).value for _ in range(3)])
+            with election.observe() as late:
+                self.assertEqual(election.leader(), next(late))
+            send("DELETE", f"/v1/leases/{lease}")
+            self.assertIsNone(next(leaders))
+        self.assertEqual([], list(leaders))
+
+    def test_status_has_the_holders_and_the_queue(self):
+        self.assertEqual(lockstep.LockStatus((), 0, (), 0), self.ls.lock_status(self.name))
+        reader, cancel = self.connect(node_url(), owner="reader"), threading.Event()
+        with self.ls.lock(self.name, ttl=TTL) as grant, ThreadPoolExecutor(1) as thread:
+            thread.submit(reader.lock, self.name, shared=True, wait=TTL, cancel=cancel)
+            wait_until(lambda: self.waiters() == 1)
+            status = self.ls.lock_status(self.name)
+            cancel.set()
+        self.assertEqual([(grant.token, False)], [(h.token, h.shared) for h in status.holders])
+        self.assertEqual([("reader", True)], [(w.owner, w.shared) for w in status.queue])
+        shared = {"shared": True, "wait": TTL, "ttl": TTL}
+        wait_until(lambda: not self.is_held())
+        with reader.lock(self.name, **shared), reader.lock(self.name, **shared):
+            holders = self.ls.lock_status(self.name).holders
+        self.assertEqual([("reader", True)] * 2, [(h.owner, h.shared) for h in holders])
+
+    @mock.patch("lockstep._monitor._INTERVAL", 0.02)
+    @mock.patch("lockstep._monitor._CHECK_TIMEOUT", BOUND)
+    def test_idle_client_reports_an_outage_and_its_end_although_the_listener_raises(self):
+        def listener(state: ConnectionState) -> None:
+            states.put(state)
+            raise KeyError
+
+        proxy, states = Proxy(self), queue.SimpleQueue()
+        with self.connect(proxy.url).on_connection_change(listener):
+            self.assertIs(ConnectionState.CONNECTED, states.get(timeout=BOUND))
+            proxy.refuse, checks = ".", len(proxy.requests)
+            wait_until(lambda: len(proxy.requests) > checks + 1)
+            self.jumped += BOUND
+            self.assertIs(ConnectionState.DISCONNECTED, states.get(timeout=BOUND))
+            proxy.refuse = None
+            self.assertIs(ConnectionState.CONNECTED, states.get(timeout=BOUND))
+        wait_until(lambda: "lockstep-connection" not in (t.name for t in threading.enumerate()))
