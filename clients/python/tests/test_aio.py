@@ -12,6 +12,7 @@ import subprocess
 import sys
 import unittest
 from collections.abc import Callable
+from unittest import mock
 
 import lockstep
 import lockstep.aio
@@ -34,6 +35,8 @@ async def until(condition: Callable[[], object]) -> None:
 
 
 class AioTestCase(LeasesTestCase, unittest.IsolatedAsyncioTestCase):
+    """The clients have only two threads for short calls."""
+
     def setUp(self):
         super().setUp()
         self.proxy = Proxy(self)
@@ -41,9 +44,10 @@ class AioTestCase(LeasesTestCase, unittest.IsolatedAsyncioTestCase):
 
     def connect_aio(self, url: str) -> lockstep.aio.Client:
         settings = read_settings({}, url, timeout=3 * BOUND)
-        client = lockstep.aio.Client(
-            dataclasses.replace(settings, clock=lambda: settings.clock() + self.jumped)
-        )
+        with mock.patch("lockstep.aio._threads._SHORT_CALLS_MAX", 2):
+            client = lockstep.aio.Client(
+                dataclasses.replace(settings, clock=lambda: settings.clock() + self.jumped)
+            )
         self.addAsyncCleanup(client.close)
         return client
 
@@ -223,17 +227,17 @@ class CallsTest(AioTestCase):
             await self.aio.kv.put(self.name, str(int(count.text) + 1), if_held=mutex.grant)
 
         async with mutex:
-            waits = asyncio.gather(*(increment() for _ in range(70)))
-            await until(lambda: self.waiters() == 70)
+            waits = asyncio.gather(*(increment() for _ in range(6)))
+            await until(lambda: self.waiters() == 6)
             await self.aio.kv.put(self.name, "0")
             with self.assertRaisesRegex(RuntimeError, "already holds"):
                 await increment()
         await waits
-        self.assertEqual("70", (await self.aio.kv.get(self.name)).text)
+        self.assertEqual("6", (await self.aio.kv.get(self.name)).text)
 
     async def test_timeout_of_a_call_includes_its_time_in_the_queue(self):
         self.proxy.refuse = "."
-        calls = [asyncio.create_task(self.aio.kv.get(self.name)) for _ in range(70)]
+        calls = [asyncio.create_task(self.aio.kv.get(self.name)) for _ in range(6)]
         await asyncio.sleep(0)
         self.jumped += 3 * BOUND
         errors = await asyncio.wait_for(asyncio.gather(*calls, return_exceptions=True), BOUND)

@@ -37,6 +37,10 @@ public record Scenario(String name, Content content) {
     @JsonProperty List<String> kinds = List.of();
     @JsonProperty Map<String, JsonNode> clients = Map.of();
     @JsonProperty List<ObjectNode> steps = List.of();
+
+    public boolean needsOwnCluster() {
+      return cluster != ClusterType.SHARED;
+    }
   }
 
   /**

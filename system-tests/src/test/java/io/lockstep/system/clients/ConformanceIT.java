@@ -53,7 +53,18 @@ class ConformanceIT {
         folder,
         List.of(
             client("java-", JavaDrivers.onJava17(classes), seeds),
-            client("python-", Python.driver(Python.newest()), seeds)));
+            client("python-", Python.driver(Python.newest()), seeds),
+            asyncioClient(seeds)));
+  }
+
+  /** Omits the costly scenarios, which check only code that the blocking client runs too. */
+  private static Suite.Client asyncioClient(List<Long> seeds) throws IOException {
+    Suite.Client all = client("aio-", Python.asyncioDriver(Python.newest()), seeds);
+    List<Scenario> scenarios =
+        all.scenarios().stream()
+            .filter(scenario -> !scenario.content().slow && !scenario.content().needsOwnCluster())
+            .toList();
+    return new Suite.Client(all.prefix(), all.driver(), scenarios, all.seeds());
   }
 
   private static Stream<DynamicTest> run(Path folder, List<Suite.Client> all) throws Exception {

@@ -49,6 +49,11 @@ public final class Python {
     return command(interpreter, List.of(), CLIENT + "/tests/driver.py");
   }
 
+  /** Returns the command of the driver of {@code lockstep.aio}. */
+  public static List<String> asyncioDriver(Path interpreter) {
+    return command(interpreter, List.of(), CLIENT + "/tests/driver_aio.py");
+  }
+
   /** Skips the test if the tool is missing. */
   static Path tool(String name) {
     return find(name).findFirst().orElseGet(() -> skip(name));
@@ -79,7 +84,12 @@ public final class Python {
 
   static Program start(Path folder, List<String> variables, String... arguments)
       throws IOException {
-    List<String> command = command(variables, arguments);
+    return start(interpreter(), folder, variables, arguments);
+  }
+
+  static Program start(Path python, Path folder, List<String> variables, String... arguments)
+      throws IOException {
+    List<String> command = command(python, variables, arguments);
     return new Program(folder, Path.of(command.getFirst()), command.subList(1, command.size()));
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,18 +31,18 @@ class PythonClientIT {
   /** The page's examples list prefixes, so they need a node without the keys of other tests. */
   @Test
   void testsPass() throws Exception {
-    try (LockstepNode node = LockstepNode.start();
-        Program tests =
-            Python.start(
-                folder,
-                List.of("LOCKSTEP_TEST_ENDPOINT=" + node.endpoint()),
-                "-m",
-                "unittest",
-                "discover",
-                "-s",
-                CLIENT + "/tests")) {
-      tests.ok();
-      assertTrue(Pattern.compile("Ran [1-9]").matcher(tests.log()).find(), tests.log());
+    try (LockstepNode node = LockstepNode.start()) {
+      runTests(Python.interpreter(), node, "test_*.py");
+    }
+  }
+
+  /** From Python 3.11 on, a task counts its cancellations, and the client uses that count. */
+  @Test
+  @LongRun
+  void asyncioTestsPassOnTheNewestPython() throws Exception {
+    Path python = Python.newest();
+    try (LockstepNode node = LockstepNode.start()) {
+      runTests(python, node, "test_aio.py");
     }
   }
 
@@ -94,6 +95,15 @@ class PythonClientIT {
     pip("install", "--target=site", url);
 
     checkInstallation(node, "python/git");
+  }
+
+  private void runTests(Path python, LockstepNode node, String files) throws Exception {
+    List<String> variables = List.of("LOCKSTEP_TEST_ENDPOINT=" + node.endpoint());
+    String[] arguments = {"-m", "unittest", "discover", "-s", CLIENT + "/tests", "-p", files};
+    try (Program tests = Python.start(python, folder, variables, arguments)) {
+      tests.ok();
+      assertTrue(Pattern.compile("Ran [1-9]").matcher(tests.log()).find(), tests.log());
+    }
   }
 
   /** The option -S hides all other packages, so the client has only the standard library. */
