@@ -83,7 +83,7 @@ final class RandomRun {
     entriesAtSecondLevel = seed % 2 * ENTRIES / 3;
     lastLevel = seed / 2 % 2 == 0 ? Level.NEWEST : Level.THIRD;
     generator = new CommandGenerator(seed, profile);
-    if (profile == Profile.CLIENTS) {
+    if (profile.equals(Profile.CLIENTS)) {
       generator.withUndo();
     }
     this.resultCounts = resultCounts;

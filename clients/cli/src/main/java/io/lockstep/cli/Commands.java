@@ -38,6 +38,7 @@ import io.lockstep.cli.data.RevertCommand;
 import io.lockstep.cli.data.SemaphoresCommand;
 import io.lockstep.cli.data.ShowCommand;
 import io.lockstep.cli.data.TxnCommand;
+import io.lockstep.cli.data.UndoCommand;
 import io.lockstep.cli.data.WatchCommand;
 import io.lockstep.cli.etcd.ImportEtcdCommand;
 import io.lockstep.cli.run.ElectCommand;
@@ -74,6 +75,7 @@ final class Commands {
           command("kv list", ListCommand.class),
           command("kv history", HistoryCommand.class),
           command("kv revert", RevertCommand.class),
+          command("kv undo", UndoCommand.class),
           command("kv export", ExportCommand.class),
           command("kv import", ImportCommand.class),
           command("txn", TxnCommand.class),

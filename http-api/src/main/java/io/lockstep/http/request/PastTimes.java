@@ -35,7 +35,8 @@ public final class PastTimes {
 
   private static final Pattern UNIT =
       Pattern.compile(
-          "(?<=\\d) *(?:(d)ays?|(h)(?:ou)?rs?|(m)in(?:ute)?s?|(s)ec(?:ond)?s?|([a-z]+))(?![a-z]) *");
+          "(?<=\\d) *(?:(d)ays?|(h)(?:ou)?rs?|(m)in(?:ute)?s?|(s)ec(?:ond)?s?"
+              + "|([a-z]+))(?![a-z]) *");
 
   private PastTimes() {}
 

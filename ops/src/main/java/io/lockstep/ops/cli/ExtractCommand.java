@@ -1,9 +1,11 @@
 package io.lockstep.ops.cli;
 
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.Times;
 import io.lockstep.http.resource.Keys;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;
@@ -42,7 +44,9 @@ public final class ExtractCommand implements Callable<Integer> {
             new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16),
             false,
             StandardCharsets.UTF_8);
-    out.print("{\"revision\":" + state.revision() + ",\"items\":[");
+    Stamp stamp = state.log().latest().stamp();
+    String time = stamp.isKnown() ? ",\"time\":\"" + Times.text(stamp.timeMillis()) + "\"" : "";
+    out.print("{\"revision\":" + state.revision() + time + ",\"items\":[");
     MapCursor<Bytes, KeyRecord> cursor = state.keys().cursor(start);
     String separator = "\n";
     for (KeyRecord record = cursor.nextValue();

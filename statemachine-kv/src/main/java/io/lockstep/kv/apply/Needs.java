@@ -143,8 +143,7 @@ public final class Needs {
         keys(Verb.READ, KeyRange.prefix(revert.prefix()));
         keys(Verb.WRITE, KeyRange.prefix(revert.prefix()));
       }
-      // Only the history tells the keys, so UndoneKeys checks the permissions.
-      case Command.Undo _ -> {}
+      case Command.Undo _ -> {} // Only the history tells its keys, so UndoneKeys checks them.
       case LeaseGrant _, NamedLeaseGrant _ -> out.accept(Need.on(ObjectKind.LEASE, Verb.WRITE));
       case LeaseRevoke revoke -> out.accept(new Need.OnLease(revoke.lease(), Verb.WRITE));
       case Renew renew -> {

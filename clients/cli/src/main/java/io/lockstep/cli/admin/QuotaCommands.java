@@ -5,7 +5,10 @@ import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.StaleOption;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,7 +51,8 @@ public final class QuotaCommands {
       description = "Replace the quota of a key prefix or a user.",
       footer = {
         "",
-        "A limit that you leave out does not apply, but a prefix has a default --history-bytes.",
+        "Without --keep-others, the command removes the limits that you leave out, and names them."
+            + " A prefix has a default --history-bytes.",
         "",
         "Examples:",
         "  lockstep quota set --prefix team-a/ --keys 100000 --bytes 64MiB",
@@ -109,6 +113,9 @@ public final class QuotaCommands {
         description = "Prefix or user: the history created in ten minutes.")
     @Nullable String historyBytes;
 
+    @Option(names = "--keep-others", description = "Change only the given limits.")
+    boolean keepOthers;
+
     @Override
     protected int run() {
       String target = target();
@@ -144,8 +151,35 @@ public final class QuotaCommands {
               .put("open_requests", openRequests)
               .put("object_bytes", size(objectBytes))
               .put("history_bytes", size(historyBytes));
+      Map<String, Json> others = new LinkedHashMap<>(presentLimits());
+      others.keySet().removeIf(limits::has);
+      if (keepOthers) {
+        others.forEach(limits::put);
+      }
       output().result(put(target, limits), "Set the quota of " + subject() + ".");
+      if (!keepOthers && !others.isEmpty()) {
+        output().warn("removed " + options(others) + ". To keep such limits, add --keep-others");
+      }
       return ExitStatus.OK;
+    }
+
+    private Map<String, Json> presentLimits() {
+      String kind = prefix == null ? "user" : "prefix";
+      for (Json row : get("/v1/quotas").list(prefix == null ? "users" : "prefixes")) {
+        if (row.has(kind)
+            && row.text(kind).equals(prefix == null ? user : prefix)
+            && row.has("quota")) {
+          return row.get("quota").fields();
+        }
+      }
+      return Map.of();
+    }
+
+    /** The options that set these limits again. */
+    private static String options(Map<String, Json> limits) {
+      return limits.entrySet().stream()
+          .map(limit -> "--" + limit.getKey().replace('_', '-') + " " + limit.getValue())
+          .collect(Collectors.joining(" "));
     }
 
     /** A size for JSON: a number, or text with a unit. */

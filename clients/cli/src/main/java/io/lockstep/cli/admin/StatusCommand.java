@@ -1,10 +1,14 @@
 package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.Color;
+import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Text;
+import io.lockstep.cli.common.Times;
 import io.lockstep.client.Json;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -66,6 +70,16 @@ public final class StatusCommand extends AdminCommand {
                     Text.count(state.number("locks_held"), "held lock"),
                     Text.size(state.number("used_bytes")))
                 + (quota == 0 ? "" : " of " + Text.size(quota)));
+    output().line("History  from revision " + cluster.number("oldest_revision") + reach(cluster));
+  }
+
+  private String reach(Json cluster) {
+    if (!cluster.has("oldest_time")) {
+      return "";
+    }
+    Instant oldest = Instant.parse(cluster.text("oldest_time"));
+    String age = Durations.format(Duration.between(oldest, Instant.now()));
+    return " of " + Times.of(invocation()).format(oldest) + ", " + age + " ago";
   }
 
   private static Table members(Json cluster) {

@@ -39,12 +39,16 @@ public record Times(ZoneId zone) {
 
   /**
    * Parses a date, a time of day, or both. A time of day alone is its last occurrence before {@code
-   * now}. The text can end with an offset or the name of a zone.
+   * now}. The text can end with an offset or the name of a zone. {@code @1798436770} is a Unix
+   * time.
    *
    * @return null if the text has another form
    * @throws IllegalArgumentException if the text names no time, or two
    */
   public @Nullable Instant parse(String text, Instant now) {
+    if (text.strip().matches("@\\d{1,10}")) {
+      return Instant.ofEpochSecond(Long.parseLong(text.strip().substring(1)));
+    }
     Matcher parts = TIME.matcher(text.strip());
     if (text.isBlank() || !parts.matches()) {
       return null;

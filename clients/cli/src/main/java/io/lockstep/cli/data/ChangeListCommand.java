@@ -43,6 +43,9 @@ abstract class ChangeListCommand extends ClusterCommand {
     Times times = Times.of(invocation());
     PastPoint start = since == null ? null : PastPoint.parse("--since", since, times);
     Json response = Pages.readChanges(api(), () -> requestSince(start), limit);
+    if (start != null) {
+      start.refuseIfMeantAsTime(response);
+    }
     if (output().isJson()) {
       output().json(response);
       return ExitStatus.OK;

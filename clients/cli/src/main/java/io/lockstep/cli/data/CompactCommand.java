@@ -28,6 +28,7 @@ public final class CompactCommand extends AdminCommand {
   @Override
   protected int run() {
     PastPoint point = PastPoint.parse("--before", before, Times.of(invocation()));
+    point.refuseIfMeantAsTime(get("/v1/cluster"));
     String parameter = point.value() instanceof Long ? "before_revision" : "before_time";
     delete(Targets.query("/v1/cluster/history", parameter, point.value()), Retry.REPEATABLE);
     // After this linearizable read, the node's status includes the compaction.

@@ -6,8 +6,12 @@ import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Text;
 import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
+import io.lockstep.client.KeyValue;
 import io.lockstep.client.LockstepException;
+import io.lockstep.client.Page;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -18,6 +22,7 @@ import picocli.CommandLine.Option;
 @Command(description = "Delete a key, or all keys with a prefix.")
 public final class DeleteCommand extends ClusterCommand {
   private static final int BATCH_KEYS = 10_000;
+  private static final int PREVIEW_KEYS = 100;
 
   @Mixin final KeyArgument key = new KeyArgument();
 
@@ -35,6 +40,11 @@ public final class DeleteCommand extends ClusterCommand {
       description = "Delete the key only if it has this mod_revision.")
   @Nullable Long ifRevision;
 
+  @Option(
+      names = "--dry-run",
+      description = "With --prefix: only count the keys, and list up to 100.")
+  boolean dryRun;
+
   @Mixin final GuardOptions guards = new GuardOptions();
 
   @Override
@@ -42,11 +52,43 @@ public final class DeleteCommand extends ClusterCommand {
     if (all && !(prefix && key.bytes().size() == 0)) {
       throw CommandException.usage("--all needs the empty prefix: give --prefix '' or omit --all");
     }
+    if (dryRun && !prefix) {
+      throw CommandException.usage("--dry-run needs --prefix: 'lockstep kv get' shows one key");
+    }
+    if (prefix && ifRevision != null) {
+      throw CommandException.usage("--if-revision applies to one key: omit it or --prefix");
+    }
+    if (prefix && key.bytes().size() == 0 && !all) {
+      throw CommandException.usage("the empty prefix deletes every key: add --all to confirm that");
+    }
+    if (dryRun) {
+      preview();
+      return ExitStatus.OK;
+    }
     long deleted = prefix ? deletePrefix() : deleteKey();
     output()
         .result(
             Json.object().put("deleted", deleted), "Deleted " + Text.count(deleted, "key") + ".");
     return ExitStatus.OK;
+  }
+
+  private void preview() {
+    Page page = lockstep().kv().page(key.bytes(), PREVIEW_KEYS);
+    List<Bytes> keys = page.items().stream().map(KeyValue::key).toList();
+    long count = page.count();
+    if (!output().isJson()) {
+      keys.forEach(name -> output().line("delete " + name));
+      if (count > keys.size()) {
+        output().line("... and " + Text.count(count - keys.size(), "more key"));
+      }
+    }
+    output()
+        .result(
+            Json.object()
+                .put("deleted", count)
+                .put("items", keys.stream().map(KeyOutput::json).toList())
+                .put("dry_run", true),
+            "Would delete " + Text.count(count, "key") + ".");
   }
 
   private long deleteKey() {
@@ -58,12 +100,6 @@ public final class DeleteCommand extends ClusterCommand {
 
   @SuppressWarnings("try") // The progress report only needs to be closed.
   private long deletePrefix() {
-    if (ifRevision != null) {
-      throw CommandException.usage("--if-revision applies to one key: omit it or --prefix");
-    }
-    if (key.bytes().size() == 0 && !all) {
-      throw CommandException.usage("the empty prefix deletes every key: add --all to confirm that");
-    }
     AtomicLong deleted = new AtomicLong();
     try (Progress progress = output().progress(() -> "deleted " + deleted.get() + " keys")) {
       Json result;

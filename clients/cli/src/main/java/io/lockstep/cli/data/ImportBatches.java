@@ -27,7 +27,9 @@ final class ImportBatches {
     long bytes = 0;
     for (ImportEntry entry : sorted) {
       String type = Objects.requireNonNullElse(entry.contentType(), "");
-      int size = entry.key().size() + entry.value().size() + 2 * type.length();
+      // A condition may repeat the key. A large value gets a batch of its own.
+      int size = 2 * entry.key().size() + entry.value().size() + 2 * type.length();
+      size = LargeValues.isLarge(entry) ? BYTES_MAX : size;
       if (batches.isEmpty() || batch.size() == STEPS_MAX || bytes + size > BYTES_MAX) {
         batch = new ArrayList<>();
         batches.add(batch);
@@ -39,15 +41,10 @@ final class ImportBatches {
     return batches;
   }
 
-  static Json steps(List<ImportEntry> batch) {
-    Json steps = Json.array();
-    for (ImportEntry entry : batch) {
-      steps.add(
-          Json.object()
-              .put("put_b64", entry.key().toArray())
-              .put("value_base64", entry.value().toArray())
-              .put("content_type", entry.contentType()));
-    }
-    return steps;
+  static Json step(ImportEntry entry) {
+    return Json.object()
+        .put("put_b64", entry.key().toArray())
+        .put("value_base64", entry.value().toArray())
+        .put("content_type", entry.contentType());
   }
 }

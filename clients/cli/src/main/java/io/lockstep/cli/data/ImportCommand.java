@@ -2,6 +2,7 @@ package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Text;
@@ -25,7 +26,8 @@ import picocli.CommandLine.Parameters;
       "The command reads the JSON of 'lockstep kv export', 'consul kv export' and 'etcdctl get -w"
           + " json'. It replaces existing keys and deletes none. It checks the whole file and your"
           + " permissions before the first write. Each transaction writes up to 256 keys or 1 MiB,"
-          + " so clients can see a part of a larger file."
+          + " so clients can see a part of a larger file. A value above 512 KiB is written"
+          + " through etcd's API, without a content type or a guard."
     },
     footer = "Example: etcdctl get app/ --prefix -w json | lockstep kv import -")
 public final class ImportCommand extends ClusterCommand {
@@ -63,7 +65,12 @@ public final class ImportCommand extends ClusterCommand {
       content = ImportFile.read(in, Input.name(file), Bytes.of(prefix));
       entries = content.entries().stream().filter(e -> includeLeased || !e.leased()).toList();
       List<List<ImportEntry>> batches = ImportBatches.of(entries);
-      if (dryRun || batches.size() > 1) {
+      boolean hasLargeValue = entries.stream().anyMatch(LargeValues::isLarge);
+      if (hasLargeValue && guards.conditions(null).length > 0) {
+        throw CommandException.usage(
+            "a write of a value above 512 KiB cannot have a guard: import without the guard");
+      }
+      if (dryRun || hasLargeValue || batches.size() > 1) {
         batches.forEach(this::check);
       }
       if (!dryRun) {
@@ -83,17 +90,29 @@ public final class ImportCommand extends ClusterCommand {
 
   /** The cluster also checks the syntax and the permissions of a branch that does not run. */
   private void check(List<ImportEntry> batch) {
-    send(Json.object().put("then", List.of()).put("else", ImportBatches.steps(batch)));
+    List<Json> steps = steps(batch);
+    if (LargeValues.isLarge(batch.get(0))) {
+      steps.get(0).put("value_base64", "");
+    }
+    send(Json.object().put("then", List.of()).put("else", steps));
     checked.addAndGet(batch.size());
   }
 
   private void write(List<ImportEntry> batch) {
     try {
-      send(Json.object().put("then", ImportBatches.steps(batch)));
+      if (LargeValues.isLarge(batch.get(0))) {
+        LargeValues.put(api(), batch.get(0));
+      } else {
+        send(Json.object().put("then", steps(batch)));
+      }
     } catch (LockstepException e) {
       throw Writes.stoppedAfter(written.get(), e);
     }
     written.addAndGet(batch.size());
+  }
+
+  private static List<Json> steps(List<ImportEntry> batch) {
+    return batch.stream().map(ImportBatches::step).toList();
   }
 
   private void send(Json transaction) {

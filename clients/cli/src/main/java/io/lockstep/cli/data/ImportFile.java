@@ -181,9 +181,9 @@ final class ImportFile {
           "the key has " + size + " bytes, but needs 1 to " + Input.KEY_BYTES_MAX);
     }
     Bytes value = entry.value();
-    if (value.size() > Input.VALUE_BYTES_MAX) {
+    if (value.size() > LargeValues.BYTES_MAX) {
       throw new IllegalArgumentException(
-          "the value of '" + key + "' has " + value.size() + " bytes, but the limit is 512 KiB");
+          "the value of '" + key + "' has " + value.size() + " bytes, but the limit is 1.5 MiB");
     }
     ImportEntry prefixed = new ImportEntry(key, value, entry.contentType(), entry.leased());
     if (entries.put(key, prefixed) != null) {

@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /** Writes keys in the JSON of the HTTP API. */
 final class KeyOutput {
-  private static final String TEXT = "text/plain; charset=utf-8";
+  static final String TEXT = "text/plain; charset=utf-8";
   private static final DateTimeFormatter UTC_MILLIS =
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 

@@ -5,12 +5,17 @@ import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Consistency;
+import io.lockstep.client.HttpApi;
+import io.lockstep.client.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A point in the history that a user has named.
+ * A point in the history that a user has named. The server reads the same forms, and the tests of
+ * both use the table {@code past-points.txt}.
  *
  * @param value a revision, an instant, or a duration that the node subtracts from its own clock
  * @param text the point for people; an instant has its time zone
@@ -24,14 +29,23 @@ record PastPoint(Object value, String text) {
   /** The cluster's clock may be ahead of this machine's. */
   private static final Duration SKEW_MAX = Duration.ofMinutes(5);
 
+  private static final Pattern UNIT_WORD =
+      Pattern.compile(
+          "(?i)(?<=\\d) *(?:(d)ays?|(h)(?:ou)?rs?|(m)in(?:ute)?s?|(s)ec(?:ond)?s?)(?![a-z])");
+
   /** Parses the value of an option. Throws a usage error if it is wrong. */
   static PastPoint parse(String option, String given, Times times) {
+    return parse(option, given, times, Instant.now());
+  }
+
+  static PastPoint parse(String option, String given, Times times, Instant now) {
     String text = given.strip();
     if (text.matches("0*[1-9]\\d{0,17}")) {
+      // With all revisions in the history, only a leading zero marks a time.
+      refuseTime(option + ": ", TimeLikeNumbers.advice(text, 1, Long.MAX_VALUE));
       long revision = Long.parseLong(text);
       return new PastPoint(revision, "revision " + revision);
     }
-    Instant now = Instant.now();
     Instant time;
     try {
       time = times.parse(text, now);
@@ -54,7 +68,9 @@ record PastPoint(Object value, String text) {
     String wrong = option + ": '" + text + "' is not a point in the past: give " + FORMS;
     Duration age;
     try {
-      age = Durations.parse(text.replaceFirst("(?i)\\s*ago$", ""));
+      age =
+          Durations.parse(
+              UNIT_WORD.matcher(text.replaceFirst("(?i)\\s*ago$", "")).replaceAll("$1$2$3$4"));
     } catch (IllegalArgumentException e) {
       throw CommandException.usage(wrong);
     }
@@ -62,6 +78,35 @@ record PastPoint(Object value, String text) {
       throw CommandException.usage(wrong);
     }
     return age;
+  }
+
+  /** As {@link #refuseIfMeantAsTime(Json)}. Calls the cluster only if the number is in doubt. */
+  void refuseIfMeantAsTime(HttpApi api) {
+    if (advice(1, 0) != null) {
+      ApiRequest noChanges =
+          ApiRequest.get("/v1/changes/").query("prefix", true).query("since_time", "0s");
+      refuseIfMeantAsTime(api.call(noChanges.query("limit", 1)).json());
+    }
+  }
+
+  /**
+   * Throws a usage error for a number, such as 20261228, that looks like a time and is not in the
+   * history.
+   *
+   * @param history has the fields {@code oldest_revision} and {@code revision}
+   */
+  void refuseIfMeantAsTime(Json history) {
+    refuseTime("", advice(history.number("oldest_revision"), history.number("revision")));
+  }
+
+  private @Nullable String advice(long oldest, long newest) {
+    return value instanceof Long ? TimeLikeNumbers.advice(value.toString(), oldest, newest) : null;
+  }
+
+  private static void refuseTime(String start, @Nullable String advice) {
+    if (advice != null) {
+      throw CommandException.usage(start + advice);
+    }
   }
 
   /** Adds the query parameter for this point, with one of these names. */

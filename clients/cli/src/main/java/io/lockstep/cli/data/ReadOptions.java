@@ -34,6 +34,7 @@ final class ReadOptions {
         throw CommandException.usage("--at excludes --revision and --stale: give one of them");
       }
       PastPoint point = PastPoint.parse("--at", at, Times.of(invocation));
+      point.refuseIfMeantAsTime(lockstep.http());
       output.note("reading the state of " + point.text());
       return lockstep.kv().withConsistency(point.consistency());
     }

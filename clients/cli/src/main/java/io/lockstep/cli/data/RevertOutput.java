@@ -11,20 +11,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Prints the preview of a revert for people. */
+/** Prints the preview of a revert or an undo for people. */
 record RevertOutput(Output output, Times times) {
   private static final int LINES_MAX = 20;
   private static final int WIDTH_MAX = 160;
 
-  void print(RevertPreview preview, PastPoint point) {
-    String revision = "revision " + preview.toRevision();
-    output.line(
-        "Revert to "
-            + revision
-            + (point.value() instanceof Long ? "" : ", the state of " + point.text())
-            + ":");
+  void print(RevertPreview preview) {
+    output.line(preview.heading() + ":");
     List<Difference> differences = preview.differences();
-    differences.forEach(this::print);
+    differences.forEach(difference -> print(difference, preview.skipReason()));
     long all = Arrays.stream(Action.values()).mapToLong(preview::count).sum();
     if (all > differences.size()) {
       output.line("... and " + Text.count(all - differences.size(), "more key") + " (see --limit)");
@@ -38,10 +33,10 @@ record RevertOutput(Output output, Times times) {
                 preview.count(Action.SKIP)));
   }
 
-  private void print(Difference difference) {
+  private void print(Difference difference, String skipReason) {
     String heading = difference.action().name().toLowerCase(Locale.ROOT) + " " + difference.key();
     if (difference.action() == Action.SKIP) {
-      output.line(Color.YELLOW, heading + ": its lease has ended, so it cannot be restored");
+      output.line(Color.YELLOW, heading + ": " + skipReason);
       return;
     }
     KeyValue current = difference.current().orElse(null);

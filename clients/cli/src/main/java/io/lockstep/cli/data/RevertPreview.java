@@ -1,5 +1,6 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.HttpApi;
@@ -12,19 +13,49 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 
-/** The preview of a revert. It keeps the node's response, which {@code -o json} prints. */
-record RevertPreview(HttpApi api, Bytes prefix, Json json) {
+/**
+ * The preview of a revert or an undo.
+ *
+ * @param json has the fields of the node's preview; {@code -o json} prints it
+ * @param heading names the earlier state for people
+ * @param skipReason why a key is skipped
+ * @param submit applies the changes, and returns the totals and the new revision
+ */
+record RevertPreview(Json json, String heading, String skipReason, Supplier<Json> submit) {
   private static final String ROUTE = "/v1/revert/";
+  private static final String LEASE_ENDED = "its lease has ended, so it cannot be restored";
 
-  static RevertPreview read(HttpApi api, Bytes prefix, PastPoint to, int limit) {
-    ApiRequest request = KeyRequests.of(ApiRequest::get, ROUTE, prefix).query("limit", limit);
-    return new RevertPreview(
-        api, prefix, api.call(to.addTo(request, "to_revision", "to_time")).json());
+  static RevertPreview ofPrefix(HttpApi api, Bytes prefix, PastPoint to, int limit, Times times) {
+    ApiRequest read = KeyRequests.of(ApiRequest::get, ROUTE, prefix).query("limit", limit);
+    Json json = api.call(to.addTo(read, "to_revision", "to_time")).json();
+    Json wanted =
+        Json.object()
+            .put("to_revision", json.number("to_revision"))
+            .put("preview_revision", json.number("revision"));
+    ApiRequest apply =
+        KeyRequests.of(ApiRequest::post, ROUTE, prefix)
+            .query("all", prefix.size() == 0 ? true : null)
+            .body(wanted);
+    String asked = to.value() instanceof Long ? "" : ", the state of " + to.text();
+    String heading = "Revert to " + revision(json, "to_revision", "to_time", times) + asked;
+    return new RevertPreview(json, heading, LEASE_ENDED, () -> api.call(apply).json());
   }
 
-  long toRevision() {
-    return json.number("to_revision");
+  static RevertPreview ofRevision(HttpApi api, long revision, int limit, Times times) {
+    String target = "/v1/undo/" + revision;
+    Json json = api.call(ApiRequest.get(target).query("limit", limit)).json();
+    String author = json.has("author") ? " by " + json.text("author") : "";
+    String heading = "Undo " + revision(json, "undo_revision", "time", times) + author;
+    return new RevertPreview(
+        json, heading, LEASE_ENDED, () -> api.call(ApiRequest.post(target)).json());
+  }
+
+  /** Names a revision, and its time if that is known. */
+  static String revision(Json json, String field, String timeField, Times times) {
+    String time = json.has(timeField) ? " of " + Fields.time(json, timeField, times) : "";
+    return "revision " + json.number(field) + time;
   }
 
   long count(Action action) {
@@ -41,16 +72,6 @@ record RevertPreview(HttpApi api, Bytes prefix, Json json) {
     return json.list("changes").stream().map(RevertPreview::difference).toList();
   }
 
-  /** Applies the revert, and returns the response. */
-  Json submit() {
-    Json wanted =
-        Json.object()
-            .put("to_revision", toRevision())
-            .put("preview_revision", json.number("revision"));
-    ApiRequest request = KeyRequests.of(ApiRequest::post, ROUTE, prefix).body(wanted);
-    return api.call(request.query("all", prefix.size() == 0 ? true : null)).json();
-  }
-
   private static Difference difference(Json change) {
     Bytes key = Fields.bytes(change, "key");
     return new Difference(
@@ -65,10 +86,10 @@ record RevertPreview(HttpApi api, Bytes prefix, Json json) {
     return new KeyValue(
         key,
         Fields.bytes(state, "value"),
-        state.text("content_type", "text/plain; charset=utf-8"),
-        state.number("create_revision"),
-        state.number("mod_revision"),
-        state.number("version"),
+        state.text("content_type", KeyOutput.TEXT),
+        state.number("create_revision", 0),
+        state.number("mod_revision", 0),
+        state.number("version", 0),
         field(state, "lease").map(Json::asText),
         field(state, "time").map(time -> new Stamp(Instant.parse(time.asText()), author)));
   }

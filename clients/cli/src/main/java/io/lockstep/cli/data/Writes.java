@@ -11,7 +11,10 @@ final class Writes {
 
   /** Returns the failure, with the number of keys that earlier writes have changed. */
   static CommandException stoppedAfter(long changed, LockstepException cause) {
-    CommandException failure = Failures.of(cause);
+    return stoppedAfter(changed, Failures.of(cause));
+  }
+
+  static CommandException stoppedAfter(long changed, CommandException failure) {
     String count = Text.count(changed, "key");
     return changed == 0
         ? failure

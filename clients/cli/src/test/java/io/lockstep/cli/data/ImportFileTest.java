@@ -90,7 +90,7 @@ class ImportFileTest {
     assertRefused(items("\"key\":\"a\",\"vaule\":\"\""), "exactly one of \"value\"");
     assertRefused(items("\"key\":\"\",\"value\":\"\""), "the key has 0 bytes");
     assertRefused(items("\"key\":\"" + "ü".repeat(4_097) + "\",\"value\":\"\""), "8194 bytes");
-    assertRefused(items("\"key\":\"a\",\"value\":\"" + "x".repeat(524_289) + "\""), "512 KiB");
+    assertRefused(items("\"key\":\"a\",\"value\":\"" + "x".repeat(1_572_865) + "\""), "1.5 MiB");
   }
 
   private static String items(String fields) {
