@@ -84,7 +84,7 @@ final class UsageErrors {
         Spelling.nearest(option, parser.getCommandSpec().optionsMap().keySet())
             .filter(found -> option.length() > 2 && found.length() > 2);
     String cause =
-        nearest.isPresent() || Secrets.isOptionName(option)
+        Secrets.isOptionName(option) || nearest.filter(option::equalsIgnoreCase).isPresent()
             ? " has no option " + option
             : " got an argument that begins with -, but is not an option";
     String remedy = nearest.map(found -> "did you mean " + found + "?").orElse(seeHelp(command));

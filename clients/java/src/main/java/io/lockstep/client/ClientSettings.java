@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -20,6 +21,12 @@ public interface ClientSettings {
    * @throws IllegalArgumentException if the URL is not valid
    */
   ClientSettings withEndpoint(String url);
+
+  /**
+   * Returns the same settings for a client that uses the {@code admin.sock} in a node's data
+   * directory. That socket needs no credentials, so the result has none.
+   */
+  ClientSettings withSocket(Path file);
 
   /**
    * Creates a client, which connects at its first call.

@@ -7,29 +7,17 @@ import io.lockstep.cli.common.Failures;
 import io.lockstep.cli.common.Targets;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.ApiRequest.Retry;
-import io.lockstep.client.ApiStream;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 
-/** A command that can reach a node at its endpoint or at its socket for administrators. */
+/** A command for administrators, with the rules for repeating their requests. */
 public abstract class AdminCommand extends ClusterCommand {
-  @Option(
-      names = "--socket",
-      paramLabel = "FILE",
-      order = 900,
-      description =
-          "The admin.sock in a node's data directory. It replaces the endpoints"
-              + " and needs no credentials.")
-  @Nullable Path socket;
-
   protected final Json get(String target) {
-    return send("GET", target, null, ApiRequest.get(target));
+    return send(null, ApiRequest.get(target));
   }
 
   /** Returns the items in {@code field} of all pages of a list. */
@@ -44,24 +32,14 @@ public abstract class AdminCommand extends ClusterCommand {
     return items;
   }
 
-  /** Starts a GET whose response may be large. */
-  final Download download(String target) throws InterruptedException {
-    if (socket != null) {
-      return new AdminSocket(socket, settings().timeout()).open("GET", target, null);
-    }
-    ApiStream response = api().open(ApiRequest.get(target));
-    return new Download(
-        response.endpoint(), response::header, new BackupDownload(response, settings().timeout()));
-  }
-
   /** A PUT replaces its object, so the client may repeat it. */
   final Json put(String target, Json body) {
-    return send("PUT", target, body, ApiRequest.put(target).retry(Retry.REPEATABLE));
+    return send(body, ApiRequest.put(target).retry(Retry.REPEATABLE));
   }
 
   /** The operations for administrators have no idempotency key, so the caller gives the rule. */
   final Json post(String target, @Nullable Json body, Retry retry) {
-    return send("POST", target, body, ApiRequest.post(target).retry(retry));
+    return send(body, ApiRequest.post(target).retry(retry));
   }
 
   /** A repeated DELETE would report its own success as an unknown name. */
@@ -70,13 +48,10 @@ public abstract class AdminCommand extends ClusterCommand {
   }
 
   protected final Json delete(String target, Retry retry) {
-    return send("DELETE", target, null, ApiRequest.delete(target).retry(retry));
+    return send(null, ApiRequest.delete(target).retry(retry));
   }
 
-  private Json send(String method, String target, @Nullable Json body, ApiRequest request) {
-    if (socket != null) {
-      return new AdminSocket(socket, settings().timeout()).send(method, target, body);
-    }
+  private Json send(@Nullable Json body, ApiRequest request) {
     try {
       return api().call(body == null ? request : request.body(body)).json();
     } catch (LockstepException e) {

@@ -8,6 +8,8 @@ import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.PrivateFile;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.cli.common.Text;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.ApiStream;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import java.io.EOFException;
@@ -84,9 +86,10 @@ public final class BackupCommands {
     }
 
     private Json save(BackupCheck.Sink out) throws IOException, InterruptedException {
-      try (Download response = open()) {
-        String node = response.header("Lockstep-Node").orElse(response.source());
-        BackupCheck check = new BackupCheck(response.body(), out, "the response of " + node);
+      try (ApiStream response = open()) {
+        String node = response.header("Lockstep-Node").orElse(response.endpoint());
+        BackupDownload body = new BackupDownload(response, settings().timeout());
+        BackupCheck check = new BackupCheck(body, out, "the response of " + node);
         BackupCommands.run(check, output());
         if (stale) {
           String age = response.header("Lockstep-Staleness-Ms").orElse("");
@@ -108,9 +111,10 @@ public final class BackupCommands {
       }
     }
 
-    private Download open() throws InterruptedException {
+    private ApiStream open() throws InterruptedException {
       try {
-        return download(stale ? "/v1/backup?consistency=stale" : "/v1/backup");
+        return api()
+            .open(ApiRequest.get("/v1/backup").query("consistency", stale ? "stale" : null));
       } catch (LockstepException e) {
         if (stale || !List.of("no-leader", "not-confirmed").contains(e.code())) {
           throw e;

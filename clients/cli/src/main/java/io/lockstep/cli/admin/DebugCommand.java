@@ -8,7 +8,6 @@ import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Json;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -67,9 +66,8 @@ public final class DebugCommand extends AdminCommand {
 
   /** Asks the endpoints first: the addresses that members advertise may not work from here. */
   private void collect() {
-    if (socket != null) {
-      AdminSocket node = new AdminSocket(socket, settings().timeout());
-      archive.add(target -> read(node, target));
+    if (usesSocket()) {
+      archive.add(target -> api().call(once(target)).body());
     } else {
       for (String url : settings().endpoints()) {
         if (archive.nodes().isEmpty() || !archive.missingMembers().isEmpty()) {
@@ -80,7 +78,7 @@ public final class DebugCommand extends AdminCommand {
     if (archive.nodes().isEmpty()) {
       throw failures.stream().filter(e -> e.status() != 0).findFirst().orElse(failures.get(0));
     }
-    boolean tls = settings().endpoints().stream().anyMatch(url -> url.startsWith("https:"));
+    boolean tls = networkSettings().endpoints().stream().anyMatch(url -> url.startsWith("https:"));
     for (Json member : archive.missingMembers()) {
       String url = member.text("client", "");
       // A token that was meant for TLS must not travel without it.
@@ -95,7 +93,7 @@ public final class DebugCommand extends AdminCommand {
     if (!tried.add(url)) {
       return;
     }
-    try (Lockstep node = settings().withEndpoint(url).connect()) {
+    try (Lockstep node = networkSettings().withEndpoint(url).connect()) {
       archive.add(target -> node.http().call(once(target)).body());
     } catch (LockstepException e) {
       failures.add(e);
@@ -112,14 +110,5 @@ public final class DebugCommand extends AdminCommand {
     return ApiRequest.get(target)
         .retry(ApiRequest.Retry.NEVER)
         .attemptTimeout(settings().timeout());
-  }
-
-  private static byte[] read(AdminSocket node, String target) {
-    try (Download response = node.open("GET", target, null)) {
-      return response.body().readAllBytes();
-    } catch (IOException e) {
-      throw new LockstepException(
-          "unreachable", Outcome.NOT_APPLIED, 0, String.valueOf(e.getMessage()), e);
-    }
   }
 }

@@ -54,6 +54,9 @@ public final class CheckCommand extends ClusterCommand {
   @Override
   @SuppressWarnings("try") // The resources only have to stay open.
   protected int run() throws InterruptedException {
+    if (usesSocket()) {
+      throw CommandException.usage("check tests the cluster as a client does: give --endpoints");
+    }
     if (duration.toSeconds() < 1 || duration.compareTo(DURATION_MAX) > 0) {
       throw CommandException.usage("--duration is out of range: give 1s to 12h");
     }

@@ -3,6 +3,10 @@ package io.lockstep.cli.common;
 import io.lockstep.client.ClientSettings;
 import io.lockstep.client.HttpApi;
 import io.lockstep.client.Lockstep;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
@@ -18,7 +22,11 @@ public abstract class ClusterCommand extends BaseCommand {
   /** The client. The first call creates it, and the end of the command closes it. */
   protected final Lockstep lockstep() {
     if (client == null) {
-      client = settings().connect();
+      ClientSettings checked = settings();
+      if (common.socket != null) {
+        checkSocket(common.socket);
+      }
+      client = checked.connect();
     }
     return client;
   }
@@ -28,8 +36,18 @@ public abstract class ClusterCommand extends BaseCommand {
     return lockstep().http();
   }
 
-  /** The settings from the options, the environment and the file. */
+  /** The settings of the client. With {@code --socket}, they name only that socket. */
   protected final ClientSettings settings() {
+    Path socket = common.socket;
+    return socket == null ? networkSettings() : networkSettings().withSocket(socket);
+  }
+
+  protected final boolean usesSocket() {
+    return common.socket != null;
+  }
+
+  /** The settings from the options, the environment and the file, without {@code --socket}. */
+  protected final ClientSettings networkSettings() {
     if (settings == null) {
       Lockstep.Builder builder = common.settings(invocation());
       if (owner != null) {
@@ -48,6 +66,20 @@ public abstract class ClusterCommand extends BaseCommand {
   /** Runs the listener when an acquire begins to wait for other holders. */
   protected final void onQueued(Runnable listener) {
     onQueued = listener;
+  }
+
+  /** Names the cause at once. The client would retry until its timeout. */
+  private static void checkSocket(Path file) {
+    try {
+      SocketChannel.open(UnixDomainSocketAddress.of(file)).close();
+    } catch (IOException e) {
+      String cause = "cannot connect to " + file + " (" + e.getMessage() + "): ";
+      throw "Permission denied".equals(e.getMessage())
+          ? new CommandException(
+              ExitStatus.NO_PERMISSION, cause + "run the command as root or as the node's user")
+          : new CommandException(
+              ExitStatus.UNREACHABLE, cause + "give the admin.sock of a node that runs");
+    }
   }
 
   @Override

@@ -27,6 +27,15 @@ public final class CommonOptions {
   @Nullable String endpoints;
 
   @Option(
+      names = "--socket",
+      paramLabel = "FILE",
+      order = 900,
+      description =
+          "The admin.sock in a node's data directory. It replaces the endpoints"
+              + " and needs no credentials.")
+  @Nullable Path socket;
+
+  @Option(
       names = "--certs",
       paramLabel = "DIR",
       order = 902,

@@ -4,7 +4,7 @@ import io.lockstep.client.ApiRequest;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the target of a request as text, which both an endpoint and a node's socket accept. */
+/** Builds the target of a request as text. */
 public final class Targets {
   private Targets() {}
 

@@ -6,10 +6,13 @@ import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
+import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.UnsupportedAddressTypeException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,17 +49,25 @@ final class Connection {
   final Route route;
   final @Nullable SSLContext tls;
   private final SocketChannel channel;
+  private final Socket socket;
   private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(HTTP);
   private final AtomicLong deadline = new AtomicLong(NO_DEADLINE);
 
   Connection(Route route, @Nullable SSLContext tls) throws IOException {
     this.route = route;
     this.tls = tls;
-    this.channel = SocketChannel.open();
+    boolean unix = route.endpoint().socket != null;
+    this.channel = unix ? SocketChannel.open(StandardProtocolFamily.UNIX) : SocketChannel.open();
+    this.socket = unix ? new UnixSocket(channel) : channel.socket();
   }
 
-  /** Opens the TCP connection. */
+  /** Opens the TCP connection, or the Unix socket. */
   void connect() throws IOException {
+    Path file = route.endpoint().socket;
+    if (file != null) {
+      channel.connect(UnixDomainSocketAddress.of(file));
+      return;
+    }
     InetSocketAddress proxy = route.endpoint().proxy;
     int port = proxy == null ? route.endpoint().port : proxy.getPort();
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -70,7 +81,6 @@ final class Connection {
   /** Sets up the tunnel through a proxy and TLS, if the endpoint needs them. */
   void handshake() throws IOException {
     Endpoint endpoint = route.endpoint();
-    Socket socket = channel.socket();
     http.bind(socket);
     if (tls == null) {
       return;
@@ -147,7 +157,7 @@ final class Connection {
   /** Limits each read. A read that times out leaves the connection usable. Zero is no limit. */
   void limitSilence(Duration silence) throws IOException {
     long millis = silence.isZero() ? 0 : Math.max(1, silence.toMillis());
-    channel.socket().setSoTimeout((int) Math.min(millis, Integer.MAX_VALUE));
+    socket.setSoTimeout((int) Math.min(millis, Integer.MAX_VALUE));
   }
 
   /** Returns false if the other side has closed this idle connection, or has sent something. */

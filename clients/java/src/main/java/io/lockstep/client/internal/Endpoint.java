@@ -7,6 +7,7 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +20,9 @@ final class Endpoint {
   private static final Duration ADDRESS_AGE_MAX = Duration.ofSeconds(30);
   private static final long REFRESH_WAIT_MAX = Duration.ofMillis(200).toNanos();
 
+  /** Begins the URL of a Unix socket. The rest is its path, without escapes. */
+  static final String UNIX = "unix:";
+
   final String url;
   final String host;
   final int port;
@@ -30,20 +34,24 @@ final class Endpoint {
   /** The HTTP proxy that the JVM has for this URL. */
   final @Nullable InetSocketAddress proxy;
 
+  /** The Unix socket that takes the place of host and port. */
+  final @Nullable Path socket;
+
   private final String firstHop;
   private final boolean needsLookUp;
   private final Resolver resolver;
   private final CachedValue<List<InetAddress>> addresses;
 
   Endpoint(String url, Resolver resolver, Log log) {
-    URI uri = URI.create(url);
+    this.socket = url.startsWith(UNIX) ? Path.of(url.substring(UNIX.length())) : null;
+    URI uri = URI.create(socket == null ? url : "http://127.0.0.1");
     this.url = url;
     this.host = uri.getHost().replace("[", "").replace("]", "");
     this.tls = uri.getScheme().equals("https");
     int defaultPort = tls ? 443 : 80;
     this.port = uri.getPort() < 0 ? defaultPort : uri.getPort();
     this.authority = uri.getRawAuthority();
-    this.proxy = proxyFor(uri);
+    this.proxy = socket == null ? proxyFor(uri) : null;
     this.firstHop = proxy == null ? host : proxy.getHostString();
     this.resolver = resolver;
     String keeping =

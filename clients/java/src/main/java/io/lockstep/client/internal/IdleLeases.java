@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ final class IdleLeases {
 
   private final Api api;
   private final Clock clock;
+  private final ReentrantLock lock = new ReentrantLock();
 
   /** For each ttl, the lease that was used last comes first. */
   private final Map<Duration, Deque<Idle>> idle = new HashMap<>();
@@ -49,8 +51,11 @@ final class IdleLeases {
   /** Adds a lease that holds nothing, and for which no request can arrive any more. */
   void add(WaiterLease lease, Expiry expiry) {
     Idle added = new Idle(lease, expiry, clock.nanos());
-    synchronized (idle) {
+    lock.lock();
+    try {
       idle.computeIfAbsent(lease.ttl, ttl -> new ArrayDeque<>()).addFirst(added);
+    } finally {
+      lock.unlock();
     }
     if (api.isClosed()) {
       deleteAll();
@@ -66,19 +71,25 @@ final class IdleLeases {
   }
 
   private @Nullable Idle poll(Duration ttl) {
-    synchronized (idle) {
+    lock.lock();
+    try {
       Deque<Idle> leases = idle.get(ttl);
       return leases == null ? null : leases.pollFirst();
+    } finally {
+      lock.unlock();
     }
   }
 
   private List<Idle> remove(Predicate<Idle> filter) {
     List<Idle> removed = new ArrayList<>();
-    synchronized (idle) {
+    lock.lock();
+    try {
       for (Deque<Idle> leases : idle.values()) {
         leases.removeIf(lease -> filter.test(lease) && removed.add(lease));
       }
       idle.values().removeIf(Deque::isEmpty);
+    } finally {
+      lock.unlock();
     }
     return removed;
   }

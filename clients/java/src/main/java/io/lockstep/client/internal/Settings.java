@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The validated settings of a client.
  *
- * @param endpoints each has the form {@code scheme://host:port}
+ * @param endpoints each has the form {@code scheme://host:port}, or names a Unix socket
  * @param token the token at the start
  * @param tokenSource gives the present token, if that can change
  * @param logger null if the client logs nothing
@@ -64,6 +64,13 @@ public record Settings(
         clock,
         resolver,
         logger);
+  }
+
+  @Override
+  public Settings withSocket(Path file) {
+    List<String> socket = List.of(Endpoint.UNIX + file);
+    return new Settings(
+        socket, null, null, null, timeout, owner, null, onQueued, clock, resolver, logger);
   }
 
   boolean usesTls() {

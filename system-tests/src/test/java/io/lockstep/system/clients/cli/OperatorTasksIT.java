@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.Json;
+import io.lockstep.client.Lockstep;
+import io.lockstep.client.Watch;
+import io.lockstep.client.WatchEvent;
 import io.lockstep.conformance.Await;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
@@ -115,6 +118,19 @@ class OperatorTasksIT {
     assertHas(run("lease list").ok(), lease + "[^\n]*" + row);
     run("lease revoke " + lease + socket).ok();
     run("lease show " + lease + socket).failed(1);
+  }
+
+  @Test
+  void socketServesKeysAndWatchesWithoutCredentials() throws Exception {
+    Path file = folder.resolve("nodes/n1/admin.sock");
+    try (Lockstep client = Lockstep.builder().settings().withSocket(file).connect();
+        Watch watch = client.watch("local").open()) {
+      CliRun.of(Map.of(), "", "kv", "put", "local", "yes", "--timeout=90s", socket.strip()).ok();
+      assertEquals(1, ((WatchEvent.Changes) watch.take()).changes().size());
+    }
+    assertHas(run("kv get local" + socket).ok(), "yes");
+    assertHas(run("kv get local --socket=" + folder.resolve("none")).failed(69), "cannot connect");
+    assertHas(run("check" + socket).failed(2), "--endpoints");
   }
 
   @Test
