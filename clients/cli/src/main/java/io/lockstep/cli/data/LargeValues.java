@@ -1,9 +1,13 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.Failures;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.ApiRequest.Retry;
+import io.lockstep.client.ApiResponse;
 import io.lockstep.client.HttpApi;
 import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
 import java.util.List;
 
 /** Writes the values that are too large for {@code /v1}. Only etcd's API accepts them. */
@@ -38,6 +42,25 @@ final class LargeValues {
     Json response =
         api.call(ApiRequest.post("/v3/kv/txn").body(transaction).retry(Retry.AT_MOST_ONCE)).json();
     return response.flag("succeeded") ? Long.parseLong(response.get("header").text("revision")) : 0;
+  }
+
+  /** As {@link Failures#of}, but also reads the errors of etcd's API. */
+  static CommandException failure(LockstepException cause) {
+    Json error = cause.response().map(LargeValues::jsonOrNull).orElse(Json.NULL);
+    return error.get("code").isNumber()
+        ? CommandException.refused(
+            "cannot write a value above 512 KiB: "
+                + error.text("message", "")
+                + ". Check 'lockstep limits' and 'lockstep usage'")
+        : Failures.of(cause);
+  }
+
+  private static Json jsonOrNull(ApiResponse response) {
+    try {
+      return Json.parse(response.body());
+    } catch (IllegalArgumentException notJson) {
+      return Json.NULL;
+    }
   }
 
   private static Json request(ImportEntry entry) {

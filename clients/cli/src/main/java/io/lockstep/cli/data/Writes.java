@@ -1,7 +1,6 @@
 package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.CommandException;
-import io.lockstep.cli.common.Failures;
 import io.lockstep.cli.common.Text;
 import io.lockstep.client.LockstepException;
 
@@ -11,7 +10,7 @@ final class Writes {
 
   /** Returns the failure, with the number of keys that earlier writes have changed. */
   static CommandException stoppedAfter(long changed, LockstepException cause) {
-    return stoppedAfter(changed, Failures.of(cause));
+    return stoppedAfter(changed, LargeValues.failure(cause));
   }
 
   static CommandException stoppedAfter(long changed, CommandException failure) {

@@ -184,6 +184,12 @@ class UndoCommandsIT {
     assertEquals(
         kv.get("ul/large").orElseThrow().value(), kv.get("ul/copy/ul/large").orElseThrow().value());
     assertEquals("1", kv.get("ul/copy/ul/small").orElseThrow().text());
+
+    run("quota", "set", "--prefix=ul/full/", "--bytes=1KiB").ok();
+    String refusal =
+        CliRun.of(environment, file, "kv", "import", "-", "--prefix=ul/full/").failed(1);
+    assertTrue(refusal.contains("cannot write a value above 512 KiB"), refusal);
+    run("quota", "remove", "--prefix=ul/full/").ok();
     run("kv", "delete", "--prefix", "ul/").ok();
   }
 
