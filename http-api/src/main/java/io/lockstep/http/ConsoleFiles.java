@@ -9,6 +9,7 @@ final class ConsoleFiles {
 
   static final List<String> NAMES =
       List.of(
+          "access.js",
           "api.js",
           "app.js",
           "changes.js",
@@ -36,10 +37,14 @@ final class ConsoleFiles {
           "overview.js",
           "permissions.js",
           "revert.js",
+          "roles.js",
           "route.js",
+          "sign-in.js",
           "style.css",
+          "tokens.js",
           "ui.js",
           "usage.js",
+          "users.js",
           "value.js");
 
   private ConsoleFiles() {}

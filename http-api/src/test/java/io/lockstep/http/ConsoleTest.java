@@ -1,129 +1,57 @@
 package io.lockstep.http;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockstep.http.fixture.Browser;
-import io.lockstep.http.fixture.ConsolePage;
 import io.lockstep.http.fixture.HttpTestNode;
-import io.lockstep.http.fixture.RawHttpClient;
-import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestCertificates;
 import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
-import io.lockstep.http.server.HttpOptions;
-import io.lockstep.kv.command.AccessChange;
-import io.lockstep.kv.command.AuthMode;
-import io.lockstep.kv.command.KeyRange;
-import io.lockstep.kv.command.ObjectKind;
-import io.lockstep.kv.command.Permission;
 import io.lockstep.raft.NodeId;
-import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.service.HostInfo;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Drives the views and actions of the console in a browser. The tests share it and one cluster. */
-@Tag("slow")
-class ConsoleTest {
-  private static final HttpOptions OPTIONS = HttpOptions.listen("127.0.0.1", 0);
-  private static final String MARKUP = "<img src=x onerror=alert(1)>";
+/** Drives the views of the console in a browser. The tests share one cluster. */
+class ConsoleTest extends ConsoleTestBase {
   private static final String QUEUED = "'ttl':'1h','keep':true,'queue_ttl':'1h'";
-  private static final List<String> VIEWS =
-      List.of("overview", "keys", "changes", "locks", "elections", "semaphores", "leases", "usage");
 
-  private static Browser browser;
-  private static ConsolePage page;
   private static Trio trio;
   private static TestUsers sharedUsers;
 
-  private HttpTestNode node = trio.follower;
-  private RawHttpClient http = node.client();
-
   @BeforeAll
-  static void start(@TempDir Path directory) throws IOException {
-    browser = new Browser(directory);
-    page = new ConsolePage(browser);
+  static void start() {
     trio = new Trio();
     sharedUsers = new TestUsers(trio.follower);
   }
 
   @AfterAll
   static void stop() {
-    if (browser != null) {
-      browser.close();
+    if (trio != null) {
       trio.close();
     }
   }
 
-  @AfterEach
-  void pageHadNoFaults() {
-    assertEquals(List.of(), browser.takeFaults());
-  }
-
-  private void use(HttpTestNode other) {
-    node = other;
-    http = other.client();
-  }
-
-  /** Opens the console when the node shows all earlier changes. */
-  private void open(String fragment) throws IOException {
-    http.get("/v1/auth");
-    browser.resize(1280);
-    page.open(node, fragment);
-  }
-
-  private JsonNode post(String target, String body, String... headers) throws IOException {
-    Response response = http.post(target, body.replace('\'', '"'), headers);
-    assertEquals(2, response.status() / 100, response.text());
-    return response.json();
-  }
-
-  private long put(String key, String value, String... headers) throws IOException {
-    Response response = http.put("/v1/kv/" + key, value, headers);
-    assertEquals(2, response.status() / 100, response.text());
-    return response.json().path("revision").asLong();
-  }
-
-  private String valueOf(String key) throws IOException {
-    return http.get("/v1/kv/" + key).json().path("value").asText("absent");
-  }
-
-  private String endpoints() {
-    return " --endpoints http://127.0.0.1:" + node.port();
-  }
-
-  private void assertShowsWithoutErrors(List<String> views) {
-    for (String view : views) {
-      page.go(view);
-      page.awaitLoaded();
-      assertEquals("", page.text(".problem"), view);
-    }
-    assertEquals(List.of(), page.requests().stream().filter(r -> r.matches("40[013] .*")).toList());
+  @BeforeEach
+  void useFollower() {
+    use(trio.follower);
   }
 
   @Test
@@ -186,6 +114,53 @@ class ConsoleTest {
   }
 
   @Test
+  void chartsOfAnEmptyClusterHaveWholeSizesAndRoomForTheLastLabel() throws IOException {
+    try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {
+      use(own);
+      open("usage");
+      browser.run(
+          "{ const Plot = uPlot; window.plots = [];"
+              + " uPlot = function(...all) {"
+              + " plots.push(new Plot(...all)); return plots.at(-1); } }");
+      page.go("overview");
+      page.await("plots.length === 3 && plots[2].axes[1]._values?.length > 1");
+      String sizes = browser.run("plots[2].axes[1]._values.join()");
+      assertTrue(sizes.matches("0 B(,[1-9][0-9]* (B|KiB))+"), sizes);
+      page.await(
+          "plots.every(({ctx, bbox, axes}) => { ctx.font = axes[0].font[0];"
+              + " return ctx.canvas.width - bbox.left - bbox.width"
+              + " >= ctx.measureText('00:00:00').width / 2; })");
+    }
+  }
+
+  @Test
+  void headerSaysThatTheClusterWorksOnlyIfTheNodeReachesItsLeaderAndAMajority() throws IOException {
+    open("");
+    // A node is in these states only until a timeout passes. Capitals are connected, and a is the
+    // node.
+    String script =
+        """
+        import('/docs/console/health.js').then(({findings}) =>
+          [['Abc', 'a'], ['Abc', 'b'], ['AbC', 'b'], ['ABcde', 'b'], ['ABc', 'b']].map(pair => {
+            const [ids, leader] = pair;
+            const members = [...ids].map(id =>
+              ({id: id.toLowerCase(), self: id === 'A', voter: true, connected: id < 'a'}));
+            const session = {node: 'a', hasLeader: true, checks: [], confirmedAt: NaN};
+            const [first] = findings({...session, cluster: {leader, members, state: {}}});
+            return first.text.split(',')[0];
+          }).join('\\n'))
+        """;
+    assertEquals(
+        List.of(
+            "2 of 3 members are down: writes are refused",
+            "2 of 3 members are down: writes are refused",
+            "a has no leader: writes are refused until one is elected",
+            "a cannot reach 3 of 5 members: writes work only if b reaches a majority",
+            "1 of 3 members is down: the cluster works"),
+        browser.run(script).lines().toList());
+  }
+
+  @Test
   void locksAreSortedByWaitOrHoldAndCanBeReleasedByForce() throws IOException {
     post("/v1/locks/jobs/a-old:acquire", "{'ttl':'1h','owner':'cron'}");
     Waiting.until(
@@ -223,13 +198,15 @@ class ConsoleTest {
     post("/v1/semaphores/builds:acquire", "{'owner':'big','limit':4,'permits':2," + QUEUED + "}");
     String lease = post("/v1/leases", "{'ttl':'1h','labels':{'host':'web1'}}").get("id").asText();
     put("services/web1?lease=" + lease, "up");
+    post("/v1/locks/web:acquire", "{'lease':'" + lease + "','owner':'" + MARKUP + "'}");
     open("semaphores");
     page.awaitText("tbody", "builds ci", "3 of 4");
     page.click("builds");
     page.awaitText("[aria-label=Queue]", "big");
     page.click("Leases");
     page.fill("input[type=search]", "host=web1");
-    page.awaitAll("td .name", lease);
+    page.awaitAll("td .name", lease, "web", "services/web1");
+    page.awaitText("tbody", MARKUP + " lock web key services/web1");
     page.click(lease);
     page.awaitText("[aria-label=Keys]", "services/web1");
     page.click("Elections");
@@ -239,6 +216,28 @@ class ConsoleTest {
     post("/v1/elections/chief:resign", "{'token':" + won.get("token") + "}");
     page.awaitText("[aria-label=Leader]", "Nobody");
     page.awaitText("[aria-label='Last holders']", "db1", "released");
+  }
+
+  @Test
+  void hungLeaderIsReleasedWithAReason() throws IOException {
+    String dba = sharedUsers.user("dba");
+    JsonNode won = post("/v1/elections/primary:campaign", "{'ttl':'1h','owner':'hung'}", dba);
+    post("/v1/elections/primary:campaign", "{'owner':'standby'," + QUEUED + "}");
+    open("leases/" + won.get("lease").asText());
+    page.awaitText(".facts", "User dba Owner hung");
+    page.click("primary");
+    page.click("Release by force");
+    page.fill("dialog input", "stuck");
+    page.awaitText(
+        "dialog",
+        "hung loses the leadership",
+        "standby leads next",
+        "lockstep elections release primary --force --token "
+            + won.get("token")
+            + " --reason stuck");
+    page.confirm("Release by force");
+    page.awaitText("[aria-label=Leader]", "standby");
+    page.awaitText("[aria-label='Last holders']", "hung", "forced stuck");
   }
 
   @Test
@@ -261,97 +260,6 @@ class ConsoleTest {
         "[aria-label=History] li:first-child :is(.removed, .added)",
         "-  \"pool\": 10",
         "+  \"pool\": 0");
-  }
-
-  @Test
-  void editAndDeleteApplyOnlyToTheRevisionThatTheUserHasSeen() throws IOException {
-    String lease = post("/v1/leases", "{'ttl':'1h'}").get("id").asText();
-    long first = put("edit/a?lease=" + lease, "one\r\ntwo", "Content-Type: text/csv");
-    open("keys/edit/?key=edit/a");
-    page.click("Edit");
-    page.fill("textarea", "one\nmine");
-    page.awaitText(
-        "dialog", "kv put edit/a $'one\\x0d\\x0amine' --if-revision " + first + " --keep-lease");
-    page.confirm("Save");
-    JsonNode saved = http.get("/v1/kv/edit/a").json();
-    assertEquals(
-        List.of("one\r\nmine", lease, "text/csv"),
-        List.of(
-            saved.path("value").asText(),
-            saved.path("lease").asText(),
-            saved.path("content_type").asText()));
-
-    page.awaitText("pre", "mine");
-    page.click("Edit");
-    page.fill("textarea", "late");
-    put("edit/a", "theirs");
-    page.click("Save");
-    page.awaitText("dialog .problem", "nothing was saved");
-    page.confirm("Cancel");
-    page.awaitText("pre", "theirs");
-    page.click("Delete");
-    long last = put("edit/a", "newer");
-    page.click("Delete");
-    page.awaitText("dialog .problem", "nothing was deleted");
-    page.confirm("Cancel");
-
-    page.awaitText("pre", "newer");
-    page.click("Delete");
-    page.awaitText("dialog", "lockstep kv delete edit/a --if-revision " + last + endpoints());
-    page.confirm("Delete");
-    page.awaitText("[aria-label=Key]", "does not exist");
-    page.click("Restore revision " + last);
-    page.confirm("Save");
-    assertEquals("newer", valueOf("edit/a"));
-  }
-
-  @Test
-  void unusualNamesAndValuesStayTextAndKeepTheirBytes() throws IOException {
-    put("odd/%3Cimg%20src=x%3E", MARKUP);
-    put("odd/a%3F%23%25%26%2B%E2%80%AE%0A", "hidden");
-    put("?key_b64=b2RkLy4u", "dots");
-    put("odd/%FF", "\0\1");
-    open("keys/odd/");
-    page.awaitAll(".entries a", "..", "<img src=x>", "a?#%&+\\u202e\\u000a", "\\xff");
-    page.click("..");
-    page.awaitText("pre", "dots");
-    page.click("a?#%&+\\u202e\\u000a");
-    page.awaitText("pre", "hidden");
-    page.click("<img src=x>");
-    page.awaitText("pre", MARKUP);
-    assertEquals(0, page.count("main img"));
-    page.click("\\xff");
-    page.awaitText("pre", "000000 00 01");
-    page.click("Edit");
-    page.fill("textarea", "00 fe");
-    page.awaitText("dialog", "lockstep kv put b2RkL/8= --key-base64", "< FILE");
-    page.confirm("Save");
-    assertArrayEquals(new byte[] {0, -2}, http.get("/v1/kv/odd/%FF?raw").body());
-  }
-
-  @Test
-  void revertAppliesOnlyThePreviewThatTheUserHasSeen() throws IOException {
-    put("deploy/mode", "blue");
-    long bad = put("deploy/mode", "red");
-    open("changes/deploy/");
-    page.awaitText(".timeline", "anonymous", "changed deploy/mode -blue +red");
-    page.click("Undo from here: revision " + bad);
-    page.awaitText(
-        "dialog", "This changes 1 key under deploy/", "kv revert deploy/ --to " + (bad - 1));
-    put("deploy/extra", "x");
-    page.click("Revert");
-    page.awaitText("dialog", "nothing was reverted", "changes 1 key and deletes 1 key");
-    assertEquals("red", valueOf("deploy/mode"));
-    page.confirm("Revert");
-    assertEquals(
-        List.of("blue", "absent"), List.of(valueOf("deploy/mode"), valueOf("deploy/extra")));
-    page.awaitText(".timeline li", "deleted deploy/extra");
-
-    page.click("Undo the last 15 min");
-    page.fill("dialog label:last-child input", Long.toString(bad));
-    page.awaitText("dialog", "back to revision " + bad);
-    page.confirm("Revert");
-    assertEquals("red", valueOf("deploy/mode"));
   }
 
   @Test
@@ -389,16 +297,16 @@ class ConsoleTest {
   }
 
   @Test
-  void eachViewFitsAPhoneAndFollowsTheColorScheme() throws IOException {
+  void eachViewFitsLongNamesAndFollowsTheColorScheme() throws IOException {
     String name = "wide".repeat(60);
     put(name + "/" + name, name);
     post("/v1/locks/" + name + ":acquire", "{'ttl':'1h','owner':'" + name + "'}");
+    post("/v1/locks/" + name + ":acquire", "{'owner':'" + name + "'," + QUEUED + "}");
+    post("/v1/elections/" + name + ":campaign", "{'ttl':'1h','owner':'" + name + "'}");
     open("");
-    browser.resize(390);
     String more = ",locks/" + name + ",keys/" + name + "/?key=" + name + "/" + name;
     for (String view : (String.join(",", VIEWS) + more).split(",", -1)) {
-      assertShowsWithoutErrors(List.of(view));
-      page.await("document.documentElement.scrollWidth <= 390");
+      assertFits(view);
     }
     String background = "getComputedStyle(document.body).backgroundColor";
     browser.preferColors("dark");
@@ -450,71 +358,6 @@ class ConsoleTest {
     }
   }
 
-  private static Permission reads(ObjectKind kind, String prefix) {
-    return new Permission(kind, KeyRange.prefix(Bytes.utf8(prefix)), true, false, false);
-  }
-
-  @Test
-  void userWithFewPermissionsSeesItsPartAndNoErrors() throws IOException {
-    try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {
-      use(own);
-      for (String name : List.of("team1/a", "team2/b", "secret/c")) {
-        put(name, "x");
-        post("/v1/locks/" + name + ":acquire", "{'ttl':'1h'}");
-      }
-      TestUsers users = new TestUsers(node);
-      String header =
-          users.user(
-              "app",
-              reads(ObjectKind.KEY, "team1"),
-              reads(ObjectKind.KEY, "team2"),
-              reads(ObjectKind.LOCK, "team1/"));
-      users.mode(AuthMode.ENFORCE);
-      open("keys");
-      page.signIn(header);
-      page.awaitAll(".side nav a", "Overview", "Keys", "Changes", "Locks", "Leases", "Usage");
-      page.awaitAll(".entries a", "team1", "team2");
-      for (String view :
-          List.of(
-              "overview",
-              "changes",
-              "locks",
-              "locks/team1/a",
-              "keys/team1/?key=team1/a",
-              "leases",
-              "usage")) {
-        assertShowsWithoutErrors(List.of(view));
-        assertFalse(page.text("main").contains("secret"), view);
-        assertEquals(0, page.count("main button:not(.tabs *, .command *)"), view);
-      }
-      page.go("overview");
-      page.awaitText("main", "team1/a", "team2/b");
-      assertEquals("0", browser.run("localStorage.length + document.cookie.length"));
-      page.click("Sign out");
-      page.awaitText("h1", "Sign in");
-    }
-  }
-
-  @Test
-  void dashboardRoleOfTheHowToCanUseEachView() throws IOException {
-    String howTo = Files.readString(Path.of("../docs/how-to/control-access.md"));
-    Matcher kinds =
-        Pattern.compile("role put dashboard --allow=\\{([a-z,]+)}:read\n").matcher(howTo);
-    assertTrue(kinds.find());
-    String permissions = kinds.group(1).replaceAll("[a-z]+", "{\"on\":\"$0\",\"may\":[\"read\"]}");
-    try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {
-      use(own);
-      TestUsers users = new TestUsers(node);
-      String role = "{\"permissions\":[" + permissions + "]}";
-      assertEquals(201, http.put("/v1/roles/dashboard", role, users.administrator()).status());
-      users.apply(new AccessChange.PutUser("grafana", List.of("dashboard"), null));
-      users.mode(AuthMode.ENFORCE);
-      open("");
-      page.signIn(users.token("grafana"));
-      assertShowsWithoutErrors(VIEWS);
-    }
-  }
-
   @Test
   void usageShowsHowNearEachTeamIsToItsQuota() throws IOException {
     String boss = sharedUsers.administrator();
@@ -528,6 +371,12 @@ class ConsoleTest {
     page.awaitText("[aria-label=Users]", "bob 1 of 4 25%");
     page.click("billing/");
     page.awaitText("[aria-label=Prefixes]", "billing/eu/");
+    assertFalse(page.text("#health").contains("quota"));
+
+    put("billing/eu/b", "x");
+    open("");
+    page.awaitText("#health.warn", "The prefix billing/ uses 100% of its quota for keys");
+    assertEquals(200, http.call("DELETE", "/v1/quotas/prefixes/billing/", "", boss).status());
   }
 
   private static String joined(int from, int count, IntFunction<String> element) {

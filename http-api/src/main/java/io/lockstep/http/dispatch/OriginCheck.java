@@ -61,7 +61,7 @@ public final class OriginCheck {
     if (origin != null && !secure && !isThisNode(hostOf(authority))) {
       throw refusal(
           "the page was opened under a host name that is not this node's: open it by the address of"
-              + " this node, or by the host of its announced client URL");
+              + " this node, or allow its origin with --allow-origin");
     }
   }
 

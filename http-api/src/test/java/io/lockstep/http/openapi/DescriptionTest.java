@@ -198,7 +198,9 @@ class DescriptionTest {
             .toList();
     assertEquals(5, loaded.size(), "files that the page loads: " + loaded);
     for (String file : loaded) {
-      Response part = http.get(file);
+      assertTrue(
+          file.startsWith("../"), "a proxy may add a path, so this must be relative: " + file);
+      Response part = http.get(file.substring("..".length()));
       assertEquals(200, part.status(), file);
       assertTrue(part.body().length > 100, file);
     }

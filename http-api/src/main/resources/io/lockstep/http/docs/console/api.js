@@ -1,15 +1,24 @@
 // Sends requests to the node that served the page. The token stays in this tab, and goes only there.
-import { percentEncode, toBase64Url } from "./names.js";
+import { hex, percentEncode, toArray, toBase64Url } from "./names.js";
 
 /** Longer than the deadline of the node, so that the node can say what went wrong. */
 const ANSWER_MILLIS = 10_000;
 
+/** The address of the node. It has a path if a proxy serves the node below one. */
+export const ROOT = new URL(".", location);
+
+/** One proxy may serve several clusters, and none may get the token of another. */
+const TOKEN_ITEM = `token ${ROOT.pathname}`;
+
+/** These routes refuse an idempotency key. */
+const WITHOUT_KEY = /^\/v1\/(cluster|users|roles)\b/;
+
 export const token = {
-  get: () => sessionStorage.getItem("token") ?? "",
-  set: (value) => (value ? sessionStorage.setItem("token", value) : sessionStorage.removeItem("token")),
+  get: () => sessionStorage.getItem(TOKEN_ITEM) ?? "",
+  set: (value) => (value ? sessionStorage.setItem(TOKEN_ITEM, value) : sessionStorage.removeItem(TOKEN_ITEM)),
 };
 
-/** An error response. The status is 0 if no response came. */
+/** An error response. The status is 0 if the node did not answer. */
 export class Problem extends Error {
   constructor(status, body) {
     super(body.detail ?? `the request failed with status ${status}`);
@@ -31,20 +40,31 @@ export const keyUrl = (path, key, query) => url(path, { key_b64: toBase64Url(key
 
 export const nameUrl = (path, name, query) => url(`${path}/${percentEncode(name).replaceAll("/", "%2F")}`, query);
 
+function problemOf({ status, headers }, text) {
+  if (!headers.has("Lockstep-Node") && !headers.get("Content-Type")?.includes("problem+json")) {
+    const detail = `a proxy answered with status ${status} in place of the node`;
+    return status >= 500 ? new Problem(0, { detail, outcome: "unknown" }) : new Problem(status, { detail });
+  }
+  const body = headers.get("Content-Type")?.includes("json") ? JSON.parse(text) : { outcome: "unknown" };
+  if (body.code === "cross-origin") {
+    body.detail = `the node refuses changes from a page at this address: start each node with --allow-origin ${ROOT.origin}`;
+  }
+  return new Problem(status, body);
+}
+
 /** Returns the headers and the text of a successful response, or throws a Problem. */
 export async function request(target, options = {}) {
   const headers = { ...options.headers, ...(token.get() && { Authorization: `Bearer ${token.get()}` }) };
   let response;
   let text;
   try {
-    response = await fetch(target, { ...options, headers, signal: AbortSignal.timeout(ANSWER_MILLIS) });
+    response = await fetch(new URL(`.${target}`, ROOT), { ...options, headers, signal: AbortSignal.timeout(ANSWER_MILLIS) });
     text = await response.text();
   } catch {
     throw new Problem(0, { detail: "the node does not answer", outcome: "unknown" });
   }
   if (!response.ok) {
-    const isJson = response.headers.get("Content-Type")?.includes("json");
-    throw new Problem(response.status, isJson ? JSON.parse(text) : { outcome: "unknown" });
+    throw problemOf(response, text);
   }
   return { headers: response.headers, text };
 }
@@ -58,12 +78,38 @@ export const read = (target) => get(`${target}${target.includes("?") ? "&" : "?"
 export const readIfExists = (target) =>
   read(target).catch((problem) => (problem.status === 404 ? null : Promise.reject(problem)));
 
-/** Makes a change, and waits until this node shows it. */
-export async function change(method, target, body, headers) {
-  const response = await request(target, { method, body, headers });
-  // The change has succeeded even if this wait fails. A later refresh then shows it.
-  await request(url("/v1/auth", { min_revision: response.headers.get("Lockstep-Revision") })).catch(() => {});
-}
+/** `crypto.randomUUID` is missing on pages without TLS. */
+const randomKey = () => Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => hex(String.fromCharCode(byte))).join("");
 
-export const post = (target, json) =>
-  change("POST", target, JSON.stringify(json), { "Content-Type": "application/json" });
+/**
+ * Returns the function with which one dialog makes changes. The body is JSON, or bytes if `type`
+ * is given. The function returns the response when this node shows the change. A change keeps its
+ * idempotency key until the cluster has decided it, so the user can safely repeat it.
+ */
+export function changeSender() {
+  const undecided = new Map();
+  return async (method, target, body, type) => {
+    const content = type ? body : JSON.stringify(body);
+    const change = JSON.stringify([method, target, type, content]);
+    const key = WITHOUT_KEY.test(target) ? undefined : (undecided.get(change) ?? randomKey());
+    const headers = { ...(key && { "Idempotency-Key": key }), ...(content !== undefined && { "Content-Type": type ?? "application/json" }) };
+    let response;
+    try {
+      response = await request(target, { method, headers, body: type ? toArray(content) : content });
+    } catch (problem) {
+      const unknown = problem.body?.outcome === "unknown";
+      if (key && unknown) {
+        undecided.set(change, key);
+        problem.message += ". The change may have been applied. Repeat it to find out: the cluster applies it only once";
+      } else if (unknown) {
+        problem.message += ". The change may have been applied: look before you repeat it";
+      } else if (problem.status < 500 && problem.status !== 429) {
+        undecided.delete(change);
+      }
+      throw problem;
+    }
+    // The change has succeeded even if this wait fails. A later refresh then shows it.
+    await request(url("/v1/auth", { min_revision: response.headers.get("Lockstep-Revision") })).catch(() => {});
+    return JSON.parse(response.text || "null");
+  };
+}

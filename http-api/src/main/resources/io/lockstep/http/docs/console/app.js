@@ -11,9 +11,12 @@ import { Lock } from "./lock.js";
 import { KINDS, Locks } from "./locks.js";
 import { visible } from "./names.js";
 import { Overview } from "./overview.js";
+import { Roles } from "./roles.js";
 import { link, useRoute } from "./route.js";
-import { Failure, html, Note } from "./ui.js";
+import { SignIn, switchUser } from "./sign-in.js";
+import { html, Note } from "./ui.js";
 import { Usage } from "./usage.js";
+import { Users } from "./users.js";
 
 const NOTICE_MILLIS = 8000;
 
@@ -27,39 +30,15 @@ const VIEWS = {
   ...Object.fromEntries(Object.entries(KINDS).map(([view, { title, on }]) => [view, { title, on, View: LocksOrLock }])),
   leases: { title: "Leases", View: Leases },
   usage: { title: "Usage", View: Usage },
+  users: { title: "Users", View: Users, on: "user" },
+  roles: { title: "Roles", View: Roles, on: "user" },
 };
 
 const mayOpen = (view, session) => Boolean(session.auth) && (!view.on || session.may.any(view.on, "read"));
 
-/** Loads the page again, so that no data of the previous user stays. */
-function switchUser(value) {
-  token.set(value);
-  location.reload();
-}
-
-function SignIn({ problem }) {
-  const field = useRef();
-  useEffect(() => field.current.focus(), []);
-  const submit = (event) => {
-    event.preventDefault();
-    if (location.hash === link("sign-in")) {
-      history.replaceState(null, "", link("overview"));
-    }
-    switchUser(field.current.value.trim());
-  };
-  return html`
-    <form class="card sign-in" onSubmit=${submit}>
-      <h1>Sign in</h1>
-      <p>Enter a token from <code>lockstep token create USER</code>. It stays in this tab.</p>
-      <label>Token <input ref=${field} type="password" autocomplete="off" required pattern="\\s*[!-~]+\\s*" /></label>
-      ${problem && token.get() && html`<${Failure} problem=${problem} />`}
-      <button class="primary">Sign in</button>
-    </form>`;
-}
-
 const Navigation = ({ session, route }) => html`
   <div class="side">
-    <a class="brand" href=${link("overview")}><img src="/docs/console/icon.svg" alt="" />Lockstep <small>${session.node}</small></a>
+    <a class="brand" href=${link("overview")}><img src="docs/console/icon.svg" alt="" />Lockstep <small>${session.node}</small></a>
     <nav aria-label="Views">
       ${Object.entries(VIEWS).filter(([, view]) => mayOpen(view, session)).map(([name, view]) =>
         html`<a href=${link(name)} aria-current=${name === route.view ? "page" : undefined}>${view.title}</a>`)}
@@ -69,7 +48,7 @@ const Navigation = ({ session, route }) => html`
       ${token.get()
         ? html`<button type="button" onClick=${() => switchUser("")}>Sign out</button>`
         : session.auth && html`<a href=${link("sign-in")}>Sign in</a>`}
-      <a href="/docs">API</a>
+      <a href="docs/">API</a>
     </div>
   </div>`;
 

@@ -3,10 +3,11 @@ import { keyUrl, read } from "./api.js";
 import { command, CommandLine } from "./command.js";
 import { Action } from "./dialog.js";
 import { Diff } from "./diff.js";
-import { time } from "./format.js";
+import { fullTime, time } from "./format.js";
 import { useLive, useSession } from "./live.js";
 import { bytesOf, commonFolder, visible } from "./names.js";
-import { Revert } from "./revert.js";
+import { whyEmpty } from "./permissions.js";
+import { Revert, Undo } from "./revert.js";
 import { keyLink, link } from "./route.js";
 import { Badge, Card, Filter, html, Loaded, Name, Note, Pages, Tabs } from "./ui.js";
 
@@ -27,7 +28,7 @@ export async function readChanges(key, query, limit) {
 }
 
 export const historyStart = (page) =>
-  `The history begins at revision ${page.oldest_revision}${page.oldest_time ? `, ${time(page.oldest_time)}` : ""}.`;
+  `The history begins at revision ${page.oldest_revision}${page.oldest_time ? ` of ${fullTime(page.oldest_time)}` : ""}.`;
 
 export function What({ change }) {
   const kinds = { put: change.version === 1 ? ["good", "created"] : ["accent", "changed"], delete: ["bad", "deleted"], expire: ["warn", "expired"] };
@@ -45,25 +46,29 @@ const mayRevert = (may, prefix) => may.prefix("key", "read", prefix) && may.pref
 function Timeline({ changes, prefix }) {
   const { may } = useSession();
   const revisions = [...Map.groupBy(changes, (change) => change.revision)];
+  const mayUndo = ({ key }) => may.name("key", "write", key);
   return html`
     <ol class="timeline">
-      ${revisions.map(([revision, changes]) => {
-        const folder = commonFolder(changes.map((change) => change.key));
-        const scope = folder.length > prefix.length ? folder : prefix;
-        return html`
-          <li key=${revision}>
-            <div class="event">
-              <${Author} change=${changes[0]} />
-              ${revision > 1 && mayRevert(may, scope) && html`
-                <${Action} name="Undo from here: revision ${revision}" dialog=${() => html`<${Revert} prefix=${scope} to=${String(revision - 1)} />`}>Undo from here<//>`}
-            </div>
-            ${changes.map((change) => html`
-              <div class="event" key=${change.key}><${What} change=${change} /><${Name} name=${change.key} href=${keyLink(change.key)} /></div>
-              <${Diff} before=${change.previous} after=${change.value} />`)}
-          </li>`;
-      })}
+      ${revisions.map(([revision, changes]) => html`
+        <li key=${revision}>
+          <div class="event">
+            <${Author} change=${changes[0]} />
+            <span class="actions">
+              ${changes.every(mayUndo) && changes.some((change) => change.type !== "expire") && html`
+                <${Action} name="Undo revision ${revision}" dialog=${() => html`<${Undo} revision=${revision} prefix=${prefix} />`}>Undo<//>`}
+              ${revision > 1 && prefix && mayRevert(may, prefix) && html`
+                <${Action} name="Revert folder to before revision ${revision}"
+                  dialog=${() => html`<${Revert} prefix=${prefix} to=${String(revision - 1)} />`}>Revert folder to before<//>`}
+            </span>
+          </div>
+          ${changes.map((change) => html`
+            <div class="event" key=${change.key}><${What} change=${change} /><${Name} name=${change.key} href=${keyLink(change.key)} /></div>
+            <${Diff} before=${change.previous} after=${change.value} />`)}
+        </li>`)}
     </ol>`;
 }
+
+const NoChanges = ({ prefix }) => html`<${Note}>${whyEmpty(useSession().may, "key", prefix, "keys", "No keys have changed.")}<//>`;
 
 const Brief = ({ changes }) => html`
   <ol class="brief">
@@ -79,7 +84,7 @@ export function LatestChanges({ prefix, limit, withValues }) {
   return html`
     <${Card} title="Latest changes" aside=${html`<a href=${link("changes", prefix, { since: "all" })}>All changes</a>`}>
       <${Loaded} live=${live}>${(page) =>
-        page.changes.length ? html`<${withValues ? Timeline : Brief} changes=${page.changes} prefix=${prefix} />` : html`<${Note}>No keys have changed.<//>`}
+        page.changes.length ? html`<${withValues ? Timeline : Brief} changes=${page.changes} prefix=${prefix} />` : html`<${NoChanges} prefix=${prefix} />`}
       <//>
     <//>`;
 }
@@ -108,8 +113,8 @@ export function Changes({ route: { name: prefix, query } }) {
     </div>
     <section class="card">
       <${Loaded} live=${live}>${(page) => html`
-        ${changes.length ? html`<${Timeline} changes=${changes} prefix=${prefix} />` : html`<${Note}>No keys have changed.<//>`}
-        ${!page.next && (!page.complete || !period) && html`<${Note}>${historyStart(page)}<//>`}
+        ${changes.length ? html`<${Timeline} changes=${changes} prefix=${prefix} />` : html`<${NoChanges} prefix=${prefix} />`}
+        <${Note}>${historyStart(page)}<//>
         <${Pages} first=${query.after && link("changes", prefix, { since })} next=${page.next && link("changes", prefix, { since, after: page.next })} />`}
       <//>
     </section>

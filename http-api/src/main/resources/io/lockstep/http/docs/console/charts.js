@@ -1,7 +1,7 @@
 // The charts of the overview. They show what this tab has seen of this node in the last minutes.
 import { request } from "./api.js";
 import { clock, number, size } from "./format.js";
-import { useEffect, useRef } from "./lib/hooks.js";
+import { useEffect, useMemo, useRef } from "./lib/hooks.js";
 import { useLive, useSession } from "./live.js";
 import { parseRequests, quantile } from "./metrics.js";
 import { Card, html } from "./ui.js";
@@ -11,12 +11,21 @@ const SPAN_SECONDS_MAX = 600;
 const HEIGHT = 120;
 const COLORS = ["--accent", "--second"];
 
+/** Room for half of the last time label, which is centred on its tick. */
+const RIGHT_PADDING = 28;
+
+/** The steps of an axis for sizes, so that each label is a whole number of its unit. */
+const SIZE_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
+
 let samples = [];
 
 async function sample(usedBytes) {
-  const totals = parseRequests((await request("/metrics")).text);
+  const { headers, text } = await request("/metrics");
+  const totals = parseRequests(text);
+  // A proxy may send each request to another node.
+  const node = headers.get("Lockstep-Node");
   const seconds = Date.now() / 1000;
-  const last = samples.at(-1);
+  const last = samples.findLast((old) => old.node === node);
   // The counters begin at zero when the node restarts.
   const rates = last && seconds > last.seconds && totals.requests >= last.totals.requests && {
     requests: (totals.requests - last.totals.requests) / (seconds - last.seconds),
@@ -24,7 +33,7 @@ async function sample(usedBytes) {
     median: quantile(0.5, last.totals, totals),
     slow: quantile(0.99, last.totals, totals),
   };
-  samples = [...samples.filter((old) => old.seconds > seconds - SPAN_SECONDS_MAX), { seconds, totals, usedBytes, ...rates }];
+  samples = [...samples.filter((old) => old.seconds > seconds - SPAN_SECONDS_MAX), { node, seconds, totals, usedBytes, ...rates }];
   return samples;
 }
 
@@ -36,20 +45,21 @@ function timeRange() {
 }
 
 function options(fields, format) {
+  const ofSizes = format === size;
   const axis = { stroke: color("--muted"), font: "11px system-ui", ticks: { show: false } };
   return {
     width: 0,
     height: HEIGHT,
-    padding: [8, 8, 0, 0],
+    padding: [8, RIGHT_PADDING, 0, 0],
     legend: { show: false },
     cursor: { show: false },
     scales: {
       x: { range: timeRange },
-      y: { range: (_, min, max) => [0, max > 0 ? max * 1.15 : 1] },
+      y: { range: (_, min, max) => [0, Math.max(max > 0 ? max * 1.15 : 1, ofSizes ? 1024 : 0)] },
     },
     axes: [
       { ...axis, size: 24, space: 80, grid: { show: false }, values: (_, ticks) => ticks.map((tick) => clock(new Date(tick * 1000))) },
-      { ...axis, size: 58, space: 28, grid: { stroke: color("--line"), width: 1 }, values: (_, ticks) => ticks.map(format) },
+      { ...axis, size: 58, space: 28, ...(ofSizes && { incrs: SIZE_STEPS }), grid: { stroke: color("--line"), width: 1 }, values: (_, ticks) => ticks.map(format) },
     ],
     series: [{}, ...fields.map((_, i) => ({
       stroke: color(COLORS[i]),
@@ -93,7 +103,8 @@ const rounded = (value) => number(Number(value.toPrecision(value < 100 ? 2 : 3))
 export function Charts() {
   const { cluster, node } = useSession();
   const { used_bytes: used, quota_bytes: quota } = cluster.state;
-  const points = useLive(() => sample(used), []).data ?? samples;
+  const all = useLive(() => sample(used), []).data ?? samples;
+  const points = useMemo(() => all.filter((point) => point.node === node), [all, node]);
   return html`
     <div class="columns">
       <${Chart} title="Requests at ${node}" points=${points} series=${{ requests: "in all", failed: "failed" }}

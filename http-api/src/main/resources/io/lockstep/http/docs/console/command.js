@@ -1,4 +1,5 @@
 // Shows the command line that does the same as a view or an action.
+import { ROOT } from "./api.js";
 import { useState } from "./lib/hooks.js";
 import { fromText, hex, toText } from "./names.js";
 import { html } from "./ui.js";
@@ -19,10 +20,13 @@ export const fitsCommandLine = (bytes) => toText(bytes) !== null && !bytes.inclu
 /**
  * Returns a command of `lockstep`, or null if a command line cannot carry an argument. Operands and
  * the values of options are bytes or numbers; true is a flag; undefined, false and "" are left out.
+ * An array repeats its option.
  */
 export function command(name, operands = [], options = {}) {
-  const given = Object.entries({ ...options, endpoints: fromText(location.origin) })
-    .filter(([, value]) => value !== undefined && value !== false && value !== "");
+  // An endpoint cannot have a path.
+  const given = Object.entries({ ...options, endpoints: ROOT.pathname === "/" && fromText(ROOT.origin) })
+    .filter(([, value]) => value !== undefined && value !== false && value !== "")
+    .flatMap(([option, value]) => [value].flat().map((each) => [option, each]));
   if (![...operands, ...given.map(([, value]) => String(value))].every(fitsCommandLine)) {
     return null;
   }
@@ -39,13 +43,16 @@ export const keyCommand = (name, [key, ...others], options) =>
     ? command(name, [key, ...others], options)
     : command(name, [btoa(key), ...others], { "key-base64": true, ...options });
 
-export function CommandLine({ line }) {
+/** Shows text to copy. */
+export function Copyable({ text, kind }) {
   const [copied, setCopied] = useState(null);
-  const copy = () => navigator.clipboard.writeText(line).then(() => setCopied(line));
+  const copy = () => navigator.clipboard.writeText(text).then(() => setCopied(text));
   // Browsers offer the clipboard only to pages from localhost or with TLS. One click selects the text.
-  return line && html`
-    <div class="command">
-      <code>${line}</code>
-      ${navigator.clipboard && html`<button type="button" onClick=${copy}>${copied === line ? "Copied" : "Copy"}</button>`}
+  return html`
+    <div class="copyable ${kind}">
+      <code>${text}</code>
+      ${navigator.clipboard && html`<button type="button" onClick=${copy}>${copied === text ? "Copied" : "Copy"}</button>`}
     </div>`;
 }
+
+export const CommandLine = ({ line }) => line && html`<${Copyable} text=${line} kind="command" />`;

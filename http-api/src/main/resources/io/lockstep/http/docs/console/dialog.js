@@ -1,6 +1,7 @@
 // Asks for a confirmation before an action.
+import { changeSender } from "./api.js";
 import { CommandLine } from "./command.js";
-import { useLayoutEffect, useRef, useState } from "./lib/hooks.js";
+import { useLayoutEffect, useMemo, useRef, useState } from "./lib/hooks.js";
 import { useSession } from "./live.js";
 import { Failure, html } from "./ui.js";
 
@@ -16,15 +17,29 @@ export function Action({ dialog, danger, name, children }) {
       onClick=${() => openDialog(dialog())}>${children}</button>`;
 }
 
+/** A modal dialog. `element` is a reference that gets its element. */
+export function Modal({ title, element, onSubmit, children }) {
+  const { openDialog } = useSession();
+  useLayoutEffect(() => element.current.showModal(), []);
+  return html`
+    <dialog ref=${element} aria-labelledby="dialog-title" onClose=${() => openDialog(null)}>
+      <form onSubmit=${onSubmit}>
+        <h2 id="dialog-title">${title}</h2>
+        ${children}
+      </form>
+    </dialog>`;
+}
+
 /**
- * A modal dialog. Its children name the consequence; `run` makes the change; `done` reports it.
- * `conflict` replaces the message of the node if the object has changed in the meantime.
+ * A dialog whose children name the consequence of a change. `run` makes the change with the function
+ * that it gets. `done` reports it, or `next` returns a dialog that shows the result. `conflict`
+ * replaces the message of the node if the object has changed in the meantime.
  */
-export function Confirm({ title, verb, danger, line, ready = true, run, done, conflict, onConflict, children }) {
+export function Confirm({ title, verb, danger, line, ready = true, run, done, next, conflict, onConflict, children }) {
   const { openDialog, announce, refresh } = useSession();
   const element = useRef();
+  const send = useMemo(changeSender, []);
   const [{ running, problem }, setState] = useState({});
-  useLayoutEffect(() => element.current.showModal(), []);
   async function submit(event) {
     event.preventDefault();
     if (running || !ready) {
@@ -32,13 +47,16 @@ export function Confirm({ title, verb, danger, line, ready = true, run, done, co
     }
     setState({ running: true });
     try {
-      await run();
-      announce(done);
-      element.current?.close();
+      const result = await run(send);
+      if (next) {
+        openDialog(next(result));
+      } else {
+        announce(done);
+        element.current?.close();
+      }
     } catch (failure) {
-      const changed = conflict && [409, 412].includes(failure.status);
-      const unknown = failure.body?.outcome === "unknown" ? ". The change may have been applied: look before you repeat it" : "";
-      const message = changed ? conflict : failure.message + unknown;
+      const changed = conflict && [409, 412].includes(failure.status) && failure.body.code !== "level-too-low";
+      const message = changed ? conflict : failure.message;
       setState({ problem: { message } });
       if (changed) {
         onConflict?.();
@@ -50,16 +68,13 @@ export function Confirm({ title, verb, danger, line, ready = true, run, done, co
     refresh();
   }
   return html`
-    <dialog ref=${element} aria-labelledby="dialog-title" onClose=${() => openDialog(null)}>
-      <form onSubmit=${submit}>
-        <h2 id="dialog-title">${title}</h2>
-        ${children}
-        <${CommandLine} line=${line} />
-        ${problem && html`<${Failure} problem=${problem} />`}
-        <footer>
-          <button type="button" onClick=${() => element.current.close()}>Cancel</button>
-          <button class=${danger ? "primary danger" : "primary"} disabled=${running || !ready}>${verb}</button>
-        </footer>
-      </form>
-    </dialog>`;
+    <${Modal} title=${title} element=${element} onSubmit=${submit}>
+      ${children}
+      <${CommandLine} line=${line} />
+      ${problem && html`<${Failure} problem=${problem} />`}
+      <footer>
+        <button type="button" onClick=${() => element.current.close()}>Cancel</button>
+        <button class=${danger ? "primary danger" : "primary"} disabled=${running || !ready}>${verb}</button>
+      </footer>
+    <//>`;
 }

@@ -10,7 +10,7 @@ export function size(bytes) {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];
   const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
   const value = bytes / 1024 ** power;
-  return `${Number(value.toFixed(value < 10 ? 1 : 0))} ${units[power]}`;
+  return `${Number(value.toFixed(value < 10 && power > 0 ? 1 : 0))} ${units[power]}`;
 }
 
 /** A duration with its two largest units, such as "3 min 20 s". */
@@ -33,13 +33,19 @@ export const day = (date) => `${date.getFullYear()}-${twoDigits(date.getMonth() 
 
 export const clock = (date) => [date.getHours(), date.getMinutes(), date.getSeconds()].map(twoDigits).join(":");
 
-const ZONE = new Intl.DateTimeFormat("en-US", { timeZoneName: "short" });
-
-/** A time in the browser's time zone, with the name of that zone, and with its day unless it is today. */
-export function time(text) {
-  const date = new Date(text);
-  const zone = ZONE.formatToParts(date).find((part) => part.type === "timeZoneName").value;
-  return `${day(date) === day(new Date()) ? "" : `${day(date)} `}${clock(date)} ${zone}`;
+/** The offset of the browser's time zone. Abbreviations are ambiguous, so a node would refuse them as input. */
+function zone(date) {
+  const minutes = Math.abs(date.getTimezoneOffset());
+  return minutes === 0 ? "UTC" : `${date.getTimezoneOffset() > 0 ? "-" : "+"}${twoDigits(Math.floor(minutes / 60))}:${twoDigits(minutes % 60)}`;
 }
+
+/** A time in the browser's time zone, in a form that dialogs and the command line accept. */
+export function fullTime(text) {
+  const date = new Date(text);
+  return `${day(date)} ${clock(date)} ${zone(date)}`;
+}
+
+/** As fullTime, but without the day if it is today. */
+export const time = (text) => fullTime(text).replace(`${day(new Date())} `, "");
 
 export const list = (words) => new Intl.ListFormat("en-GB").format(words);

@@ -1,9 +1,30 @@
 // Says in words what is wrong with the cluster, and what follows from it.
+import { read } from "./api.js";
 import { count, duration, list, percent } from "./format.js";
+import { useLive } from "./live.js";
+import { bytesOf, label, visible } from "./names.js";
+import { link } from "./route.js";
 import { html, sentence } from "./ui.js";
 
 /** The same share as that of the alert. */
 const QUOTA_WARNING_SHARE = 0.8;
+
+/** The header reads the quotas of the teams with every fifth session. */
+const QUOTA_TICKS = 5;
+
+const NAME_CHARACTERS_MAX = 60;
+
+/** The limits of a team's quota that fill up, with their names. */
+const LIMITS = {
+  keys: "keys",
+  bytes: "size",
+  leases: "leases",
+  locks: "locks and waiters",
+  stored_answers: "stored answers",
+  watches: "watches",
+  history_bytes: "recent history",
+  object_bytes: "other objects",
+};
 
 /** The checks of /readyz that `availability` reports in its own words. */
 const OF_AVAILABILITY = ["leader", "confirmed"];
@@ -26,7 +47,7 @@ function withoutLeader(session, down, spare) {
   return {
     tone: "bad",
     text: `${node} has no leader: writes are refused until one is elected, and ${age(session)}`,
-    detail: sentence(checks.find((check) => check.name === "leader").detail),
+    detail: sentence(checks.find((check) => check.name === "leader" && !check.ok)?.detail ?? `${node} cannot reach ${cluster?.leader ?? "a leader"}`),
   };
 }
 
@@ -37,17 +58,27 @@ function availability(session) {
   const voters = members.filter((member) => member.voter);
   const spare = voters.filter((member) => member.connected).length - (Math.floor(voters.length / 2) + 1);
   const down = `${lost.length} of ${members.length} members ${lost.length === 1 ? "is" : "are"} down`;
-  if (!hasLeader) {
+  const leader = members.find((member) => member.id === cluster.leader);
+  // A node names its leader until a timeout passes, also if that leader is gone or has lost its majority.
+  if (!hasLeader || (leader && (!leader.connected || (leader.self && spare < 0)))) {
     return withoutLeader(session, down, spare);
   }
   if (checks.some((check) => check.name === "confirmed" && !check.ok)) {
     return { tone: "bad", text: `${node} is behind its leader: reads here may time out, and ${age(session)}` };
   }
+  if (cluster && spare < 0) {
+    return {
+      tone: "bad",
+      text: `${node} cannot reach ${lost.length} of ${members.length} members: writes work only if ${cluster.leader} reaches a majority`,
+      detail: `${node} cannot reach ${ids(lost)}.`,
+    };
+  }
   if (lost.length > 0) {
+    const learners = lost.filter((member) => !member.voter);
     const margin = spare > 0 ? `it survives ${count(spare, "more failure")}` : "one more failure stops writes";
     return {
       tone: "warn",
-      text: `${down}: the cluster works, ${spare > 0 ? "and" : "but"} ${margin}`,
+      text: `${down}${learners.length > 0 ? ` (${learners.length} without a vote)` : ""}: the cluster works, ${spare > 0 ? "and" : "but"} ${margin}`,
       detail: `${node} cannot reach ${ids(lost)}.`,
     };
   }
@@ -66,8 +97,28 @@ function space({ members, state }) {
   ].filter(Boolean);
 }
 
-/** The findings about the session, the worst first. */
-export function findings(session) {
+/** Names the team that is nearest to a limit of its quota. A limit of 0 forbids something, and does not fill up. */
+function teams({ prefixes, users }) {
+  const near = [...prefixes, ...users]
+    .flatMap((row) => Object.keys(LIMITS).filter((limit) => row.quota?.[limit] > 0).map((limit) => ({ row, limit, share: row[limit] / row.quota[limit] })))
+    .filter(({ share }) => share >= QUOTA_WARNING_SHARE)
+    .sort((a, b) => b.share - a.share);
+  if (near.length === 0) {
+    return [];
+  }
+  const [{ row, limit, share }] = near;
+  const [kind, name] = row.user === undefined ? ["prefix", label(bytesOf(row, "prefix"))] : ["user", visible(row.user)];
+  const short = name.length > NAME_CHARACTERS_MAX ? `${name.slice(0, NAME_CHARACTERS_MAX)}…` : name;
+  const others = near.length > 1 && `${count(near.length - 1, "other limit")} ${near.length === 2 ? "is" : "are"} at ${percent(QUOTA_WARNING_SHARE)} or more. `;
+  return [{
+    tone: "warn",
+    text: `The ${kind} ${short} uses ${percent(share)} of its quota for ${LIMITS[limit]}: ${share < 1 ? "at 100% " : ""}the cluster refuses more`,
+    detail: html`${others}<a href=${link("usage")}>Show the usage</a>`,
+  }];
+}
+
+/** The findings about the session and the response of /v1/quotas, the worst first. */
+export function findings(session, quotas) {
   const { problem, cluster, checks, node = "The node" } = session;
   if (problem) {
     const what = problem.status === 0 ? `${node} does not answer` : `${node} refuses to answer`;
@@ -83,13 +134,15 @@ export function findings(session) {
       .filter((check) => !check.ok && !OF_AVAILABILITY.includes(check.name))
       .map((check) => ({ tone: "bad", text: `${node} fails its ${check.name} check`, detail: sentence(check.detail) })),
     ...(cluster ? space(cluster) : []),
+    ...(quotas ? teams(quotas) : []),
   ];
   return ["bad", "warn", "good"].flatMap((tone) => all.filter((finding) => finding.tone === tone));
 }
 
 /** The header of each view. Screen readers announce a change of its first words, not each new age. */
 export function Health({ session }) {
-  const [first, ...others] = findings(session);
+  const { data: quotas } = useLive(() => read("/v1/quotas"), [], Math.floor(session.tick / QUOTA_TICKS));
+  const [first, ...others] = findings(session, quotas);
   const warnings = session.cluster?.warnings ?? [];
   return html`
     <header id="health" class=${first.tone}>

@@ -7,6 +7,7 @@ import { Edit } from "./edit.js";
 import { Key } from "./key.js";
 import { useLive, useSession } from "./live.js";
 import { bytesOf, elementOf, folderOf, label } from "./names.js";
+import { whyEmpty } from "./permissions.js";
 import { Revert } from "./revert.js";
 import { link } from "./route.js";
 import { Filter, html, Loaded, Note, Pages } from "./ui.js";
@@ -31,9 +32,10 @@ function Path({ folder }) {
 }
 
 function Entries({ page, prefix, query }) {
+  const { may } = useSession();
   const short = (name) => label(name.slice(folderOf(prefix).length) || name);
   if (page.folders.length + page.keys.length === 0 && !page.next) {
-    return html`<${Note}>No keys are here.<//>`;
+    return html`<${Note}>${whyEmpty(may, "key", prefix, "keys", "No keys are here.")}<//>`;
   }
   return html`
     <ul class="entries">

@@ -4,9 +4,9 @@ import { command, CommandLine } from "./command.js";
 import { duration, number } from "./format.js";
 import { useLive, useSession } from "./live.js";
 import { timeLeft } from "./locks.js";
-import { elementOf, fromText, visible } from "./names.js";
+import { bytesOf, elementOf, fromText } from "./names.js";
 import { keyLink, link } from "./route.js";
-import { Badge, Card, Facts, Filter, html, Loaded, Name, Note, Pages, Table } from "./ui.js";
+import { Badge, Card, Facts, Filter, html, Loaded, Name, Note, Pages, Table, Text, textIfAny } from "./ui.js";
 
 const ROWS_MAX = 100;
 
@@ -25,7 +25,18 @@ const ATTACHED = {
 
 function labels(lease) {
   const entries = Object.entries(lease.labels);
-  return entries.length > 0 && entries.map(([name, value]) => html`<${Badge}>${visible(`${name}=${value}`)}<//> `);
+  return entries.length > 0 && entries.map(([name, value]) => html`<${Badge}><${Text} of="${name}=${value}" /><//> `);
+}
+
+/** The first objects of a lease, and the number of the others. */
+function contents({ preview = [], key_count: keys, lock_count: locks = 0 }) {
+  const others = keys + locks - preview.length;
+  const entry = (object) => {
+    const name = bytesOf(object, "name");
+    const href = object.kind === "key" ? keyLink(name) : link(`${object.kind}s`, name);
+    return html`<li><small>${object.waiting && "waits for "}${object.kind}</small> <${Name} name=${name} href=${href} /></li>`;
+  };
+  return preview.length > 0 && html`<ul>${preview.map(entry)}${others > 0 && html`<li><small>and ${number(others)} more</small></li>`}</ul>`;
 }
 
 function Attached({ title, names, linkTo }) {
@@ -40,7 +51,14 @@ function Attached({ title, names, linkTo }) {
 function Lease({ id }) {
   const session = useSession();
   const live = useLive(() => readIfExists(nameUrl("/v1/leases", id, { attached: true })), [id]);
-  const facts = (lease) => ({ "Time left": timeLeft(lease, session), TTL: duration(lease.ttl_ms), Keys: number(lease.key_count), Labels: labels(lease) });
+  const facts = (lease) => ({
+    User: textIfAny(lease.user),
+    Owner: textIfAny(lease.owner),
+    "Time left": timeLeft(lease, session),
+    TTL: duration(lease.ttl_ms),
+    Keys: number(lease.key_count),
+    Labels: labels(lease),
+  });
   return html`
     <div class="title"><h1><a href=${link("leases")}>Leases</a> / <${Name} name=${id} /></h1></div>
     <${Loaded} live=${live}>${(lease) => !lease ? html`<${Note}>This lease has ended, or never existed.<//>` : html`
@@ -56,6 +74,9 @@ function LeaseList({ query: { label = "", after } }) {
   const live = useLive(() => read(url("/v1/leases", { label, after, mine, limit: ROWS_MAX })), [label, after, mine]);
   const columns = {
     Lease: ({ id }) => html`<${Name} name=${fromText(id)} href=${link("leases", fromText(id))} />`,
+    User: (lease) => textIfAny(lease.user),
+    Owner: (lease) => textIfAny(lease.owner),
+    Contents: contents,
     "Time left": (lease) => timeLeft(lease, session),
     TTL: (lease) => duration(lease.ttl_ms),
     Keys: (lease) => number(lease.key_count),

@@ -1,19 +1,19 @@
 // One lock, election or semaphore: its holders, its queue and its last holders.
-import { change, nameUrl, read, readIfExists } from "./api.js";
-import { command } from "./command.js";
+import { nameUrl, read, readIfExists } from "./api.js";
+import { command, CommandLine } from "./command.js";
 import { Action, Confirm } from "./dialog.js";
 import { duration, number } from "./format.js";
 import { useState } from "./lib/hooks.js";
 import { useLive, useSession } from "./live.js";
-import { KINDS, ownerOf, timeLeft } from "./locks.js";
-import { bytesOf, fromText, label, visible } from "./names.js";
+import { KINDS, ownerCell, ownerOf, timeLeft } from "./locks.js";
+import { bytesOf, fromText, label } from "./names.js";
 import { link } from "./route.js";
-import { Badge, Card, html, Loaded, Name, Note, Table } from "./ui.js";
+import { Badge, Card, html, Input, Loaded, Name, Note, Table, textIfAny } from "./ui.js";
 import { Value } from "./value.js";
 
 const ROWS_MAX = 100;
 
-const userOf = (client) => visible(client.user ?? "");
+const userOf = (client) => textIfAny(client.user);
 
 async function readLock(view, name) {
   const [found, { history }] = await Promise.all([
@@ -31,21 +31,33 @@ async function readLock(view, name) {
   };
 }
 
-function Release({ name, holder, lock }) {
+/** Says who gets the lock, the leadership or the permits after a forced release. */
+function successor(view, lock) {
+  if (view === "semaphores") {
+    return "Waiters get the permits that become free.";
+  }
+  if (lock.holder_count > 1) {
+    return "Holders with other tokens keep the lock.";
+  }
+  const next = lock.queue.find((waiter) => !waiter.away);
+  if (view === "elections") {
+    return next ? `${ownerOf(next)} leads next.` : "The election has no leader until a client campaigns.";
+  }
+  return next ? `${ownerOf(next)} gets the lock next.` : "The lock becomes free.";
+}
+
+function Release({ view, name, holder, lock }) {
   const [text, setText] = useState("");
   const reason = fromText(text.trim());
-  const next = lock.queue.find((waiter) => !waiter.away);
-  const after = lock.holder_count > 1 ? "Holders with other tokens keep the lock." : next ? `${ownerOf(next)} gets the lock next.` : "The lock becomes free.";
+  const { on, held } = KINDS[view];
   return html`
     <${Confirm} title="Release ${label(name)} by force?" verb="Release by force" danger ready=${reason !== ""}
-      line=${command("locks release", [name], { force: true, token: holder.token, reason: reason || "REASON" })}
-      run=${() => change("DELETE", nameUrl("/v1/locks", name, { force: true, token: holder.token, reason }))}
-      conflict="this holder no longer has the lock, so nothing was released" done="${ownerOf(holder)} has lost ${label(name)}.">
-      <p><b>${ownerOf(holder)}</b> loses the lock, but may continue its work until it notices. ${after}</p>
-      <p>Two clients can then work at the same time, unless the resource refuses the old token ${holder.token}.</p>
-      <label>Reason, for the history of the lock and the audit log
-        <input required maxlength="256" value=${text} onInput=${(event) => setText(event.target.value)} />
-      </label>
+      line=${command(`${view} release`, [name], { force: true, token: holder.token, reason: reason || "REASON" })}
+      run=${(send) => send("DELETE", nameUrl(`/v1/${view}`, name, { force: true, token: holder.token, reason }))}
+      conflict="this client no longer has ${held}, so nothing was released" done="${ownerOf(holder)} has lost ${label(name)}.">
+      <p><b>${ownerOf(holder)}</b> loses ${held}, but may continue its work until it notices. ${successor(view, lock)}</p>
+      <p>Its work can then overlap with that of the next client, unless the resource refuses the old token ${holder.token}.</p>
+      <${Input} title="Reason, for the history of the ${on} and the audit log" required maxlength="256" value=${text} onChange=${setText} />
     <//>`;
 }
 
@@ -57,11 +69,11 @@ const Clients = ({ title, rows, total = rows.length, ...table }) => html`
 
 function Holders({ view, name, lock }) {
   const session = useSession();
-  const mayForce = view === "locks" && session.may.name("lock", "admin", name);
+  const mayForce = session.may.name(KINDS[view].on, "admin", name);
   const lease = ({ lease }) =>
     html`<${Name} name=${fromText(lease)} href=${session.may.any("lease", "read") && link("leases", fromText(lease))} />`;
   const columns = {
-    [KINDS[view].holder]: ownerOf,
+    [KINDS[view].holder]: ownerCell,
     User: userOf,
     Permits: view === "semaphores" && ((holder) => holder.permits),
     "Held for": (holder) => duration(holder.held_for_ms),
@@ -69,7 +81,7 @@ function Holders({ view, name, lock }) {
     Token: (holder) => holder.token,
     Lease: lease,
     "": mayForce && ((holder) => html`
-      <${Action} danger dialog=${() => html`<${Release} name=${name} holder=${holder} lock=${lock} />`}>Release by force<//>`),
+      <${Action} danger dialog=${() => html`<${Release} view=${view} name=${name} holder=${holder} lock=${lock} />`}>Release by force<//>`),
   };
   const empty = lock.opens_in_ms ? `Nobody. A lock delay keeps it closed for ${duration(lock.opens_in_ms)}.` : "Nobody.";
   return html`
@@ -79,7 +91,7 @@ function Holders({ view, name, lock }) {
 
 function Queue({ view, lock }) {
   const columns = {
-    Waiter: (waiter, i) => html`<small>${i + 1}.</small> ${ownerOf(waiter)} ${waiter.away && html`<${Badge}>disconnected<//>`}`,
+    Waiter: (waiter, i) => html`<small>${i + 1}.</small> ${ownerCell(waiter)} ${waiter.away && html`<${Badge}>disconnected<//>`}`,
     User: userOf,
     Mode: view === "locks" && ((waiter) => waiter.mode),
     Priority: view === "elections" && ((waiter) => waiter.priority),
@@ -95,12 +107,12 @@ function Queue({ view, lock }) {
 function LastHolders({ lock }) {
   const tones = { forced: "bad", expired: "warn" };
   const columns = {
-    Holder: ownerOf,
+    Holder: ownerCell,
     User: userOf,
     "Held for": (past) => duration(past.held_for_ms),
     Ended: (past) => `${duration(past.ended_ms_ago)} ago`,
     Token: (past) => past.token,
-    End: (past) => html`<${Badge} tone=${tones[past.end]}>${past.end}<//> ${visible(past.reason ?? "")}`,
+    End: (past) => html`<${Badge} tone=${tones[past.end]}>${past.end}<//> ${textIfAny(past.reason)}`,
   };
   return html`
     <${Clients} title="Last holders" rows=${lock.history} id=${(past) => `${past.token} ${past.lease}`}
@@ -108,7 +120,8 @@ function LastHolders({ lock }) {
 }
 
 export function Lock({ route: { view, name } }) {
-  const allowed = useSession().may.name(KINDS[view].on, "read", name);
+  const { may, hasLeader } = useSession();
+  const allowed = may.name(KINDS[view].on, "read", name);
   const live = useLive(async () => allowed && readLock(view, name), [view, name, allowed]);
   const lock = live.data;
   const value = lock && bytesOf(lock, "value");
@@ -122,6 +135,7 @@ export function Lock({ route: { view, name } }) {
       <${Holders} view=${view} name=${name} lock=${lock} />
       ${value && html`<${Value} bytes=${value} />`}
       <${Queue} view=${view} lock=${lock} />
-      <${LastHolders} lock=${lock} />`}
+      <${LastHolders} lock=${lock} />
+      <${CommandLine} line=${command(`${view} show`, [name], { stale: !hasLeader })} />`}
     <//>`;
 }

@@ -4,8 +4,9 @@ import { command, CommandLine } from "./command.js";
 import { duration, number } from "./format.js";
 import { useLive, useSession } from "./live.js";
 import { bytesOf, visible } from "./names.js";
+import { whyEmpty } from "./permissions.js";
 import { link } from "./route.js";
-import { Badge, Card, Filter, html, Loaded, Name, Note, Table, Tabs } from "./ui.js";
+import { Badge, Card, Filter, html, Loaded, Name, Note, Table, Tabs, textIfAny } from "./ui.js";
 
 const ROWS_MAX = 100;
 
@@ -13,9 +14,9 @@ const ROWS_MAX = 100;
 const PREFIXES_MAX = 5;
 
 export const KINDS = {
-  locks: { title: "Locks", on: "lock", holder: "Holder" },
-  elections: { title: "Elections", on: "election", holder: "Leader" },
-  semaphores: { title: "Semaphores", on: "semaphore", holder: "Holder" },
+  locks: { title: "Locks", on: "lock", holder: "Holder", held: "the lock" },
+  elections: { title: "Elections", on: "election", holder: "Leader", held: "the leadership" },
+  semaphores: { title: "Semaphores", on: "semaphore", holder: "Holder", held: "its permits" },
 };
 
 const held = (lock) => lock.holders[0]?.held_ms ?? -1;
@@ -28,6 +29,8 @@ const ORDERS = {
 
 /** The name of a holder or a waiter for people. */
 export const ownerOf = (client) => visible(client.owner) || (client.lease ? `lease ${visible(client.lease)}` : "no name");
+
+export const ownerCell = (client) => textIfAny(ownerOf(client));
 
 /** Without a leader, the node cannot know whether a lease was renewed. */
 export const timeLeft = (lease, session) => (session.hasLeader ? duration(lease.expires_in_ms) : "unknown");
@@ -47,22 +50,23 @@ function holder(lock) {
   if (lock.holders.length === 0) {
     return html`<${Badge}>${lock.opens_in_ms ? `closed for ${duration(lock.opens_in_ms)}` : lock.state}<//>`;
   }
-  return html`${ownerOf(lock.holders[0])} <small>${lock.holder_count > 1 && `and ${number(lock.holder_count - 1)} more`}</small>`;
+  return html`${ownerCell(lock.holders[0])} <small>${lock.holder_count > 1 && `and ${number(lock.holder_count - 1)} more`}</small>`;
 }
 
-function LockTable({ view, locks, brief }) {
+function LockTable({ view, locks, prefix = "", brief }) {
   const session = useSession();
   const columns = {
     Name: (lock) => html`<${Name} name=${lock.name} href=${link(view, lock.name)} />`,
     [KINDS[view].holder]: holder,
-    User: !brief && ((lock) => visible(lock.holders[0]?.user ?? "")),
+    User: !brief && ((lock) => textIfAny(lock.holders[0]?.user)),
     Permits: view === "semaphores" && ((lock) => `${number(lock.permits_held)} of ${number(lock.limit)}`),
     "Held for": (lock) => held(lock) >= 0 && duration(held(lock)),
     "Time left": !brief && ((lock) => lock.holders[0] && timeLeft(lock.holders[0], session)),
     Waiters: !brief && ((lock) => lock.waiters > 0 && number(lock.waiters)),
     "Longest wait": (lock) => lock.waiters > 0 && html`<${Badge} tone=${view === "elections" ? "" : "warn"}>${duration(waited(lock))}<//>`,
   };
-  return html`<${Table} rows=${locks} id=${(lock) => lock.name} columns=${columns} empty="No ${view} are in use." />`;
+  const empty = whyEmpty(session.may, KINDS[view].on, prefix, view, `No ${view} are in use.`);
+  return html`<${Table} rows=${locks} id=${(lock) => lock.name} columns=${columns} empty=${empty} />`;
 }
 
 export function LongestLocks() {
@@ -91,7 +95,7 @@ export function Locks({ route: { view, query } }) {
     </div>
     <section class="card">
       <${Loaded} live=${live}>${({ locks, count }) => html`
-        <${LockTable} view=${view} locks=${locks} />
+        <${LockTable} view=${view} locks=${locks} prefix=${prefix} />
         ${count > locks.length && html`<${Note}>The first ${locks.length} of ${number(count)}. Enter the start of a name to find others.<//>`}`}
       <//>
       ${others.length > 0 && html`

@@ -1,15 +1,14 @@
 // The first view: the members, the load, the longest waits and the latest changes.
-import { post } from "./api.js";
 import { LatestChanges } from "./changes.js";
 import { Charts } from "./charts.js";
 import { command } from "./command.js";
 import { Action, Confirm } from "./dialog.js";
-import { count, day, duration, number, size } from "./format.js";
+import { count, day, duration, number, size, time } from "./format.js";
 import { useSession } from "./live.js";
 import { LongestLocks } from "./locks.js";
 import { visible } from "./names.js";
 import { link } from "./route.js";
-import { Badge, Card, html, Note, sentence, Table } from "./ui.js";
+import { Badge, Card, html, Note, sentence, Table, Text } from "./ui.js";
 
 /** The same period as that of the alert and of `lockstep status`. */
 const CERTIFICATE_WARNING_DAYS = 14;
@@ -17,7 +16,7 @@ const DAY_MILLIS = 86_400_000;
 
 const Transfer = ({ cluster, to }) => html`
   <${Confirm} title="Make ${to.id} the leader?" verb="Transfer leadership" line=${command("transfer", [to.id])}
-    run=${() => post("/v1/cluster:transfer-leadership", { to: to.id })} done="${to.id} is the leader now.">
+    run=${(send) => send("POST", "/v1/cluster:transfer-leadership", { to: to.id })} done="${to.id} is the leader now.">
     <p>${cluster.leader} stops leading. Writes wait until ${to.id} has caught up and is elected. Locks and leases stay valid.</p>
     ${cluster.leader_zone && cluster.leader_zone !== to.zone &&
       html`<p>The cluster prefers the zone <b>${cluster.leader_zone}</b>, so leadership will soon return there. <code>lockstep leader-zone --none</code> removes the preference.</p>`}
@@ -54,9 +53,9 @@ function Members() {
     !member.self && /^https?:\/\//.test(member.client ?? "") ? html`<a href=${member.client}>${member.id}</a>` : member.id;
   const disk = (member) => `${size(member.disk_free_bytes)} free`;
   const columns = {
-    Member: (member) => html`<b>${name(member)}</b> <small>${member.self && "this node"}</small>`,
+    Member: (member) => html`<b class="text">${name(member)}</b> <small>${member.self && "this node"}</small>`,
     State: (member) => state(member, cluster.leader !== null),
-    Zone: (member) => member.zone && html`${visible(member.zone)} <small>${member.zone === cluster.leader_zone && "preferred"}</small>`,
+    Zone: (member) => member.zone && html`<${Text} of=${member.zone} /> <small>${member.zone === cluster.leader_zone && "preferred"}</small>`,
     Lag: (member) => cluster.leader && member.connected && member.lag !== undefined && `${number(member.lag)} ${member.lag === 1 ? "entry" : "entries"}`,
     Version: (member) => member.version,
     Disk: (member) =>
@@ -65,7 +64,8 @@ function Members() {
     "": may.any("cluster", "write") && ((member) => member.voter && member.connected && !member.leader && html`
       <${Action} name="Make leader: ${member.id}" dialog=${() => html`<${Transfer} cluster=${cluster} to=${member} />`}>Make leader<//>`),
   };
-  const facts = `term ${cluster.term} · revision ${number(cluster.revision)} · level ${cluster.level}`;
+  const history = cluster.oldest_time && ` · history since ${time(cluster.oldest_time)} (${duration(Date.now() - Date.parse(cluster.oldest_time))})`;
+  const facts = `term ${cluster.term} · revision ${number(cluster.revision)} · level ${cluster.level}${history ?? ""}`;
   return html`
     <${Card} title="Members" aside=${facts}>
       <${Table} rows=${members} id=${(member) => member.id} columns=${columns} />

@@ -24,16 +24,19 @@ function rangeOf(permission) {
 const covers = (range, from, to) =>
   range.from <= from && (range.to === undefined || (to !== undefined && to <= range.to));
 
-/** The permissions in a response of /v1/auth. */
+const overlaps = (range, from, to) => (to === undefined || range.from < to) && (range.to === undefined || from < range.to);
+
+/** The permissions in a response of /v1/auth. Users and roles are protected in every mode. */
 export function permissionsOf(auth) {
   const ranges = (on, verb) =>
-    auth.mode === "enforce"
+    auth.mode === "enforce" || on === "user"
       ? auth.permissions.filter((permission) => permission.on === on && permission.may === verb).map(rangeOf)
       : [{ from: "" }];
   return {
     any: (on, verb) => ranges(on, verb).length > 0,
     name: (on, verb, name) => ranges(on, verb).some((range) => covers(range, name, `${name}\0`)),
     prefix: (on, verb, prefix) => ranges(on, verb).some((range) => covers(range, prefix, endOf(prefix))),
+    someUnder: (on, verb, prefix) => ranges(on, verb).some((range) => overlaps(range, prefix, endOf(prefix))),
 
     /** The prefixes and the single names under `prefix` that the user may read. */
     readable(on, prefix) {
@@ -57,4 +60,14 @@ export function permissionsOf(auth) {
       return { prefixes: prefixes.filter(under), names: names.filter(under) };
     },
   };
+}
+
+/** The text for an empty list of `objects` under `prefix`. It is `none` only if the user may read all of them. */
+export function whyEmpty(may, on, prefix, objects, none) {
+  if (may.prefix(on, "read", prefix)) {
+    return none;
+  }
+  return may.someUnder(on, "read", prefix)
+    ? `Your user may read only some of the ${objects} here, and this list has none of them.`
+    : `Your user may not read the ${objects} here.`;
 }

@@ -1,42 +1,35 @@
-// Shows what a revert of a prefix would change, and applies exactly that.
-import { get, keyUrl, post } from "./api.js";
+// Shows what the revert of a prefix or the undo of a revision would change, and applies exactly that.
+import { get, keyUrl, url } from "./api.js";
 import { command } from "./command.js";
 import { Confirm } from "./dialog.js";
 import { Diff } from "./diff.js";
-import { count, list, number } from "./format.js";
+import { count, fullTime, list, number } from "./format.js";
 import { useState } from "./lib/hooks.js";
-import { useLive } from "./live.js";
-import { bytesOf, label } from "./names.js";
-import { Badge, Field, html, Loaded, Name, Note } from "./ui.js";
+import { useLive, useSession } from "./live.js";
+import { bytesOf, folderOf, label, visible } from "./names.js";
+import { Badge, Field, html, Loaded, Name, Note, Warning } from "./ui.js";
 
 const ROWS_MAX = 50;
 const TONES = { create: "good", update: "accent", delete: "bad", skip: "warn" };
 
 const total = (preview) => preview.created + preview.updated + preview.deleted;
 
-/** The parameter for a revision, a duration or a time. A time without a zone is in that of the browser. */
-function target(to) {
-  if (/^\d+$/.test(to)) {
-    return { to_revision: to };
-  }
-  const date = /^\d{4}-\d\d-\d\d[ T]\d/.test(to) ? new Date(to.replace(" ", "T")) : undefined;
-  return { to_time: date?.getTime() ? date.toISOString() : to };
-}
+const ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
-function Preview({ prefix, preview }) {
-  const effects = [[preview.updated, "changes"], [preview.created, "creates"], [preview.deleted, "deletes"]]
+/** Names a revision with its time, if the node knows it. */
+const point = (revision, time) => `revision ${revision}${time ? ` of ${fullTime(time)}` : ""}`;
+
+const effects = (preview) => list(
+  [[preview.updated, "changes"], [preview.created, "creates"], [preview.deleted, "deletes"]]
     .filter(([keys]) => keys > 0)
-    .map(([keys, verb]) => `${verb} ${count(keys, "key")}`);
+    .map(([keys, verb]) => `${verb} ${count(keys, "key")}`));
+
+/** The changes of a preview. The children describe them. */
+function Preview({ preview, children }) {
   const value = (key) => key && bytesOf(key, "value");
-  const scope = prefix ? html`under <${Name} name=${prefix} />` : html`<b>in the whole cluster</b>`;
   return html`
-    <p>
-      ${total(preview) > 0
-        ? html`This <b>${list(effects)}</b> ${scope} in one revision, back to revision ${preview.to_revision}. Watchers see it at once.`
-        : html`Nothing ${scope} can be changed back to revision ${preview.to_revision}.`}
-      ${preview.skipped > 0 && ` It cannot restore ${count(preview.skipped, "key")}, whose lease has ended.`}
-    </p>
-    <ol class="preview" tabindex="0" aria-label="Changes of the revert">
+    <p>${children}${preview.skipped > 0 && ` It cannot restore ${count(preview.skipped, "key")}, whose lease has ended.`}</p>
+    <ol class="preview" tabindex="0" aria-label="Changes of the preview">
       ${preview.changes.map((change) => html`
         <li>
           <div class="event"><${Badge} tone=${TONES[change.action]}>${change.action}<//><${Name} name=${bytesOf(change, "key")} /></div>
@@ -46,6 +39,47 @@ function Preview({ prefix, preview }) {
     ${preview.more && html`<${Note}>The first ${preview.changes.length} of ${number(total(preview) + preview.skipped)} keys.<//>`}`;
 }
 
+/** Reads a preview, and rewords the refusals that name parameters of the API. */
+const readPreview = (target) => get(target).catch((problem) => {
+  if (problem.body.code === "compacted") {
+    const start = point(problem.body.oldest_revision, problem.body.oldest_time);
+    const advice = problem.body.oldest_revision > 1 ? ". For an earlier state, use lockstep kv revert --from-backup FILE" : "";
+    problem.message = `the history reaches back only to ${start}${advice}`;
+  } else if (problem.body.parameter === "to") {
+    problem.message = problem.message.replace(/^.*? is wrong: /, "");
+  }
+  throw problem;
+});
+
+/** Undoes all changes of one revision, also those outside the folder `prefix` that the user sees. */
+export function Undo({ revision, prefix }) {
+  const { may, openDialog } = useSession();
+  const [round, setRound] = useState(0);
+  const live = useLive(() => readPreview(url(`/v1/undo/${revision}`, { limit: ROWS_MAX })), [round], 0);
+  const preview = live.data;
+  const changed = live.problem?.body?.code === "keys-changed" ? bytesOf(live.problem.body, "key") : undefined;
+  const folder = changed !== undefined && (prefix || folderOf(changed) || changed);
+  const undone = preview && `${point(revision, preview.time)}${preview.author ? ` by ${visible(preview.author)}` : ""}`;
+  return html`
+    <${Confirm} title="Undo revision ${revision}?" verb="Undo" danger run=${(send) => send("POST", `/v1/undo/${revision}`)}
+      ready=${Boolean(preview) && total(preview) > 0} done="Undid revision ${revision}." line=${command("kv undo", [String(revision)])}
+      conflict="a key has changed since the preview, so nothing was undone" onConflict=${() => setRound(round + 1)}>
+      ${changed !== undefined ? html`
+        <${Warning}>The key <${Name} name=${changed} /> has changed since revision ${revision}, so this revision cannot be undone alone.<//>
+        ${may.prefix("key", "write", folder) && html`
+          <p>
+            <button type="button" onClick=${() => openDialog(html`<${Revert} prefix=${folder} to=${String(revision - 1)} />`)}>Revert a folder instead</button>
+          </p>`}` : html`
+        <${Loaded} live=${live}>${() => html`
+          <${Preview} preview=${preview}>
+            ${total(preview) > 0
+              ? html`This undoes ${undone}, in all folders. It <b>${effects(preview)}</b>. Watchers see it at once.`
+              : html`Nothing of ${undone} can be undone.`}
+          <//>`}
+        <//>`}
+    <//>`;
+}
+
 export function Revert(initial) {
   const [prefix, setPrefix] = useState(initial.prefix);
   const [typed, setTo] = useState(initial.to);
@@ -53,10 +87,12 @@ export function Revert(initial) {
   const [typing, setTyping] = useState(false);
   const to = typed.trim();
   // The preview stays as the user has seen it. The node refuses the revert if keys change after it.
-  const live = useLive(() => get(keyUrl("/v1/revert/", prefix, { ...target(to), limit: ROWS_MAX })), [prefix, to, round], 0);
+  const live = useLive(async () => to && readPreview(keyUrl("/v1/revert/", prefix, { to, time_zone: ZONE, limit: ROWS_MAX })), [prefix, to, round], 0);
   const preview = live.data;
-  const run = () =>
-    post(keyUrl("/v1/revert/", prefix, { all: prefix === "" && "true" }), { to_revision: preview.to_revision, preview_revision: preview.revision });
+  const scope = prefix ? html`under <${Name} name=${prefix} />` : html`<b>in the whole cluster</b>`;
+  const back = preview && `back to ${point(preview.to_revision, preview.to_time)}`;
+  const run = (send) =>
+    send("POST", keyUrl("/v1/revert/", prefix, { all: prefix === "" && "true" }), { to_revision: preview.to_revision, preview_revision: preview.revision });
   const entered = (set) => (value) => {
     set(value);
     setTyping(false);
@@ -68,8 +104,15 @@ export function Revert(initial) {
       conflict="keys have changed since the preview, so nothing was reverted. Check the new preview" onConflict=${() => setRound(round + 1)}>
       <div class="fields" onInput=${() => setTyping(true)}>
         <label>Keys that start with <${Field} value=${prefix} onChange=${entered(setPrefix)} /></label>
-        <label>Back to a revision, a time, or 15m ago <${Field} value=${typed} onChange=${entered(setTo)} /></label>
+        <label>Back to a revision, 05:46, or 15m ago <${Field} value=${typed} onChange=${entered(setTo)} /></label>
       </div>
-      <${Loaded} live=${live}>${() => html`<${Preview} prefix=${prefix} preview=${preview} />`}<//>
+      <${Loaded} live=${live}>${() => preview && html`
+        <${Preview} preview=${preview}>
+          ${total(preview) > 0
+            ? html`This <b>${effects(preview)}</b> ${scope} in one revision, ${back}. Watchers see it at once.`
+            : html`Nothing ${scope} can be changed ${back}.`}
+          ${preview.requested_time && ` That was the state at ${fullTime(preview.requested_time)}.`}
+        <//>`}
+      <//>
     <//>`;
 }

@@ -3,7 +3,7 @@ import { percent } from "./format.js";
 import { useEffect, useRef, useState } from "./lib/hooks.js";
 import htm from "./lib/htm.js";
 import { h } from "./lib/preact.js";
-import { fromText, label, toText } from "./names.js";
+import { fromText, label, toText, visible } from "./names.js";
 
 export const html = htm.bind(h);
 
@@ -21,6 +21,14 @@ export const Badge = ({ tone = "", children }) => html`<span class="badge ${tone
 
 export const Name = ({ name, href }) =>
   href ? html`<a class="name" href=${href}>${label(name)}</a>` : html`<span class="name">${label(name)}</span>`;
+
+/** Text from a user, which may be long and have no spaces. */
+export const Text = ({ of }) => html`<span class="text">${visible(of)}</span>`;
+
+/** As Text, for a cell or a fact that is left out without text. */
+export const textIfAny = (text) => text && html`<${Text} of=${text} />`;
+
+export const Warning = ({ children }) => html`<p class="warning" role="alert">${children}</p>`;
 
 export const sentence = (text) => `${text[0].toUpperCase()}${text.slice(1)}.`;
 
@@ -71,6 +79,22 @@ export const Meter = ({ share, neutral }) => html`
   <span class="meter ${neutral ? "" : share >= 1 ? "bad" : share >= 0.8 ? "warn" : ""}">
     <span class="track"><span style=${{ width: `${Math.min(100, share * 100)}%` }} /></span>${percent(share)}
   </span>`;
+
+/** A field with a label. Calls `onChange` with each new text. */
+export const Input = ({ title, onChange, ...attributes }) => html`
+  <label>${title} <input spellcheck=${false} autocomplete="off" onInput=${({ target }) => onChange(target.value)} ...${attributes} /></label>`;
+
+/** A checkbox for each of `options`. Calls `onChange` with the chosen ones. */
+export const Choices = ({ title, options, chosen, onChange }) => html`
+  <fieldset class="choices">
+    <legend>${title}</legend>
+    ${options.map((option) => html`
+      <label key=${option}>
+        <input type="checkbox" value=${option} checked=${chosen.includes(option)}
+          onChange=${({ target }) => onChange(options.filter((each) => (each === option ? target.checked : chosen.includes(each))))} />
+        <${Text} of=${option} />
+      </label>`)}
+  </fieldset>`;
 
 /** A field for bytes. Calls `onChange` when the user pauses. */
 export function Field({ value, onChange, ...attributes }) {

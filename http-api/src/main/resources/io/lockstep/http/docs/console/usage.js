@@ -2,12 +2,14 @@
 import { read, url } from "./api.js";
 import { command, CommandLine } from "./command.js";
 import { number, size } from "./format.js";
-import { useLive } from "./live.js";
-import { bytesOf, visible } from "./names.js";
+import { useLive, useSession } from "./live.js";
+import { bytesOf } from "./names.js";
+import { whyEmpty } from "./permissions.js";
 import { link } from "./route.js";
-import { Card, Facts, html, Loaded, Meter, Name, Table } from "./ui.js";
+import { Card, Facts, html, Loaded, Meter, Name, Table, Text } from "./ui.js";
 
 const ROWS_MAX = 100;
+const NO_FOLDERS = "No folders are here.";
 
 /** A column with the use of `field`, and with its limit if the row has one. */
 const used = (field, format = number) => (row) => {
@@ -26,7 +28,9 @@ const Rows = ({ title, rows, ...table }) => html`
     <${Table} rows=${rows.slice(0, ROWS_MAX)} ...${table} />
   <//>`;
 
-function Prefixes({ usage }) {
+function Prefixes({ usage, parent }) {
+  const { may } = useSession();
+  const empty = may.any("cluster", "admin") ? NO_FOLDERS : whyEmpty(may, "key", parent, "keys", NO_FOLDERS);
   const rows = usage.prefixes.map((row) => ({ ...row, prefix: bytesOf(row, "prefix") }));
   const columns = {
     Prefix: ({ prefix }) => html`<${Name} name=${prefix} href=${link("usage", prefix)} />`,
@@ -36,12 +40,12 @@ function Prefixes({ usage }) {
     "Share of the size": usage.bytes > 0 && ((row) => html`<${Meter} share=${row.bytes / usage.bytes} neutral />`),
     "": ({ prefix }) => html`<a href=${link("keys", prefix)}>Open keys</a>`,
   };
-  return html`<${Rows} title="Prefixes" rows=${rows} id=${(row) => row.prefix} columns=${columns} empty="No folders are here." />`;
+  return html`<${Rows} title="Prefixes" rows=${rows} id=${(row) => row.prefix} columns=${columns} empty=${empty} />`;
 }
 
 function Users({ users }) {
   const columns = {
-    User: (row) => html`<b>${visible(row.user)}</b>`,
+    User: (row) => html`<b><${Text} of=${row.user} /></b>`,
     Leases: used("leases"),
     "Locks and waiters": used("locks"),
     "Stored answers": used("stored_answers"),
@@ -66,7 +70,7 @@ export function Usage({ route: { name: prefix } }) {
     <div class="title"><h1>${prefix ? html`<a href=${link("usage")}>Usage</a> / <${Name} name=${prefix} />` : "Usage"}</h1></div>
     <${Loaded} live=${live}>${(usage) => html`
       ${Object.values(facts(usage)).some(Boolean) && html`<section class="card"><${Facts} of=${facts(usage)} /></section>`}
-      <${Prefixes} usage=${usage} />
+      <${Prefixes} usage=${usage} parent=${prefix} />
       ${!prefix && html`<${Users} users=${usage.users} />`}`}
     <//>
     <${CommandLine} line=${command("usage", prefix ? [prefix] : [])} />`;

@@ -1,0 +1,142 @@
+// Lists, creates, changes and deletes roles.
+import { ModeNote, requireUnchanged, roleUrl, ROOT_ROLE, useMayManage } from "./access.js";
+import { read } from "./api.js";
+import { command, CommandLine } from "./command.js";
+import { Action, Confirm } from "./dialog.js";
+import { number } from "./format.js";
+import { useState } from "./lib/hooks.js";
+import { useLive } from "./live.js";
+import { bytesOf, fromText, label, toBase64Url, toText, visible } from "./names.js";
+import { link } from "./route.js";
+import { Choices, Filter, html, Input, Loaded, Name, Note, Table, Text, Warning } from "./ui.js";
+
+const ROWS_MAX = 100;
+
+const NAMED_KINDS = ["key", "lock", "semaphore", "election", "sequence", "worker", "fence", "latch", "once"];
+const KINDS = [...NAMED_KINDS, "lease", "cluster", "backup", "user"];
+const VERBS = ["read", "write", "admin"];
+
+/** The fields with which a permission can limit the names. "all" stands for none of them. */
+const SCOPES = { prefix: "that start with", name: "equal to", from: "from", all: "all" };
+
+let lastId = 0;
+
+/** A permission as the dialog holds it. `bound` is the value of the field `scope`, in bytes. */
+function fromJson(json) {
+  const scope = Object.keys(SCOPES).find((field) => bytesOf(json, field) !== undefined) ?? "all";
+  return { id: ++lastId, on: json.on, may: json.may, scope, bound: bytesOf(json, scope) ?? "", to: bytesOf(json, "to") ?? "" };
+}
+
+const newPermission = () => fromJson({ on: "key", may: ["read"], prefix: "" });
+
+const scopeOf = ({ on, scope }) => (NAMED_KINDS.includes(on) ? scope : "all");
+
+function toJson(permission) {
+  const { on, may, bound, to } = permission;
+  const scope = scopeOf(permission);
+  return { on, may, ...(scope !== "all" && { [`${scope}_b64`]: toBase64Url(bound) }), ...(scope === "from" && to && { to_b64: toBase64Url(to) }) };
+}
+
+/** An empty prefix or range would cover all names without saying so. */
+const isComplete = (permission) =>
+  permission.may.length > 0 && (scopeOf(permission) === "all" || permission.bound !== "" || (permission.scope === "from" && permission.to !== ""));
+
+/** The value of --allow; null if that option cannot express the permission. */
+function toOption(permission) {
+  const { on, may, bound } = permission;
+  const names = { all: "", prefix: bound ? `:${bound}*` : null, name: bound.endsWith("*") ? null : `:${bound}`, from: null }[scopeOf(permission)];
+  return names === null ? null : `${on}:${may.join(",")}${names}`;
+}
+
+function Described({ permission: { on, may, scope, bound, to } }) {
+  const names = scope === "all"
+    ? NAMED_KINDS.includes(on) && html`<small>all names</small>`
+    : html`<small>${scope}</small> <${Name} name=${bound} /> ${to && html`<small>to before</small> <${Name} name=${to} />`}`;
+  return html`<li><b>${on}</b> ${may.join(", ")} ${names}</li>`;
+}
+
+const Select = ({ title, options, value, onChange }) => html`
+  <label>${title}
+    <select value=${value} onChange=${({ target }) => onChange(target.value)}>
+      ${options.map(([option, text]) => html`<option value=${option}>${text}</option>`)}
+    </select>
+  </label>`;
+
+function PermissionFields({ permission, onChange, onRemove }) {
+  const set = (field) => (value) => onChange({ ...permission, [field]: value });
+  const bytes = (title, field) => html`
+    <${Input} title=${title} name=${field} value=${toText(permission[field]) ?? label(permission[field])} onChange=${(text) => set(field)(fromText(text))} />`;
+  const scope = scopeOf(permission);
+  return html`
+    <li>
+      <${Select} title="Kind" options=${KINDS.map((kind) => [kind, kind])} value=${permission.on} onChange=${set("on")} />
+      <${Choices} title="May" options=${VERBS} chosen=${permission.may} onChange=${set("may")} />
+      ${NAMED_KINDS.includes(permission.on) && html`<${Select} title="Names" options=${Object.entries(SCOPES)} value=${scope} onChange=${set("scope")} />`}
+      ${scope !== "all" && bytes({ prefix: "Prefix", name: "Name", from: "First name" }[scope], "bound")}
+      ${scope === "from" && bytes("To before", "to")}
+      <button type="button" onClick=${onRemove}>Remove</button>
+    </li>`;
+}
+
+/** Replaces the permissions of `role`, or creates a role. */
+function EditRole({ role }) {
+  const [typed, setName] = useState("");
+  const [permissions, setPermissions] = useState(() => role?.permissions.map(fromJson) ?? [newPermission()]);
+  const name = role?.role ?? typed.trim();
+  const allow = permissions.map(toOption);
+  const replace = (old, ...next) => setPermissions(permissions.flatMap((each) => (each === old ? next : [each])));
+  async function run(send) {
+    await requireUnchanged(roleUrl(name), "permissions", role?.permissions);
+    await send("PUT", roleUrl(name), { permissions: permissions.map(toJson) });
+  }
+  return html`
+    <${Confirm} title=${role ? `Edit ${visible(name)}` : "New role"} verb="Save" ready=${name !== "" && permissions.every(isComplete)} run=${run}
+      done="Saved ${visible(name)}." line=${allow.length > 0 && !allow.includes(null) && command("role put", [fromText(name || "ROLE")], { allow })}>
+      ${!role && html`<${Input} title="Name" required value=${typed} onChange=${setName} />`}
+      <ol class="permissions">
+        ${permissions.map((each) => html`
+          <${PermissionFields} key=${each.id} permission=${each} onChange=${(next) => replace(each, next)} onRemove=${() => replace(each)} />`)}
+      </ol>
+      <p><button type="button" onClick=${() => setPermissions([...permissions, newPermission()])}>Add a permission</button></p>
+      ${permissions.some(({ on, may }) => on === "user" && may.includes("admin")) &&
+        html`<${Warning}>With admin on user, a user can give itself any role.<//>`}
+      <p>The permissions apply at once to all users with this role. End a prefix with a slash: <code>billing</code> also matches <code>billing-eu/</code>.</p>
+    <//>`;
+}
+
+const DeleteRole = ({ name }) => html`
+  <${Confirm} title="Delete ${visible(name)}?" verb="Delete" danger done="Deleted ${visible(name)}."
+    line=${command("role delete", [fromText(name)])} run=${(send) => send("DELETE", roleUrl(name))}>
+    <p>All users with this role lose it and its permissions at once. You cannot undo this.</p>
+  <//>`;
+
+export function Roles({ route: { query: { prefix = "" } } }) {
+  const mayManage = useMayManage();
+  const live = useLive(() => read("/v1/roles"), []);
+  const roles = live.data?.roles.filter(({ role }) => fromText(role).startsWith(prefix));
+  const columns = {
+    Role: ({ role }) => html`<b><${Text} of=${role} /></b>`,
+    Permissions: ({ permissions }) =>
+      permissions.length > 0 ? html`<ul>${permissions.map((json) => html`<${Described} permission=${fromJson(json)} />`)}</ul>` : "none",
+    "": mayManage && ((role) => html`
+      <span class="actions">
+        <${Action} name="Edit ${role.role}" dialog=${() => html`<${EditRole} role=${role} />`}>Edit<//>
+        <${Action} danger name="Delete ${role.role}" dialog=${() => html`<${DeleteRole} name=${role.role} />`}>Delete<//>
+      </span>`),
+  };
+  return html`
+    <div class="title">
+      <h1>Roles</h1>
+      <${Filter} name="Names that start with" value=${prefix} linkTo=${(prefix) => link("roles", "", { prefix })} />
+      ${mayManage && html`<${Action} dialog=${() => html`<${EditRole} />`}>New role<//>`}
+    </div>
+    <section class="card">
+      <${Loaded} live=${live}>${() => html`
+        <${Table} rows=${roles.slice(0, ROWS_MAX)} id=${({ role }) => role} columns=${columns} empty="No roles are here." />
+        ${roles.length > ROWS_MAX && html`<${Note}>The first ${ROWS_MAX} of ${number(roles.length)}. Enter the start of a name to find others.<//>`}`}
+      <//>
+      <${Note}>The built-in role <b>${ROOT_ROLE}</b> may do everything.<//>
+      <${ModeNote} />
+    </section>
+    <${CommandLine} line=${command("role list")} />`;
+}

@@ -1,0 +1,106 @@
+package io.lockstep.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.http.fixture.Browser;
+import io.lockstep.http.fixture.ConsolePage;
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.RawHttpClient;
+import io.lockstep.http.fixture.RawHttpClient.Response;
+import io.lockstep.http.server.HttpOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Gives the tests of a class one browser, and sends their requests to the node that they use. */
+@Tag("slow")
+abstract class ConsoleTestBase {
+  static final HttpOptions OPTIONS = HttpOptions.listen("127.0.0.1", 0);
+  static final String MARKUP = "<img src=x onerror=alert(1)>";
+  static final List<String> VIEWS =
+      List.of("overview", "keys", "changes", "locks", "elections", "semaphores", "leases", "usage");
+
+  static Browser browser;
+  static ConsolePage page;
+
+  HttpTestNode node;
+  RawHttpClient http;
+
+  @BeforeAll
+  static void startBrowser(@TempDir Path directory) throws IOException {
+    browser = new Browser(directory);
+    page = new ConsolePage(browser);
+  }
+
+  @AfterAll
+  static void stopBrowser() {
+    if (browser != null) {
+      browser.close();
+    }
+  }
+
+  @AfterEach
+  void pageHadNoFaults() {
+    assertEquals(List.of(), browser.takeFaults());
+  }
+
+  void use(HttpTestNode other) {
+    node = other;
+    http = other.client();
+  }
+
+  /** Opens the console when the node shows all earlier changes. */
+  void open(String fragment) throws IOException {
+    http.get("/v1/auth");
+    browser.resize(1280);
+    page.open(node, fragment);
+  }
+
+  JsonNode post(String target, String body, String... headers) throws IOException {
+    Response response = http.post(target, body.replace('\'', '"'), headers);
+    assertEquals(2, response.status() / 100, response.text());
+    return response.json();
+  }
+
+  long put(String key, String value, String... headers) throws IOException {
+    Response response = http.put("/v1/kv/" + key, value, headers);
+    assertEquals(2, response.status() / 100, response.text());
+    return response.json().path("revision").asLong();
+  }
+
+  String valueOf(String key) throws IOException {
+    return http.get("/v1/kv/" + key).json().path("value").asText("absent");
+  }
+
+  String endpoints() {
+    return " --endpoints http://127.0.0.1:" + node.port();
+  }
+
+  void assertShowsWithoutErrors(List<String> views) {
+    for (String view : views) {
+      page.go(view);
+      page.awaitLoaded();
+      assertEquals("", page.text(".problem"), view);
+    }
+    assertEquals(List.of(), page.requests().stream().filter(r -> r.matches("40[013] .*")).toList());
+  }
+
+  /** Asserts that the page and each of its tables fit, on a desktop and on a phone. */
+  void assertFits(String view) {
+    assertShowsWithoutErrors(List.of(view));
+    for (int width : List.of(1280, 390)) {
+      browser.resize(width);
+      page.await(
+          "document.documentElement.scrollWidth <= innerWidth && innerWidth === "
+              + width
+              + " && [...document.querySelectorAll('table')]"
+              + ".every(e => e.offsetWidth <= e.parentNode.clientWidth)");
+    }
+  }
+}
