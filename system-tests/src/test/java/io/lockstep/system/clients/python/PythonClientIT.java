@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("clients")
 class PythonClientIT {
   private static final String EXAMPLES = HOME.resolve("examples").toString();
+  private static final String BENCHMARK = HOME.resolve("benchmarks/src/main/python").toString();
 
   @TempDir Path folder;
 
@@ -48,8 +49,15 @@ class PythonClientIT {
 
   @Test
   void ruffAcceptsAllCode() throws Exception {
-    run(Python.tool("ruff"), "check", "--no-cache", CLIENT.toString(), EXAMPLES);
-    run(Python.tool("ruff"), "format", "--no-cache", "--diff", CLIENT.toString(), EXAMPLES);
+    run(Python.tool("ruff"), "check", "--no-cache", CLIENT.toString(), EXAMPLES, BENCHMARK);
+    run(
+        Python.tool("ruff"),
+        "format",
+        "--no-cache",
+        "--diff",
+        CLIENT.toString(),
+        EXAMPLES,
+        BENCHMARK);
   }
 
   @Test
