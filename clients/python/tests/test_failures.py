@@ -3,8 +3,10 @@
 import dataclasses
 import socket
 import threading
+from unittest import mock
 
 import lockstep
+from lockstep._channel import Channel
 from lockstep._settings import read_settings
 from support import BOUND, ScriptedNode, TestCase, wait_until
 
@@ -42,6 +44,20 @@ class FailuresTest(TestCase):
             with self.assert_code("unreachable") as raised:
                 ls.kv.put("a", "1")
         self.assertEqual("unknown", raised.exception.outcome)
+
+    def test_deadline_after_the_first_write_leaves_the_outcome_of_a_refusal_known(self):
+        def send_and_jump(channel: Channel, data: memoryview) -> int:
+            sent = send(channel, data)
+            self.jumped += 3 * BOUND
+            return sent
+
+        send, ls = Channel._send, self.connect(ScriptedNode(self, NO_LEADER).url)
+        with (
+            mock.patch.object(Channel, "_send", send_and_jump),
+            self.assertRaises(lockstep.UnavailableError) as raised,
+        ):
+            ls.kv.add("a")
+        self.assertEqual("not_applied", raised.exception.outcome)
 
     def test_other_server_is_a_bad_response(self):
         for response in [(200, "<html>"), (200, {}), (404, "not found"), (302, "")]:

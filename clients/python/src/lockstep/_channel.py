@@ -56,6 +56,7 @@ class Channel:
         self.deadline = deadline
         self.silence_max: float | None = None
         self.before_send: Callable[[], None] = lambda: None
+        self._unsent = b""
         self._socket = self._run(lambda: socket.socket(family), _CANNOT_CONNECT)
 
     def connect(self, address: Address) -> None:
@@ -77,7 +78,12 @@ class Channel:
         self._run(sock.do_handshake, _CANNOT_CONNECT)
 
     def sendall(self, data: bytes) -> None:
-        rest = memoryview(data)
+        """Only collects the data, because http.client passes the head and the body separately."""
+        self._unsent += data
+
+    def flush(self) -> None:
+        """Sends a short request in one write, so that no deadline can pass in its middle."""
+        rest, self._unsent = memoryview(self._unsent), b""
         while rest:
             rest = rest[self._run(partial(self._send, rest), BROKEN, writing=True) :]
 

@@ -47,6 +47,7 @@ class Connection:
         """Sends a request, reads the head of the response, and returns the status."""
         try:
             self._http.request(method, target, body, headers)
+            self._channel.flush()
         except NetworkError as error:
             # A node refuses a large body before its end. Its response then says why.
             if str(error) != BROKEN:
