@@ -80,7 +80,7 @@ final class HandOverCoalescer {
   /** Proposes a request for a lock. */
   void acquire(Proposal acquisition, LockAcquire command) {
     boolean queues =
-        command.request().waitMillis() > 0
+        command.ticketWaitMillis() > 0
             && parts.views().get().waiters().hasWaiters(command.names().getFirst());
     proposeAcquisition(acquisition, queues);
   }

@@ -133,6 +133,16 @@ class HandOverCoalescerTest {
   }
 
   @Test
+  void requestForADurableTicketBehindOtherWaitersIsDeferrable() {
+    enqueueElsewhere();
+    LockAcquire once = acquire("previous holder", 0);
+    forward(
+        new LockAcquire(
+            once.names(), once.leaseSource(), once.request(), 60_000, ELSEWHERE, true, 7, false));
+    assertEquals(List.of(true), deferrable());
+  }
+
+  @Test
   void requestThatCanBeAnsweredSoonIsNotDeferrable() {
     enqueueHere(new Answers());
     assertEquals(List.of(false), deferrable(), "it is the first waiter");
