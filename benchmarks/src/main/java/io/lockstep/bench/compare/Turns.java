@@ -52,6 +52,9 @@ final class Turns {
       case PYTHON_LOCK_1, PYTHON_LOCKS, PYTHON_ONE_LOCK -> warmUp(Work.PYTHON_LOCKS);
       default -> {} // The cluster has had puts, and the other works need little other code.
     }
+    if (work == Work.ONE_LOCK || work == Work.JAVA_ONE_LOCK) {
+      warmUp(work); // Waiting runs other code, in the nodes and in the clients.
+    }
     measure(work, 1);
   }
 
