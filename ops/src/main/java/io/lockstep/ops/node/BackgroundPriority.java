@@ -20,11 +20,10 @@ final class BackgroundPriority {
   private static final int NICENESS = 10;
 
   /**
-   * Added to the nice value of JIT compiler threads. Under full load they get a third of the usual
-   * CPU time. This is more than other background threads get, because compiled code makes all
-   * threads faster.
+   * Added to the nice value of JIT compiler threads. A node that has just started then serves
+   * requests first, and compiles in the gaps between them.
    */
-  private static final int COMPILER_NICENESS = 5;
+  private static final int COMPILER_NICENESS = 12;
 
   /** The thread name of the optimizing compiler, truncated to Linux's limit of 15 characters. */
   private static final String COMPILER = "C2 CompilerThre";
