@@ -216,6 +216,23 @@ class DoubtTest(AioTestCase):
         await self.aio.election(self.name, ttl=TTL).run(work)
         self.assertEqual((2, set()), (len(set(tokens)), self.leases()))
 
+    @unittest.skipIf(sys.version_info < (3, 11), "a task does not count its cancellations")
+    async def test_cancelled_leader_in_doubt_does_not_campaign_again(self):
+        async def work(leadership: lockstep.aio.Leadership) -> None:
+            self.cause_doubt()
+            try:
+                await asyncio.sleep(BOUND)
+            except asyncio.CancelledError:
+                run.cancel()
+                try:
+                    await asyncio.sleep(BOUND)
+                finally:
+                    raise lockstep.LockstepError("stale-token", "A guarded write has failed.")
+
+        run = asyncio.ensure_future(self.aio.election(self.name, ttl=TTL).run(work))
+        await asyncio.wait([run], timeout=BOUND)
+        self.assertTrue(run.cancelled())
+
 
 class CallsTest(AioTestCase):
     async def test_many_waits_hold_up_neither_calls_nor_releases(self):

@@ -21,6 +21,17 @@ class MutexTest(NodeTestCase):
     def elsewhere(self, function, *arguments):
         return self.other_thread.submit(function, *arguments).result(BOUND)
 
+    def test_generator_that_another_thread_closes_releases_the_mutex(self):
+        def generate():
+            with self.mutex:
+                yield
+
+        generator = generate()
+        next(generator)
+        self.elsewhere(generator.close)
+        self.assertTrue(self.mutex.acquire(timeout=BOUND))
+        self.mutex.release()
+
     def test_decorated_function_runs_on_one_thread_at_a_time(self):
         @self.mutex
         def increment(step: int) -> None:

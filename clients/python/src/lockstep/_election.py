@@ -66,9 +66,8 @@ class Leadership(Grant):
         if self.state is GrantState.LOST:
             raise self._timer.lost_error()
         path = f"{self._acquired.target.path()}:proclaim"
-        # A late duplicate would change the value of a later leadership on the same lease.
-        self._prevent_reuse()
-        body = {"lease": self._acquired.lease_id, "value": value}
+        # The lease may serve a later leadership, whose value this request must not change.
+        body = {"token": self.token, "value": value}
         try:
             self._leases.api.call(Request("POST", path, body=body))
         except GrantLostError as error:

@@ -19,8 +19,13 @@ P = ParamSpec("P")
 T = TypeVar("T")
 
 
-class _Hold(threading.local):
+class _Hold:
     grant: Grant | None = None
+
+
+class _ThreadHolds(threading.local):
+    def __init__(self) -> None:
+        self.own = _Hold()
 
 
 class Mutex:
@@ -37,7 +42,12 @@ class Mutex:
         self._leases = leases
         self._wait = wait
         self._take = take
-        self._hold = _Hold()
+        self._threads = _ThreadHolds()
+        self._blocks: set[_Hold] = set()
+
+    @property
+    def _hold(self) -> _Hold:
+        return self._threads.own
 
     @property
     def grant(self) -> Grant:
@@ -80,8 +90,11 @@ class Mutex:
         """Raises BusyError after the `wait` of the mutex."""
         self._check_not_held()
         try:
-            return self._acquire(self._wait).__enter__()
+            grant = self._acquire(self._wait).__enter__()
+            self._blocks.add(self._hold)
+            return grant
         except BaseException:
+            self._blocks.discard(self._hold)
             self._abandon()
             raise
 
@@ -91,7 +104,9 @@ class Mutex:
         error: BaseException | None,
         traceback: TracebackType | None,
     ) -> None:
-        grant, self._hold.grant = self._hold.grant, None
+        hold = self._hold if self._hold in self._blocks else self._only_block()
+        self._blocks.discard(hold)
+        grant, hold.grant = hold.grant, None
         if grant is not None:
             try:
                 grant.__exit__(kind, error, traceback)
@@ -113,6 +128,15 @@ class Mutex:
                 return function(*arguments, **options)
 
         return guarded
+
+    def _only_block(self) -> _Hold:
+        """Another thread may resume or close the generator that has entered the block."""
+        blocks = list(self._blocks)
+        if len(blocks) != 1:
+            raise RuntimeError(
+                f"Another thread has entered the lock {self.name!r}. Leave it there."
+            )
+        return blocks[0]
 
     def _not_held(self) -> RuntimeError:
         return RuntimeError(f"This thread does not hold the lock {self.name!r}. Acquire it.")

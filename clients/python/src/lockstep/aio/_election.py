@@ -1,5 +1,6 @@
 """Elections."""
 
+import asyncio
 import math
 from collections.abc import Awaitable, Callable
 from functools import partial
@@ -51,11 +52,15 @@ class Election:
 async def _lead(work: Callable[[Leadership], Awaitable[object]], leadership: Leadership) -> bool:
     """Runs the work to its end and resigns. Returns False if the leadership failed first."""
     timer, is_done = leadership._blocking._timer, False
+    cancellations = getattr(asyncio.current_task(), "cancelling", lambda: 0)  # Python 3.11
+    before = cancellations()
     try:
         async with leadership:
             await work(leadership)
             is_done = timer.is_live() and not timer.was_doubted
-    except LockstepError:
+    except LockstepError as error:
+        if timer.was_doubted and cancellations() > before:
+            raise asyncio.CancelledError from error  # The error has replaced the cancellation.
         # A guarded write can fail before a renewal shows the loss. The resignation then shows it.
         if not is_done and not timer.was_doubted:
             raise

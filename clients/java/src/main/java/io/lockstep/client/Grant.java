@@ -51,7 +51,9 @@ public interface Grant extends AutoCloseable {
   /** Returns the fencing token. It is greater than those of earlier grants of the same name. */
   long token();
 
-  /** Returns the id of the grant's lease. Keys that you put on it end with the grant. */
+  /**
+   * Returns the id of the grant's lease. Keys that you put on it before the release end with it.
+   */
   String leaseId();
 
   /** Returns the time for which each renewal extends the grant. */

@@ -17,6 +17,9 @@ public final class HistoryResource implements Resource {
   /** The path. */
   public static final String PATH = "/v1/cluster/history";
 
+  /** The client's clock may be ahead of this node's. */
+  private static final long SKEW_MILLIS_MAX = 5 * 60_000;
+
   private final Coordinator coordinator;
   private final Mutations mutations;
 
@@ -45,6 +48,14 @@ public final class HistoryResource implements Resource {
     exchange.refuseBody();
     if ((revision == 0) == (millis == 0)) {
       throw Query.bad("before_revision", "or before_time is required: send one of them");
+    }
+    // A compaction cannot be undone, so a typing error must not discard the whole history.
+    long latest = coordinator.view().revision();
+    if (revision > latest) {
+      throw Query.bad("before_revision", "is in the future: send at most " + latest);
+    }
+    if (millis > coordinator.wallMillis() + SKEW_MILLIS_MAX) {
+      throw Query.bad("before_time", "is in the future: check the date and the time zone");
     }
     // A node that lags finds an earlier revision for the time, and so compacts less.
     long oldest = revision != 0 ? revision : coordinator.view().events().revisionAt(millis);

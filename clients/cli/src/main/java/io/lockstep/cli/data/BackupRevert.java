@@ -4,6 +4,7 @@ import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
+import io.lockstep.client.ConflictException;
 import io.lockstep.client.HttpApi;
 import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
@@ -110,19 +111,34 @@ final class BackupRevert {
     return json;
   }
 
-  /** A deletion has the size of a put without a value. */
+  /**
+   * A deletion has the size of a put without a value. Of several batches, those with the deletions
+   * come first, because the new keys may need their room in a quota.
+   */
   private List<List<ImportEntry>> batches() {
-    List<ImportEntry> entries = new ArrayList<>();
+    List<ImportEntry> deletions = new ArrayList<>();
+    List<ImportEntry> puts = new ArrayList<>();
     for (Change change : changes.values()) {
-      if (change.action() != Action.SKIP) {
-        ImportEntry deletion = new ImportEntry(change.key(), Bytes.of(""), null, false);
-        entries.add(Objects.requireNonNullElse(change.target(), deletion));
+      if (change.action() == Action.DELETE) {
+        deletions.add(new ImportEntry(change.key(), Bytes.of(""), null, false));
+      } else if (change.action() != Action.SKIP) {
+        puts.add(Objects.requireNonNull(change.target()));
       }
     }
-    return ImportBatches.of(entries);
+    List<ImportEntry> all = new ArrayList<>(deletions);
+    all.addAll(puts);
+    if (ImportBatches.of(all).size() == 1) {
+      return List.of(all);
+    }
+    List<List<ImportEntry>> batches = new ArrayList<>(ImportBatches.of(deletions));
+    batches.addAll(ImportBatches.of(puts));
+    return batches;
   }
 
   private Json submit(List<List<ImportEntry>> batches) {
+    if (batches.size() > 1) {
+      batches.forEach(this::requireUnchanged);
+    }
     long written = 0;
     long last = revision;
     for (List<ImportEntry> batch : batches) {
@@ -135,9 +151,7 @@ final class BackupRevert {
         last = 0;
       }
       if (last == 0) {
-        throw Writes.stoppedAfter(
-            written,
-            CommandException.refused("a key changed after the preview: run the command again"));
+        throw Writes.stoppedAfter(written, keyChanged());
       }
       written += batch.size();
     }
@@ -149,18 +163,39 @@ final class BackupRevert {
     if (LargeValues.isLarge(batch.get(0))) {
       return LargeValues.putIfUnchanged(api, batch.get(0), modRevision(batch.get(0)));
     }
-    Json conditions = Json.array();
     Json steps = Json.array();
     for (ImportEntry entry : batch) {
       byte[] key = entry.key().toArray();
-      conditions.add(Json.object().put("key_b64", key).put("mod_revision", modRevision(entry)));
       steps.add(
           changeOf(entry).action() == Action.DELETE
               ? Json.object().put("delete_b64", key)
               : ImportBatches.step(entry).put("content_type", contentType(entry)));
     }
-    Json transaction = Json.object().put("if", conditions).put("then", steps);
+    Json transaction = Json.object().put("if", conditions(batch)).put("then", steps);
     return api.call(ApiRequest.post("/v1/txn").body(transaction)).json().number("revision");
+  }
+
+  /** A change during the prompt must stop the revert before its first write. */
+  private void requireUnchanged(List<ImportEntry> batch) {
+    Json check = Json.object().put("if", conditions(batch)).put("then", Json.array());
+    try {
+      api.call(ApiRequest.post("/v1/txn").body(check));
+    } catch (ConflictException e) {
+      throw keyChanged();
+    }
+  }
+
+  private Json conditions(List<ImportEntry> batch) {
+    Json conditions = Json.array();
+    for (ImportEntry entry : batch) {
+      byte[] key = entry.key().toArray();
+      conditions.add(Json.object().put("key_b64", key).put("mod_revision", modRevision(entry)));
+    }
+    return conditions;
+  }
+
+  private static CommandException keyChanged() {
+    return CommandException.refused("a key changed after the preview: run the command again");
   }
 
   private long modRevision(ImportEntry entry) {

@@ -19,6 +19,7 @@ final class ReadOptions {
   @Option(
       names = "--revision",
       paramLabel = "REVISION",
+      converter = RevisionConverter.class,
       description = "Read the state at this revision.")
   @Nullable Long revision;
 

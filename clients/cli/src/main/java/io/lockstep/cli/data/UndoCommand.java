@@ -11,8 +11,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Undo the changes of one revision.",
       "The command shows the difference, asks, and changes all keys of the revision at one new"
-          + " revision. It changes nothing if one of them has changed since. It skips the keys"
-          + " whose earlier lease has ended."
+          + " revision. It changes nothing if one of them is no longer as the revision left it. It"
+          + " skips the keys whose earlier lease has ended."
     },
     footer = "Example: lockstep kv undo 41")
 public final class UndoCommand extends RevertingCommand {

@@ -59,6 +59,7 @@ public final class WatchCommand extends ClusterCommand {
   @Option(
       names = "--from",
       paramLabel = "REVISION",
+      converter = RevisionConverter.class,
       description = "Begin with the changes of this revision.")
   @Nullable Long from;
 

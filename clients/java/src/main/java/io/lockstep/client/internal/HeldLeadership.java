@@ -19,7 +19,8 @@ final class HeldLeadership extends HeldGrant implements Leadership {
       throw timer.lostError();
     }
     try {
-      api.call(id.post("proclaim", Json.object().put("lease", id.lease()).put("value", value)));
+      // The lease may serve a later leadership, whose value this request must not change.
+      api.call(id.post("proclaim", Json.object().put("token", token()).put("value", value)));
     } catch (LockstepException e) {
       if (LeaseClient.hasEnded(e)) {
         timer.lose(e.getMessage());

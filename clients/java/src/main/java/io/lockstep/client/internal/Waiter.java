@@ -73,6 +73,7 @@ final class Waiter {
   }
 
   Acquired await() throws InterruptedException {
+    LockstepException failure = null;
     api.cleanups.beginCall();
     try {
       do {
@@ -83,11 +84,15 @@ final class Waiter {
           }
         } catch (LockstepException e) {
           recover(e);
+          failure = e;
         }
       } while (left() > 0);
     } finally {
       leave();
       api.cleanups.endCall();
+    }
+    if (failure != null && Failures.isTemporary(failure) && !announced) {
+      throw failure; // No node has said that the lock is busy.
     }
     String message =
         request.subject() + " did not become free in time. Wait longer, or try again later.";
@@ -176,8 +181,9 @@ final class Waiter {
 
   private void announce() {
     Runnable listener = api.settings().onQueued();
-    if (!announced && listener != null) {
-      announced = true;
+    boolean first = !announced;
+    announced = true;
+    if (first && listener != null) {
       listener.run();
     }
   }

@@ -10,11 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.client.Grant;
 import io.lockstep.client.GrantLostException;
 import io.lockstep.client.LockBuilder;
+import io.lockstep.client.UnavailableException;
 import io.lockstep.client.internal.ScriptedNode.Reply;
 import io.lockstep.client.internal.ScriptedNode.Seen;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test begins with a grant for which the client had to wait. Only tests move the clock. */
 @Timeout(120)
@@ -33,8 +36,9 @@ class LeaseReuseTest {
 
   private final ScriptedNode node = new ScriptedNode();
   private final AtomicLong now = new AtomicLong();
+  private final AtomicInteger readingsUntilJump = new AtomicInteger(-1);
   private final Client client =
-      new Client(node.settings().clock(now::get).withoutLogging().build(Map.of()));
+      new Client(node.settings().clock(this::readClock).withoutLogging().build(Map.of()));
   private final LockBuilder lock = client.lock("a");
   private Grant waited;
 
@@ -54,6 +58,11 @@ class LeaseReuseTest {
   void stop() {
     client.close();
     node.close();
+  }
+
+  private long readClock() {
+    boolean jumps = readingsUntilJump.getAndUpdate(left -> left > 0 ? left - 1 : left) == 1;
+    return now.addAndGet(jumps ? WAIT.toNanos() : 0);
   }
 
   private static boolean usesLease(Seen request) {
@@ -161,6 +170,24 @@ class LeaseReuseTest {
             usesLease(request) ? Reply.problem(status, code, "not_applied") : Reply.granted("own");
 
     assertEquals("own", lock.acquire(Duration.ofNanos(1)).leaseId());
+  }
+
+  /** The wait ends at each of the clock's readings in turn, also between two steps. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+  void outageAtTheEndOfAWaitIsNotReportedAsBusy(int readings) {
+    waited.close();
+    node.script =
+        request -> {
+          if (!request.line().equals(ACQUIRE)) {
+            return Reply.granted("l");
+          }
+          now.addAndGet(SECONDS.toNanos(61));
+          readingsUntilJump.compareAndSet(-1, readings);
+          return Reply.problem(503, "no-leader", "not_applied");
+        };
+
+    assertThrows(UnavailableException.class, () -> lock.tryAcquire(WAIT));
   }
 
   @Test

@@ -150,6 +150,7 @@ class OperatorTasksIT {
   @Test
   void compactKeepsTheNewestRevisions() {
     runAsApp("compact --before=1h").failed(77);
+    assertHas(run("compact --before=400000").failed(2), "is in the future");
     assertHas(run("compact --before=1s").ok(), "begins at revision 1. The newest \\d+ revisions");
   }
 

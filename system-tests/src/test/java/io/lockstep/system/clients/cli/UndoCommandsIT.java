@@ -214,7 +214,7 @@ class UndoCommandsIT {
     assertTrue(missing.failed(1).contains("cannot read the backup"), missing.err());
     assertLinesMatch(
         List.of(
-            "Revert to revision \\d+ of 2\\S+ from the backup, in 2 revisions:",
+            "Revert to revision \\d+ of 2\\S+ from the backup, in 3 revisions:",
             "update ub/a\\+b/a .*",
             "  - 2",
             "  + 1",

@@ -139,6 +139,11 @@ class RecipesIT {
     }
     first.close();
     second.get().close();
+    try (Leadership third = election.value("d").campaign(LONG)) {
+      assertThrows(GrantLostException.class, () -> second.get().proclaim("stale"));
+      assertEquals(third.token(), election.leader().orElseThrow().token());
+      assertEquals("d", election.leader().orElseThrow().value());
+    }
 
     assertEquals(
         List.of("a", "b", "c", "vacant"),
