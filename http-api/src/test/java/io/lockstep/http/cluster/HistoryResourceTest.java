@@ -19,7 +19,8 @@ class HistoryResourceTest {
         http.put("/v1/kv/k", "v");
       }
       assertEquals(400, http.delete(HistoryResource.PATH + "?before_revision=99").status());
-      assertEquals(400, http.delete(HistoryResource.PATH + "?before_time=2099-01-01T00:00Z").status());
+      assertEquals(
+          400, http.delete(HistoryResource.PATH + "?before_time=2099-01-01T00:00Z").status());
       assertEquals(1, oldestAfter(http, "before_time=1h"));
       assertEquals(5, oldestAfter(http, "before_revision=5"));
       assertEquals(5, oldestAfter(http, "before_revision=2"));
