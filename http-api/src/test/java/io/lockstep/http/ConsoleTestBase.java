@@ -17,9 +17,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Gives the tests of a class one browser, and sends their requests to the node that they use. */
 @Tag("slow")
+@ResourceLock("browser") // The subclasses share the static fields.
 abstract class ConsoleTestBase {
   static final HttpOptions OPTIONS = HttpOptions.listen("127.0.0.1", 0);
   static final String MARKUP = "<img src=x onerror=alert(1)>";

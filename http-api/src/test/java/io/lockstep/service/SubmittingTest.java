@@ -32,6 +32,9 @@ import org.junit.jupiter.api.Test;
 
 /** Requests that are submitted on the leader. */
 class SubmittingTest {
+  /** A new cluster keeps its history for a day. */
+  private static final long OVER_A_DAY_MILLIS = 25 * 3_600_000;
+
   private final CoordinatorFixture node = new CoordinatorFixture();
 
   private LeaseId lease(long ttlMillis) {
@@ -306,13 +309,13 @@ class SubmittingTest {
     for (int i = 0; i < 10_200; i++) {
       newCluster.applyElsewhere(put("k" + i % 7));
     }
-    newCluster.advanceClusterTime(3_700_000);
+    newCluster.advanceClusterTime(OVER_A_DAY_MILLIS);
     newCluster.time.advance(500);
     assertInstanceOf(Command.Compact.class, newCluster.proposed.get(0).command());
     newCluster.commit();
     assertNotEquals(0, newCluster.states.view().compactedRevision());
     newCluster.leader = CoordinatorFixture.OTHER;
-    newCluster.advanceClusterTime(3_700_000);
+    newCluster.advanceClusterTime(OVER_A_DAY_MILLIS);
     newCluster.time.advance(60_000);
     assertTrue(
         newCluster.proposed.isEmpty() && newCluster.sent.isEmpty(),
@@ -339,11 +342,11 @@ class SubmittingTest {
     assertTrue(kept > 2_000, () -> kept + " revisions");
     long usedBytes = newCluster.states.view().usedBytes();
     assertTrue(usedBytes <= 4 << 20, () -> usedBytes + " bytes");
-    newCluster.advanceClusterTime(3_700_000);
+    newCluster.advanceClusterTime(OVER_A_DAY_MILLIS);
     newCluster.time.advance(1_000);
     newCluster.commit();
     long later = newCluster.states.view().revision() - newCluster.states.view().compactedRevision();
-    assertTrue(later < 1_000, () -> later + " revisions that are older than an hour");
+    assertTrue(later < 1_000, () -> later + " revisions that are older than a day");
   }
 
   @Test
