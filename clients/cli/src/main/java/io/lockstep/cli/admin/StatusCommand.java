@@ -79,7 +79,7 @@ public final class StatusCommand extends AdminCommand {
     }
     Instant oldest = Instant.parse(cluster.text("oldest_time"));
     String age = Durations.format(Duration.between(oldest, Instant.now()));
-    return " of " + Times.of(invocation()).format(oldest) + ", " + age + " ago";
+    return " of " + Times.of(invocation()).formatRoundedUp(oldest) + ", " + age + " ago";
   }
 
   private static Table members(Json cluster) {

@@ -37,6 +37,11 @@ public record Times(ZoneId zone) {
         time.truncatedTo(ChronoUnit.SECONDS).atZone(zone));
   }
 
+  /** Formats the start of the history. The second before it would be refused as input. */
+  public String formatRoundedUp(Instant time) {
+    return format(time.plusNanos(999_999_999));
+  }
+
   /**
    * Parses a date, a time of day, or both. A time of day alone is its last occurrence before {@code
    * now}. The text can end with an offset or the name of a zone. {@code @1798436770} is a Unix

@@ -29,7 +29,9 @@ final class Fields {
   static String historyStart(Json object, Times times) {
     return "the history begins at revision "
         + object.number("oldest_revision")
-        + (object.has("oldest_time") ? " (" + time(object, "oldest_time", times) + ")" : "");
+        + (object.has("oldest_time")
+            ? " (" + times.formatRoundedUp(Instant.parse(object.text("oldest_time"))) + ")"
+            : "");
   }
 
   /** A field of any type, or the empty text if the field is absent. */

@@ -19,6 +19,8 @@ class TimesTest {
   void spellingsOfOneTimeGiveOneInstant() {
     Instant time = Instant.parse("2026-12-26T02:00:00Z");
     assertEquals("2026-12-26T03:00:00+01:00", BERLIN.format(time.plusMillis(999)));
+    assertEquals("2026-12-26T03:00:00+01:00", BERLIN.formatRoundedUp(time));
+    assertEquals("2026-12-26T03:00:01+01:00", BERLIN.formatRoundedUp(time.plusMillis(1)));
     for (String text :
         List.of(
             BERLIN.format(time),

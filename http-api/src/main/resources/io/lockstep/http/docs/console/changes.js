@@ -3,7 +3,7 @@ import { keyUrl, read } from "./api.js";
 import { command, CommandLine } from "./command.js";
 import { Action } from "./dialog.js";
 import { Diff } from "./diff.js";
-import { fullTime, time } from "./format.js";
+import { fullTime, roundedUp, time } from "./format.js";
 import { useLive, useSession } from "./live.js";
 import { bytesOf, commonFolder, visible } from "./names.js";
 import { whyEmpty } from "./permissions.js";
@@ -28,7 +28,7 @@ export async function readChanges(key, query, limit) {
 }
 
 export const historyStart = (page) =>
-  `The history begins at revision ${page.oldest_revision}${page.oldest_time ? ` of ${fullTime(page.oldest_time)}` : ""}.`;
+  `The history begins at revision ${page.oldest_revision}${page.oldest_time ? ` of ${fullTime(roundedUp(page.oldest_time))}` : ""}.`;
 
 export function What({ change }) {
   const kinds = { put: change.version === 1 ? ["good", "created"] : ["accent", "changed"], delete: ["bad", "deleted"], expire: ["warn", "expired"] };

@@ -45,6 +45,9 @@ export function fullTime(text) {
   return `${day(date)} ${clock(date)} ${zone(date)}`;
 }
 
+/** The start of the history as it is shown. The second before it would be refused as input. */
+export const roundedUp = (text) => text && new Date(Math.ceil(Date.parse(text) / 1000) * 1000).toISOString();
+
 /** As fullTime, but without the day if it is today. */
 export const time = (text) => fullTime(text).replace(`${day(new Date())} `, "");
 

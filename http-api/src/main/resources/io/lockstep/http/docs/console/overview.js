@@ -3,7 +3,7 @@ import { LatestChanges } from "./changes.js";
 import { Charts } from "./charts.js";
 import { command } from "./command.js";
 import { Action, Confirm } from "./dialog.js";
-import { count, day, duration, number, size, time } from "./format.js";
+import { count, day, duration, number, roundedUp, size, time } from "./format.js";
 import { useSession } from "./live.js";
 import { LongestLocks } from "./locks.js";
 import { visible } from "./names.js";
@@ -64,7 +64,7 @@ function Members() {
     "": may.any("cluster", "write") && ((member) => member.voter && member.connected && !member.leader && html`
       <${Action} name="Make leader: ${member.id}" dialog=${() => html`<${Transfer} cluster=${cluster} to=${member} />`}>Make leader<//>`),
   };
-  const history = cluster.oldest_time && ` · history since ${time(cluster.oldest_time)} (${duration(Date.now() - Date.parse(cluster.oldest_time))})`;
+  const history = cluster.oldest_time && ` · history since ${time(roundedUp(cluster.oldest_time))} (${duration(Date.now() - Date.parse(cluster.oldest_time))})`;
   const facts = `term ${cluster.term} · revision ${number(cluster.revision)} · level ${cluster.level}${history ?? ""}`;
   return html`
     <${Card} title="Members" aside=${facts}>

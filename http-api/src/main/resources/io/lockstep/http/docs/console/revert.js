@@ -3,7 +3,7 @@ import { get, keyUrl, url } from "./api.js";
 import { command } from "./command.js";
 import { Confirm } from "./dialog.js";
 import { Diff } from "./diff.js";
-import { count, fullTime, list, number } from "./format.js";
+import { count, fullTime, list, number, roundedUp } from "./format.js";
 import { useState } from "./lib/hooks.js";
 import { useLive, useSession } from "./live.js";
 import { bytesOf, folderOf, label, visible } from "./names.js";
@@ -42,7 +42,7 @@ function Preview({ preview, children }) {
 /** Reads a preview, and rewords the refusals that name parameters of the API. */
 const readPreview = (target) => get(target).catch((problem) => {
   if (problem.body.code === "compacted") {
-    const start = point(problem.body.oldest_revision, problem.body.oldest_time);
+    const start = point(problem.body.oldest_revision, roundedUp(problem.body.oldest_time));
     const advice = problem.body.oldest_revision > 1 ? ". For an earlier state, use lockstep kv revert --from-backup FILE" : "";
     problem.message = `the history reaches back only to ${start}${advice}`;
   } else if (problem.body.parameter === "to") {
