@@ -32,6 +32,15 @@ class MutexTest(NodeTestCase):
         self.assertTrue(self.mutex.acquire(timeout=BOUND))
         self.mutex.release()
 
+    def test_block_that_has_released_does_not_end_the_block_of_another_thread(self):
+        with self.mutex:
+            self.mutex.release()
+            with self.mutex:
+                pass
+            grant = self.elsewhere(self.mutex.__enter__)
+        grant.check()
+        self.elsewhere(self.mutex.__exit__, None, None, None)
+
     def test_decorated_function_runs_on_one_thread_at_a_time(self):
         @self.mutex
         def increment(step: int) -> None:

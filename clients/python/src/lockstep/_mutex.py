@@ -21,6 +21,7 @@ T = TypeVar("T")
 
 class _Hold:
     grant: Grant | None = None
+    blocks = 0  # A block can release the lock, and enter it again.
 
 
 class _ThreadHolds(threading.local):
@@ -43,18 +44,15 @@ class Mutex:
         self._wait = wait
         self._take = take
         self._threads = _ThreadHolds()
-        self._blocks: set[_Hold] = set()
-
-    @property
-    def _hold(self) -> _Hold:
-        return self._threads.own
+        # The open with blocks. A dict needs no call, at which an interrupt could come.
+        self._blocks: dict[_Hold, None] = {}
 
     @property
     def grant(self) -> Grant:
         """The grant of this thread, for `check` and `if_held`. Raises RuntimeError without one."""
-        if self._hold.grant is None:
+        if self._threads.own.grant is None:
             raise self._not_held()
-        return self._hold.grant
+        return self._threads.own.grant
 
     def acquire(self, blocking: bool = True, timeout: Duration = -1) -> bool:
         """Returns False if the lock stays busy. Raises UnavailableError if no node could tell."""
@@ -73,7 +71,7 @@ class Mutex:
 
     def release(self) -> None:
         """Raises GrantLostError if the lock was lost. The thread can then acquire it again."""
-        grant, self._hold.grant = self._hold.grant, None
+        grant, self._threads.own.grant = self._threads.own.grant, None
         if grant is None:
             raise self._not_held()
         try:
@@ -91,10 +89,10 @@ class Mutex:
         self._check_not_held()
         try:
             grant = self._acquire(self._wait).__enter__()
-            self._blocks.add(self._hold)
+            self._threads.own.blocks += 1
+            self._blocks[self._threads.own] = None
             return grant
         except BaseException:
-            self._blocks.discard(self._hold)
             self._abandon()
             raise
 
@@ -104,8 +102,10 @@ class Mutex:
         error: BaseException | None,
         traceback: TracebackType | None,
     ) -> None:
-        hold = self._hold if self._hold in self._blocks else self._only_block()
-        self._blocks.discard(hold)
+        hold = self._threads.own if self._threads.own in self._blocks else self._only_block()
+        hold.blocks -= 1
+        if hold.blocks == 0:
+            del self._blocks[hold]
         grant, hold.grant = hold.grant, None
         if grant is not None:
             try:
@@ -142,20 +142,23 @@ class Mutex:
         return RuntimeError(f"This thread does not hold the lock {self.name!r}. Acquire it.")
 
     def _check_not_held(self) -> None:
-        if self._hold.grant is not None and not self._hold.grant._timer.is_inherited():
+        if (
+            self._threads.own.grant is not None
+            and not self._threads.own.grant._timer.is_inherited()
+        ):
             raise RuntimeError(f"This thread already holds the lock {self.name!r}. Release it.")
 
     def _acquire(self, wait: Duration) -> Grant:
         """An interrupt can come before the result is in a variable of the caller."""
 
         def take(cleanups: list[Cleanup]) -> Grant:
-            self._hold.grant = self._take(wait)(cleanups)
-            return self._hold.grant
+            self._threads.own.grant = self._take(wait)(cleanups)
+            return self._threads.own.grant
 
         return self._leases.acquire(take)
 
     def _abandon(self) -> None:
-        grant, self._hold.grant = self._hold.grant, None
+        grant, self._threads.own.grant = self._threads.own.grant, None
         if grant is not None:
             grant._abandon()
 
