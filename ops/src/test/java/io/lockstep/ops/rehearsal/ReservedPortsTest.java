@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class ReservedPortsTest {
   private static void listen(int port, boolean reuseAddress) throws IOException {
     try (ServerSocket server = new ServerSocket()) {
       server.setReuseAddress(reuseAddress);
-      server.bind(new InetSocketAddress(ReservedPorts.HOST, port));
+      server.bind(new InetSocketAddress(InetAddress.ofLiteral(ReservedPorts.HOST), port));
     }
   }
 }
