@@ -4,6 +4,7 @@ import json
 import queue
 import sys
 import threading
+import time
 from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 
@@ -73,6 +74,18 @@ class DrivenClient(ClientBase):
         election = self.ls.election(command["name"], ttl=command["ttl_ms"] / 1000)
         election.run(work, cancel=self.cancels[handle])
 
+    def do_shards(self, command: Json) -> Json:
+        def task(shard: lockstep.Shard) -> None:
+            with self.shard_task(command, shard):
+                shard.stop.wait()
+                self.report_shard(command, "shard_interrupted", shard)
+                if command.get("hold"):
+                    self.work_finished.wait()
+                time.sleep(command.get("stop_ms", 0) / 1000)
+
+        self.shard_group(self.ls, command).run(task, cancel=self.cancels[command["handle"]])
+        return {"error": "cancelled"}
+
     def do_finish_work(self, command):
         self.work_finished.set()
 
@@ -109,7 +122,7 @@ def serve(command):
     result = None
     try:
         if command["do"] == "ping":
-            result = {"signals": True}
+            result = {"signals": True, "shards": True}
         elif command["do"] == "connect":
             clients[command["client"]] = DrivenClient(command)
         else:

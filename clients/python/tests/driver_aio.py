@@ -70,6 +70,19 @@ class DrivenClient(ClientBase):
         self.allow_cancel(command)
         await self.ls.election(command["name"], ttl=command["ttl_ms"] / 1000).run(work)
 
+    async def do_shards(self, command: Json) -> None:
+        async def task(shard: lockstep.Shard) -> None:
+            with self.shard_task(command, shard):
+                with contextlib.suppress(asyncio.CancelledError):
+                    await asyncio.Future()
+                self.report_shard(command, "shard_interrupted", shard)
+                if command.get("hold"):
+                    await self.work_finished.wait()
+                await asyncio.sleep(command.get("stop_ms", 0) / 1000)
+
+        self.allow_cancel(command)
+        await self.shard_group(self.ls, command).run(task)
+
     def do_finish_work(self, command: Json) -> None:
         self.work_finished.set()
 
@@ -193,7 +206,7 @@ async def serve(command: Json) -> None:
     result = None
     try:
         if command["do"] == "ping":
-            result = {"signals": False}
+            result = {"signals": False, "shards": True}
         elif command["do"] == "connect":
             clients[command["client"]] = DrivenClient(command)
         else:

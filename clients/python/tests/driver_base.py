@@ -8,7 +8,7 @@ import logging
 import socket
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import lockstep
@@ -110,6 +110,25 @@ class ClientBase:
         self.report_deadline(handle, "held", grant)
         grant.on_doubt(doubted)
         grant.on_lost(lambda: self.report(handle, "lost"))
+
+    def shard_group(self, ls: Any, command: Json) -> Any:
+        ttl = command["ttl_ms"] / 1000
+        return ls.shards(command["name"], command["count"], ttl=ttl, worker=command.get("worker"))
+
+    @contextlib.contextmanager
+    def shard_task(self, command: Json, shard: lockstep.Shard) -> Iterator[None]:
+        """Reports the start and the end of a task."""
+        self.report_shard(command, "shard_started", shard)
+        try:
+            if command.pop("fail_first", False):
+                raise ValueError("from the task")
+            yield
+        finally:
+            self.report_shard(command, "shard_stopped", shard)
+
+    def report_shard(self, command: Json, event: str, shard: lockstep.Shard) -> None:
+        fields = {"shard": shard.number, "token": shard.token, "lease": shard.lease_id}
+        self.report(command["handle"], event, **fields)
 
     def report_watch_event(self, handle: str, event: object) -> None:
         match event:

@@ -29,6 +29,9 @@ from ._mutex import Mutex
 from ._once import Claim
 from ._prefix_cache import PrefixCache
 from ._registration import Registration
+from ._shard import Shard
+from ._shard_group import ShardGroup
+from ._shard_status import GroupStatus, ShardStatus, WorkerStatus
 from ._timer import GrantState
 from ._transaction import Compare, Step, TransactionResult
 from ._watch import Change, Changes, Reset, State, Watch
@@ -47,6 +50,7 @@ __all__ = [
     "Grant",
     "GrantLostError",
     "GrantState",
+    "GroupStatus",
     "History",
     "HistoryEntry",
     "Holder",
@@ -64,6 +68,9 @@ __all__ = [
     "PrefixCache",
     "Registration",
     "Reset",
+    "Shard",
+    "ShardGroup",
+    "ShardStatus",
     "State",
     "Step",
     "Subscription",
@@ -72,5 +79,6 @@ __all__ = [
     "Waiter",
     "Watch",
     "WorkerId",
+    "WorkerStatus",
     "connect",
 ]

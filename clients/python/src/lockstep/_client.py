@@ -24,6 +24,7 @@ from ._prefix_cache import PrefixCache
 from ._registration import Registration, take_registration
 from ._request import Request
 from ._settings import Settings, read_settings
+from ._shard_group import ShardGroup, worker_fields
 from ._watch import Watch
 
 
@@ -125,6 +126,31 @@ class Client:
         """Returns an election, in which this client publishes `value` when it leads."""
         return Election(self._leases, name, ttl, value, priority)
 
+    def shards(
+        self,
+        name: str,
+        count: int | None = None,
+        *,
+        worker: str | None = None,
+        ttl: Duration = 15,
+        weight: int = 1,
+        maximum: int | None = None,
+        grace: Duration = 0,
+    ) -> ShardGroup:
+        """Returns a group, whose shards the cluster divides among the workers that call `run`.
+
+        Args:
+            count: the number of shards. Without it, `run` joins an existing group of any count.
+            worker: a name that is unique in the group. The default is the client's owner with a
+                random suffix.
+            ttl: the time after which the shards of a failed worker move.
+            weight: the worker's share, relative to the weights of the others.
+            maximum: the most shards that the worker takes.
+            grace: the time for which its shards wait for the worker to return under its name.
+        """
+        fields = worker_fields(worker, ttl, weight, maximum, grace)
+        return ShardGroup(self._leases, name, count, fields)
+
     def once(
         self,
         name: str,
@@ -186,10 +212,14 @@ class Client:
         """Ends calls, watches and renewals, and gives open clean-ups up to 2 s.
 
         Open grants become lost and expire after their TTL. The client does not release them,
-        because their work may still run.
+        because their work may still run. The tasks of shards first get up to 2 s to stop. Their
+        worker keeps its shards until they have ended, and then leaves its group.
         """
-        self._api.close()
-        self._leases.close()
+        try:
+            self._leases.prepare_close()
+        finally:
+            self._api.close()
+            self._leases.close()
 
     def __enter__(self) -> "Client":
         return self

@@ -82,6 +82,10 @@ def cancelled(outcome: Outcome = "not_applied") -> CancelledError:
     return CancelledError("cancelled", "The wait was cancelled.", outcome)
 
 
+def client_closed(outcome: Outcome = "not_applied") -> LockstepError:
+    return LockstepError("closed", "The client is closed. Create a new one.", outcome)
+
+
 def bad_response(fault: str) -> LockstepError:
     message = f"{fault}. Check that each endpoint is a Lockstep node."
     return LockstepError("bad-response", message, "unknown")

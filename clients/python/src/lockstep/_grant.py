@@ -14,7 +14,7 @@ from ._renewer import Renewal
 from ._request import Request
 from ._timer import GrantState, LeaseTimer
 
-Kind = Literal["lock", "semaphore", "election", "once"]
+Kind = Literal["lock", "semaphore", "election", "once", "shard"]
 
 # The collection, the verb that acquires, and the noun in messages.
 _WORDS: dict[Kind, tuple[str, str, str]] = {
@@ -22,6 +22,7 @@ _WORDS: dict[Kind, tuple[str, str, str]] = {
     "semaphore": ("semaphores", "acquire", "The permit of"),
     "election": ("elections", "campaign", "The leadership of"),
     "once": ("once", "claim", "The claim of"),
+    "shard": ("shards", "join", "The shard"),
 }
 
 
@@ -166,7 +167,7 @@ def guard_headers(grant: Guard | None) -> dict[str, str]:
     if grant is None:
         return {}
     if not isinstance(grant, Guard):
-        raise TypeError(f"if_held is of the type {type(grant).__name__}. Give a Grant.")
+        raise TypeError(f"if_held is of the type {type(grant).__name__}. Give a Grant or Shard.")
     acquired = grant._acquired
     kind = acquired.target.kind
     parameters = {

@@ -1,7 +1,9 @@
 """Creates, renews and ends the leases of a client."""
 
+import contextlib
 import threading
-from collections.abc import Callable
+import time
+from collections.abc import Callable, Iterator
 from typing import TypeVar
 
 from ._api import Api
@@ -21,6 +23,8 @@ Take = Callable[[list[Cleanup]], T]
 """Gets a lease or grant. It adds a clean-up to the list before each request that creates one."""
 
 _RENEWALS_BEFORE_USE_MAX = 3
+_STOP_WAIT = 2.0
+_TICK = 0.01
 
 
 def lease_renewal(lease_id: str) -> Renewal:
@@ -45,6 +49,7 @@ class Leases:
         self._cleaner = PerProcess(lambda: Cleaner(api))
         self.idle = PerProcess(lambda: IdleLeases(api.clock, self._cleaner.get()))
         self.guards_accept_leases = False
+        self._stops = PerProcess(set[Callable[[], None]])
 
     def acquire(self, take: Take[T]) -> T:
         """Returns the result of `take`, or leaves nothing behind, whatever exception ends it.
@@ -105,6 +110,23 @@ class Leases:
     def clean_up(self, cleanup: Cleanup, wait: bool = False) -> None:
         """Ends a lease or grant in the background. `wait` waits briefly for the first attempt."""
         self._cleaner.get().start(cleanup, wait)
+
+    @contextlib.contextmanager
+    def before_close(self, stop: Callable[[], None]) -> Iterator[None]:
+        """During the block, closing the client first calls `stop`, which must end the block."""
+        try:
+            self._stops.get().add(stop)
+            yield
+        finally:
+            self._stops.get().discard(stop)
+
+    def prepare_close(self) -> None:
+        """Gives the blocks of `before_close` a little time, in which they can still make calls."""
+        stops, end = self._stops.get(), time.monotonic() + _STOP_WAIT
+        for stop in stops.copy():
+            stop()
+        while stops and not self.api.closed and time.monotonic() < end:
+            time.sleep(_TICK)
 
     def close(self) -> None:
         self._renewer.get().lose_all()

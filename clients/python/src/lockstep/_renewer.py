@@ -31,13 +31,15 @@ class Renewal:
     """How to renew one lease or grant.
 
     Attributes:
-        request: renews it alone.
+        request: renews it alone. With `after_close`, the renewals outlast the client.
         checks_grant: the lease can outlive its grant, so a renewal must confirm the grant.
+        ends_at_loss: the lease counts as lost when a renewal reports any lost grant.
     """
 
     lease_id: str
     request: Request
     checks_grant: bool = False
+    ends_at_loss: bool = False
 
 
 @dataclass
@@ -79,7 +81,8 @@ class Renewer:
 
     def lose_all(self) -> None:
         for entry in self._entries():
-            entry.timer.lose("the client was closed.")
+            if not entry.renewal.request.after_close:
+                entry.timer.lose("the client was closed.")
 
     def _entries(self) -> list[_Entry]:
         with self._lock:
@@ -113,7 +116,7 @@ class Renewer:
         now = self._api.clock()
         if not any(entry.timer.is_due(now) for entry in entries):
             return
-        in_bulk = now >= self._bulk_allowed_at
+        in_bulk = now >= self._bulk_allowed_at and not self._api.closed
         due = [entry for entry in entries if entry.timer.begin_renewal(now, early=in_bulk)]
         size = _BULK_MAX if in_bulk else 1
         for start in range(0, len(due), size):
@@ -138,7 +141,7 @@ class Renewer:
 
     def _renew_alone(self, entry: _Entry) -> None:
         try:
-            entry.timer.renewed(Expiry.of(self._send(entry.renewal.request, [entry])))
+            _record(entry, self._send(entry.renewal.request, [entry]))
         except GrantLostError as error:
             entry.timer.lose(error.message)
 
@@ -165,7 +168,7 @@ class Renewer:
         elif "expires_in_ms" not in result:
             self._start([entry])
         elif not entry.renewal.checks_grant or _confirms_grant(result):
-            entry.timer.renewed(Expiry.of(response))
+            _record(entry, response)
         else:
             if "lost" not in result:
                 # Below level 3, the renewal of a lease says nothing about its grants.
@@ -183,6 +186,13 @@ class Renewer:
         return self._api.call(
             replace(request, timeout=limit, attempt_timeout=limit, cancelled=has_ended)
         )
+
+
+def _record(entry: _Entry, renewed: Response) -> None:
+    if entry.renewal.ends_at_loss and renewed.body.get("lost"):
+        entry.timer.lose("the cluster has ended its grants.")
+    else:
+        entry.timer.renewed(Expiry.of(renewed))
 
 
 def _confirms_grant(result: Json) -> bool:

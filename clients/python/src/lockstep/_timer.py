@@ -38,6 +38,7 @@ class LeaseTimer:
         self.expiry = expiry
         self.stop = Flag()
         self.was_doubted = False
+        self.doubts = 0
         self._has_failed = False
         self._clock = clock
         self._log = log
@@ -183,6 +184,7 @@ class LeaseTimer:
     def _doubt(self) -> None:
         if self._state is GrantState.HELD:
             self.was_doubted = True
+            self.doubts += 1
             self.stop.set()
             self._state = GrantState.IN_DOUBT
             _notify(self._on_doubt)

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from ._connection import ConnectionPool
 from ._credentials import CredentialSource
 from ._deadline import Deadline
-from ._errors import LockstepError, Outcome, cancelled
+from ._errors import Outcome, cancelled, client_closed
 from ._leader_route import LeaderRoute
 from ._log import Log
 from ._process import PerProcess
@@ -56,7 +56,7 @@ class Transport(ABC):
 
     def check_open(self, outcome: Outcome = "not_applied") -> None:
         if self.closed:
-            raise LockstepError("closed", "The client is closed. Create a new one.", outcome)
+            raise client_closed(outcome)
 
     def check_wait(self) -> None:
         """Raises an exception if a wait that sends no request must end."""

@@ -11,6 +11,7 @@ from ._keys import Ids, Keys
 from ._mutex import Mutex
 from ._opening import Opening
 from ._registration import Registration
+from ._shard_group import ShardGroup
 from ._watch import PrefixCache, Watch
 
 __all__ = [
@@ -26,6 +27,7 @@ __all__ = [
     "Opening",
     "PrefixCache",
     "Registration",
+    "ShardGroup",
     "Watch",
     "WorkerId",
     "connect",

@@ -16,6 +16,7 @@ from ._keys import Ids, Keys
 from ._mutex import Mutex
 from ._opening import Opening
 from ._registration import Registration
+from ._shard_group import ShardGroup
 from ._threads import Threads, on_loop, on_thread
 from ._watch import PrefixCache, Watch, open_watch
 
@@ -87,6 +88,23 @@ class Client:
         """Returns an election, in which this client publishes `value` when it leads."""
         election = self._blocking.election(name, ttl=ttl, value=value, priority=priority)
         return Election(self._threads, election)
+
+    def shards(
+        self,
+        name: str,
+        count: int | None = None,
+        *,
+        worker: str | None = None,
+        ttl: Duration = 15,
+        weight: int = 1,
+        maximum: int | None = None,
+        grace: Duration = 0,
+    ) -> ShardGroup:
+        """Returns a group, whose shards the cluster divides among the workers that call `run`."""
+        group = self._blocking.shards(
+            name, count, worker=worker, ttl=ttl, weight=weight, maximum=maximum, grace=grace
+        )
+        return ShardGroup(self._threads, group)
 
     def once(
         self,

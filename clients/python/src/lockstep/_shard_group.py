@@ -1,0 +1,165 @@
+"""Groups of shards."""
+
+import inspect
+import os
+import threading
+from collections.abc import Callable
+from functools import partial
+
+from ._encoding import Duration, Json, millis, ttl_text
+from ._errors import LockstepError
+from ._grant import Target
+from ._leases import Leases
+from ._process import start_thread
+from ._request import Request
+from ._shard import Shard
+from ._shard_join import Joiner, explain_missing_route
+from ._shard_status import GroupStatus, read_group_status
+from ._shard_worker import TICK, ShardWorker
+
+_COUNT_MAX = 10_000
+_WEIGHT_MAX = 1000
+_OWNER_BYTES_MAX = 240
+
+
+class ShardGroup:
+    """A group of shards, with the settings of this client's worker."""
+
+    def __init__(self, leases: Leases, name: str, count: int | None, fields: Json) -> None:
+        if name == "":
+            raise ValueError("The name of the group is empty. Give 1 to 255 bytes.")
+        self._leases = leases
+        self._target = Target("shard", (name,))
+        self._count = None if count is None else _in_range("count", count, _COUNT_MAX)
+        self._fields = fields
+
+    def run(
+        self, task: Callable[[Shard], object], *, cancel: threading.Event | None = None
+    ) -> None:
+        """Joins the group, and calls `task` on a new thread for each shard that this worker owns.
+
+        A task must return when `shard.stop` is set. If it returns or raises an Exception before
+        that, it starts again after a pause. After a lost lease, the worker joins again.
+
+        `run` returns when `cancel` is set. Whatever ends it, it first stops the tasks, waits for
+        them, and leaves the group. After a second interrupt, that goes on in the background.
+        """
+        if inspect.iscoroutinefunction(task):
+            raise _needs_loop()
+        worker = self._new_worker(task)
+        if cancel and cancel.is_set():
+            return
+        try:
+            worker.start(_ThreadRunner(worker, task))
+            while not (worker.ended.wait(TICK) or (cancel and cancel.is_set())):
+                pass
+        finally:
+            worker.scope.is_cancelled = True
+            while not worker.has_ended():
+                worker.ended.wait(TICK)
+        if worker.error:
+            raise worker.error
+
+    def status(self) -> GroupStatus | None:
+        """Returns the workers and the owner of each shard, or None if the group does not exist."""
+        body = self._unless_missing(Request("GET", self._target.path()))
+        return None if body is None else read_group_status(body)
+
+    def resize(self, count: int) -> None:
+        """Changes the number of shards. Running workers follow; new ones must give this count."""
+        body = {"count": _in_range("count", count, _COUNT_MAX)}
+        self._call(Request("POST", f"{self._target.path()}:resize", body=body))
+
+    def remove_worker(self, worker: str) -> None:
+        """Ends a worker. Its shards move when it releases them, or when its lease ends."""
+        body = {"worker": _worker_name(worker)}
+        self._call(Request("POST", f"{self._target.path()}:remove", body=body))
+
+    def delete(self) -> bool:
+        """Deletes the group, unless a worker has a lease. Returns whether it existed."""
+        return self._unless_missing(Request("DELETE", self._target.path())) is not None
+
+    def _new_worker(self, task: object) -> ShardWorker:
+        if not callable(task):
+            raise TypeError(f"task is of the type {type(task).__name__}. Give a function.")
+        owner = self._leases.api.settings.owner_name().encode()[:_OWNER_BYTES_MAX]
+        name = self._fields["worker"] or f"{owner.decode(errors='ignore')}-{os.urandom(4).hex()}"
+        joiner = Joiner(self._leases, self._target, {**self._fields, "worker": name})
+        return ShardWorker(self._leases, joiner, self._count)
+
+    def _unless_missing(self, request: Request) -> Json | None:
+        try:
+            return self._call(request)
+        except LockstepError as error:
+            if error.code != "group-not-found":
+                raise
+            return None
+
+    def _call(self, request: Request) -> Json:
+        try:
+            return self._leases.api.call(request).body
+        except LockstepError as error:
+            raise explain_missing_route(error) from None
+
+
+class _ThreadRunner:
+    def __init__(self, worker: ShardWorker, task: Callable[[Shard], object]) -> None:
+        self._worker = worker
+        self._task = task
+
+    def start(self, shard: Shard) -> None:
+        start_thread(f"shard-{shard.number}", partial(self._run, shard))
+
+    def interrupt(self, shard: Shard) -> None:
+        """Python cannot interrupt a thread, so the task has only `stop`."""
+
+    def is_closed(self) -> bool:
+        return False
+
+    def _run(self, shard: Shard) -> None:
+        failure = None
+        try:
+            if not shard.stop.is_set() and inspect.iscoroutine(result := self._task(shard)):
+                result.close()
+                self._worker.fail(_needs_loop())
+        except Exception as error:
+            failure = error
+        except BaseException as error:
+            self._worker.fail(error)
+        self._worker.task_ended(shard, failure)
+
+
+def worker_fields(
+    worker: str | None, ttl: Duration, weight: int, maximum: int | None, grace: Duration
+) -> Json:
+    """Checks the settings of a worker, and returns them as the fields of a join."""
+    grace_ms = millis("grace", grace)
+    if grace_ms and worker is None:
+        raise ValueError("grace needs a name under which the worker returns. Give worker.")
+    return {
+        "worker": None if worker is None else _worker_name(worker),
+        "ttl": ttl_text(ttl),
+        "weight": _in_range("weight", weight, _WEIGHT_MAX),
+        "max": None if maximum is None else _in_range("maximum", maximum, _COUNT_MAX),
+        "grace": f"{grace_ms}ms" if grace_ms else None,
+    }
+
+
+def _worker_name(worker: str) -> str:
+    if not isinstance(worker, str):
+        raise TypeError(f"worker is of the type {type(worker).__name__}. Give a str.")
+    if not worker:
+        raise ValueError("The name of the worker is empty. Give 1 to 256 bytes.")
+    return worker
+
+
+def _in_range(setting: str, number: int, maximum: int) -> int:
+    if isinstance(number, bool) or not isinstance(number, int):
+        raise TypeError(f"{setting} is {number!r}. Give an int.")
+    if not 1 <= number <= maximum:
+        raise ValueError(f"{setting} is {number}. Give 1 to {maximum:,}.")
+    return number
+
+
+def _needs_loop() -> TypeError:
+    return TypeError("task is a coroutine function. Give a plain function, or use lockstep.aio.")

@@ -1,0 +1,87 @@
+"""The watch and the releases of a worker, each on a thread of its own."""
+
+import queue
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+
+from ._api import Api
+from ._errors import GrantLostError, LockstepError, UnavailableError
+from ._grant import Target
+from ._process import start_thread
+from ._scope import Scope
+from ._shard_assignment import AssignmentWatch, OwnedShard, Update
+from ._shard_join import WorkerLease
+
+_RELEASES_MAX = 1000
+_RETRY_PAUSE = 0.1
+_ASSIGNMENT_DIFFERS = ("worker-not-found", "group-not-found", "shard-not-moving")
+
+
+class WorkerLink:
+    """Retries until it is closed. `fail` gets the errors that no retry can mend."""
+
+    def __init__(self, api: Api, lease: WorkerLease, fail: Callable[[Exception], None]) -> None:
+        self._api = api
+        self._lease = lease
+        self._fail = fail
+        self._scope = Scope()
+        self._ready = queue.SimpleQueue[list[OwnedShard]]()
+        self._unreleased: list[OwnedShard] = []
+
+    def start(self, listener: Callable[[Update], None]) -> None:
+        self._start("shard-watch", partial(self._watch, listener))
+        self._start("shard-release", self._send_releases)
+
+    def release(self, shards: list[OwnedShard]) -> None:
+        self._ready.put(shards)
+
+    def close(self) -> None:
+        self._scope.is_cancelled = True
+        self._ready.put([])
+
+    def _start(self, name: str, step: Callable[[], None]) -> None:
+        start_thread(name, lambda: self._scope.run(partial(self._repeat, step)))
+
+    def _repeat(self, step: Callable[[], None]) -> None:
+        while self._is_open():
+            try:
+                step()
+            except Exception as error:
+                if self._is_open() and not self._recover(error):
+                    self._fail(error)
+                    return
+
+    def _is_open(self) -> bool:
+        return not (self._scope.is_cancelled or self._api.closed) and self._lease.timer.is_live()
+
+    def _recover(self, error: Exception) -> bool:
+        if not isinstance(error, LockstepError):
+            return False
+        if isinstance(error, GrantLostError) or error.code in _ASSIGNMENT_DIFFERS:
+            self._lease.timer.lose(error.message)
+        elif isinstance(error, UnavailableError) or error.status >= 500:
+            message = "%s cannot release its shards, and keeps trying. %s"
+            self._api.log.warning(message, self._lease.timer.subject, str(error))
+            self._api.pause(_RETRY_PAUSE)
+        else:
+            return False
+        return True
+
+    def _watch(self, listener: Callable[[Update], None]) -> None:
+        with AssignmentWatch(self._api, self._lease) as updates:
+            for update in updates:
+                listener(update)
+
+    def _send_releases(self) -> None:
+        """One request takes all shards that became ready during the previous one."""
+        if not self._unreleased:
+            self._unreleased += self._ready.get()
+        while not self._ready.empty():
+            self._unreleased += self._ready.get()
+        if batch := self._unreleased[:_RELEASES_MAX]:
+            shards = [{"shard": owned.number, "token": owned.token} for owned in batch]
+            body = {"lease": self._lease.id, "shards": shards}
+            request = Target("shard", (self._lease.group,)).repeatable("release", body)
+            self._api.call(replace(request, awaits_credentials=True))
+            del self._unreleased[: len(batch)]

@@ -1,0 +1,145 @@
+"""Groups of shards."""
+
+import asyncio
+import contextlib
+import contextvars
+import inspect
+from collections import deque
+from collections.abc import Awaitable, Callable
+
+from .. import _shard_group
+from .._shard import Shard
+from .._shard_worker import TICK, ShardWorker
+from ._threads import Threads, on_thread
+
+
+class ShardGroup:
+    """A group of shards, with the settings of this client's worker."""
+
+    def __init__(self, threads: Threads, blocking: _shard_group.ShardGroup) -> None:
+        self._threads = threads
+        self._blocking = blocking
+
+    status = on_thread(_shard_group.ShardGroup.status)
+    resize = on_thread(_shard_group.ShardGroup.resize)
+    remove_worker = on_thread(_shard_group.ShardGroup.remove_worker)
+    delete = on_thread(_shard_group.ShardGroup.delete)
+
+    async def run(self, task: Callable[[Shard], Awaitable[object]]) -> None:
+        """Joins the group, and awaits `task` in a new task for each shard that this worker owns.
+
+        The client cancels a task once, when its shard must move or is in doubt. A cancelled `run`
+        cancels all tasks, waits for them, and leaves the group. After a second cancellation, that
+        goes on in the background. The rest is as in `lockstep.ShardGroup`.
+        """
+        worker = self._blocking._new_worker(task)
+        runner = _LoopRunner(worker, task)
+        try:
+            worker.start(runner)
+            await runner.await_end()
+        except BaseException as error:
+            worker.scope.is_cancelled = True
+            # A coroutine that is being closed cannot await.
+            if not isinstance(error, GeneratorExit):
+                await runner.await_end()
+            raise
+        finally:
+            runner.dismiss_sentinel()
+        if worker.error:
+            raise worker.error
+
+
+class _LoopRunner:
+    """The worker's thread queues the shards that need attention, and the loop visits them."""
+
+    def __init__(self, worker: ShardWorker, task: Callable[[Shard], Awaitable[object]]) -> None:
+        self._worker = worker
+        self._task = task
+        self._loop = asyncio.get_running_loop()
+        self._context = contextvars.copy_context()
+        self._tasks: dict[Shard, asyncio.Task[None] | None] = {}
+        self._cancelled: set[Shard] = set()
+        self._queued = deque[Shard]()
+        self._is_scheduled = False
+        # The end of asyncio.run cancels every task, and only that reaches the sentinel.
+        # A further cancellation would then break off the clean-up of a shard's task.
+        self._shutdown: asyncio.Future[None] = self._loop.create_future()
+        self._sentinel = self._loop.create_task(self._await_shutdown(), name="lockstep-shards")
+
+    def start(self, shard: Shard) -> None:
+        self._tasks[shard] = None
+        self._queue(shard)
+
+    def interrupt(self, shard: Shard) -> None:
+        self._queue(shard)
+
+    def is_closed(self) -> bool:
+        return self._loop.is_closed()
+
+    async def await_end(self) -> None:
+        while not self._worker.has_ended():
+            if self._worker.scope.is_cancelled:
+                # A KeyboardInterrupt can make the loop drop a callback.
+                for shard in self._tasks.copy():
+                    self._visit(shard)
+            await asyncio.sleep(TICK)
+
+    def dismiss_sentinel(self) -> None:
+        if not (self._shutdown.done() or self.is_closed()):
+            self._shutdown.set_result(None)
+
+    async def _await_shutdown(self) -> None:
+        try:
+            await self._shutdown
+        except asyncio.CancelledError as error:
+            self._worker.fail(error)
+            raise
+
+    def _queue(self, shard: Shard) -> None:
+        """A wake-up for each shard would fill the pipe through which the loop gets signals."""
+        self._queued.append(shard)
+        if not self._is_scheduled:
+            self._is_scheduled = True
+            with contextlib.suppress(RuntimeError):  # The loop is closed.
+                self._loop.call_soon_threadsafe(self._visit_queued, context=self._context)
+
+    def _visit_queued(self) -> None:
+        self._is_scheduled = False
+        while self._queued:
+            self._visit(self._queued.popleft())
+
+    def _visit(self, shard: Shard) -> None:
+        if shard not in self._tasks:
+            return
+        task, is_shutdown = self._tasks[shard], self._shutdown.cancelled()
+        if is_shutdown or self._worker.scope.is_cancelled:
+            shard._stop.set()
+        if task is None and not shard.stop.is_set():
+            name = f"lockstep-shard-{shard.number}"
+            task = self._tasks[shard] = self._loop.create_task(self._run(shard), name=name)
+            task.add_done_callback(lambda _: self._visit(shard))
+        elif task is None or task.done():
+            self._worker.task_ended(shard, _failure(task) if task else None)
+            self._cancelled.discard(shard)
+            del self._tasks[shard]
+        elif shard.stop.is_set() and not is_shutdown and shard not in self._cancelled:
+            task.cancel(f"The task of the shard {shard.name!r} must stop.")
+            self._cancelled.add(shard)
+
+    async def _run(self, shard: Shard) -> None:
+        try:
+            if shard.stop.is_set():
+                return
+            if inspect.isawaitable(result := self._task(shard)):
+                await result
+            else:
+                message = "task has returned no awaitable. Give a coroutine function."
+                self._worker.fail(TypeError(message))
+        except (Exception, asyncio.CancelledError, GeneratorExit):
+            raise
+        except BaseException as error:
+            self._worker.fail(error)
+
+
+def _failure(task: asyncio.Task[None]) -> BaseException | None:
+    return asyncio.CancelledError() if task.cancelled() else task.exception()
