@@ -69,4 +69,7 @@ public interface Admin {
 
   /** Lists the leases, the oldest first. The stream reads pages as that of {@link #locks} does. */
   Stream<LeaseInfo> leases();
+
+  /** Lists the groups of shards with a prefix, as {@link #locks} does. */
+  Stream<ShardGroupInfo> shardGroups(String prefix);
 }

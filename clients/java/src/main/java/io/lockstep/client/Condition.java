@@ -53,4 +53,9 @@ public interface Condition extends PutOption {
   static Condition ifClaim(String name, long token) {
     return new Guard(Grant.Kind.ONCE, name, token, null).condition();
   }
+
+  /** The owner of this shard has this token. Else the code is {@code stale-token}. */
+  static Condition ifShard(String group, int number, long token) {
+    return new Guard(Grant.Kind.SHARD, group + "/" + number, token, null).condition();
+  }
 }

@@ -24,7 +24,9 @@ public interface Grant extends AutoCloseable {
     /** The leadership of an election. */
     ELECTION,
     /** The work of one period. */
-    ONCE
+    ONCE,
+    /** A {@link Shard} of a group. */
+    SHARD
   }
 
   /** The state of a grant or lease. */

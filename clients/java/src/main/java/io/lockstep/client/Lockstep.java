@@ -55,6 +55,12 @@ public interface Lockstep extends AutoCloseable {
   /** Describes the work of a period that you name, such as {@code 2026-11-21}. */
   Once once(String name, String period);
 
+  /** Describes a group of 1 to 10,000 shards. All its workers must give the same count. */
+  ShardGroup shards(String group, int count);
+
+  /** Describes an existing group of shards, whatever its count. */
+  ShardGroup shards(String group);
+
   /** Returns the operations on leases. */
   Leases leases();
 
@@ -125,6 +131,9 @@ public interface Lockstep extends AutoCloseable {
    * not release open ones, because their work may still run. It reports them as lost, and they
    * expire after their ttl. If a release or a failed acquire is not finished yet, this method waits
    * up to 2 s for it.
+   *
+   * <p>Before that, each {@link ShardGroup#run} stops its tasks and leaves its group. This method
+   * waits for them for up to the client's timeout.
    */
   @Override
   void close();

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code bad-response}: the response did not come from Lockstep
  *   <li>{@code grant-in-doubt}, {@code grant-lost}: a grant is no longer held
  *   <li>{@code result-not-stored}: see {@link TransactionResult}
+ *   <li>{@code worker-removed}: an operator has removed the worker from its group of shards
  * </ul>
  */
 public class LockstepException extends RuntimeException {

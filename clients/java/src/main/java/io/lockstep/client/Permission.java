@@ -28,7 +28,8 @@ public record Permission(Kind kind, Scope scope, Set<Verb> verbs) {
     LEASE,
     CLUSTER,
     BACKUP,
-    USER
+    USER,
+    SHARD
   }
 
   /** The actions on an object. */

@@ -11,6 +11,7 @@ import io.lockstep.client.LockInfo;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.Members;
 import io.lockstep.client.Quotas;
+import io.lockstep.client.ShardGroupInfo;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -92,6 +93,11 @@ record AdminClient(Api api, Lockstep client) implements Admin {
   @Override
   public Stream<ElectionInfo> elections(String prefix) {
     return named("/v1/elections", prefix).map(Listings::election);
+  }
+
+  @Override
+  public Stream<ShardGroupInfo> shardGroups(String prefix) {
+    return named("/v1/shards", prefix).map(ShardJson::summary);
   }
 
   private Stream<Json> named(String path, String prefix) {

@@ -211,7 +211,7 @@ final class Cleanups {
     };
   }
 
-  private boolean canSucceedLater(LockstepException failure) {
+  boolean canSucceedLater(LockstepException failure) {
     return Failures.isTemporary(failure)
         || (failure.status() == 401 && api.credentials.areRenewable());
   }

@@ -21,6 +21,7 @@ import io.lockstep.client.PrefixCache;
 import io.lockstep.client.Quotas;
 import io.lockstep.client.Registration;
 import io.lockstep.client.SemaphoreBuilder;
+import io.lockstep.client.ShardGroup;
 import io.lockstep.client.Subscription;
 import io.lockstep.client.Watch;
 import java.time.Duration;
@@ -36,6 +37,7 @@ public final class Client implements Lockstep {
   private final LeaseClient leases;
   private final GrantClient grants;
   private final WatchClient watches;
+  private final ShardClient shards;
   private final ConnectionMonitor connection;
 
   /** Creates a client that has not connected yet. */
@@ -45,6 +47,7 @@ public final class Client implements Lockstep {
     this.watches = new WatchClient(api);
     this.connection = new ConnectionMonitor(api);
     this.grants = new GrantClient(api, leases);
+    this.shards = new ShardClient(grants, watches);
   }
 
   /** Returns the layer that sends requests. */
@@ -86,6 +89,16 @@ public final class Client implements Lockstep {
   @Override
   public Once once(String name, String period) {
     return new OnceRequest(grants, GrantRequest.of(Kind.ONCE, List.of(name)), () -> period);
+  }
+
+  @Override
+  public ShardGroup shards(String group, int count) {
+    return shards.group(group, count);
+  }
+
+  @Override
+  public ShardGroup shards(String group) {
+    return shards.group(group, null);
   }
 
   @Override
@@ -161,6 +174,7 @@ public final class Client implements Lockstep {
 
   @Override
   public void close() {
+    shards.close();
     watches.close();
     api.stopCalls();
     leases.close();

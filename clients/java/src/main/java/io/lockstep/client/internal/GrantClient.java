@@ -32,8 +32,12 @@ final class GrantClient {
 
   /** Describes a grant that names this client as its owner. */
   GrantRequest request(Kind kind, List<String> names) {
+    return GrantRequest.of(kind, names).with("owner", owner());
+  }
+
+  String owner() {
     String owner = api.settings().owner();
-    return GrantRequest.of(kind, names).with("owner", owner == null ? ThisProcess.NAME : owner);
+    return owner == null ? ThisProcess.NAME : owner;
   }
 
   Optional<Acquired> tryAcquire(GrantRequest request) {

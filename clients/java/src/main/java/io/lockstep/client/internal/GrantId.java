@@ -5,7 +5,10 @@ import io.lockstep.client.Grant.Kind;
 import io.lockstep.client.Json;
 import java.util.List;
 
-/** Identifies a grant, and builds the requests that concern it. */
+/**
+ * Identifies a grant, and builds the requests that concern it. With the kind SHARD it stands for
+ * all shards of a worker: the name is that of the group, and the token is 0.
+ */
 record GrantId(Kind kind, List<String> names, long token, String lease) {
   static String path(Kind kind, String name) {
     String collection =
@@ -14,6 +17,7 @@ record GrantId(Kind kind, List<String> names, long token, String lease) {
           case SEMAPHORE -> "/v1/semaphores/";
           case ELECTION -> "/v1/elections/";
           case ONCE -> "/v1/once/";
+          case SHARD -> "/v1/shards/";
         };
     return collection + Request.escape(name);
   }
@@ -26,6 +30,7 @@ record GrantId(Kind kind, List<String> names, long token, String lease) {
           case SEMAPHORE -> "The permit of '";
           case ELECTION -> "The leadership of '";
           case ONCE -> "The claim of '";
+          case SHARD -> "The worker of '";
         };
     return noun + String.join("', '", names) + "'";
   }
@@ -36,14 +41,14 @@ record GrantId(Kind kind, List<String> names, long token, String lease) {
 
   /** Renews the grant itself, because its lease can outlive a forced release. */
   Request renewal() {
-    return kind == Kind.ONCE ? LeaseClient.renewal(lease) : byLease("renew");
+    return kind == Kind.ONCE || kind == Kind.SHARD ? LeaseClient.renewal(lease) : byLease("renew");
   }
 
   Request release() {
     return switch (kind) {
       case LOCK, SEMAPHORE -> byLease("release");
       case ELECTION -> byLease("resign");
-      case ONCE -> LeaseClient.deletion(lease);
+      case ONCE, SHARD -> LeaseClient.deletion(lease);
     };
   }
 

@@ -54,7 +54,8 @@ record GrantRequest(Kind kind, List<String> names, Duration ttl, Map<String, Obj
   }
 
   GrantId granted(Json response) {
-    return new GrantId(kind, names, response.number("token"), response.text("lease"));
+    long token = kind == Kind.SHARD ? 0 : response.number("token");
+    return new GrantId(kind, names, token, response.text("lease"));
   }
 
   private Request post(Json body) {
@@ -66,6 +67,7 @@ record GrantRequest(Kind kind, List<String> names, Duration ttl, Map<String, Obj
           case LOCK, SEMAPHORE -> ":acquire";
           case ELECTION -> ":campaign";
           case ONCE -> ":claim";
+          case SHARD -> ":join";
         };
     return Request.post(path() + verb).body(body);
   }

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the pages of {@code /v1/changes}. */
@@ -14,57 +15,64 @@ final class HistoryRequest implements History {
   private static final int PAGE_MAX = 1_000;
 
   private final Api api;
-  private final RequestOption consistency;
+  private final RequestOption option;
   private final Selection selection;
 
   private record Selection(
       Bytes key, boolean prefix, @Nullable RequestOption since, String order) {}
 
-  HistoryRequest(Api api, RequestOption consistency, Bytes key) {
-    this(api, consistency, new Selection(key, false, null, "oldest"));
+  record Pages<T>(List<T> entries, boolean more, boolean complete, long oldestRevision) {}
+
+  /** The option, such as a consistency or a kind, goes into the request of each page. */
+  HistoryRequest(Api api, RequestOption option, Bytes key) {
+    this(api, option, new Selection(key, false, null, "oldest"));
   }
 
-  private HistoryRequest(Api api, RequestOption consistency, Selection selection) {
+  private HistoryRequest(Api api, RequestOption option, Selection selection) {
     this.api = api;
-    this.consistency = consistency;
+    this.option = option;
     this.selection = selection;
   }
 
   @Override
-  public History prefix() {
+  public HistoryRequest prefix() {
     return with(true, selection.since(), selection.order());
   }
 
   @Override
-  public History since(Instant time) {
+  public HistoryRequest since(Instant time) {
     return since(RequestOption.parameter("since_time", time.truncatedTo(ChronoUnit.MILLIS)));
   }
 
   @Override
-  public History since(long revision) {
+  public HistoryRequest since(long revision) {
     return since(RequestOption.parameter("since", revision));
   }
 
-  private History since(RequestOption start) {
+  private HistoryRequest since(RequestOption start) {
     return with(selection.prefix(), start, selection.order());
   }
 
   @Override
-  public History newestFirst() {
+  public HistoryRequest newestFirst() {
     return with(selection.prefix(), selection.since(), "newest");
   }
 
-  private History with(boolean prefix, @Nullable RequestOption since, String order) {
-    return new HistoryRequest(
-        api, consistency, new Selection(selection.key(), prefix, since, order));
+  private HistoryRequest with(boolean prefix, @Nullable RequestOption since, String order) {
+    return new HistoryRequest(api, option, new Selection(selection.key(), prefix, since, order));
   }
 
   @Override
   public Result read(int limit) {
+    Pages<Entry> pages = readPages(limit, HistoryRequest::entry);
+    return new Result(pages.entries, pages.more, pages.complete, pages.oldestRevision);
+  }
+
+  <T> Pages<T> readPages(int limit, Function<Json, T> convert) {
     if (limit < 1) {
       throw new IllegalArgumentException("A limit is at least 1, not " + limit + ".");
     }
-    List<Entry> entries = new ArrayList<>();
+    List<T> entries = new ArrayList<>();
     boolean complete = true;
     String after = null;
     Json page;
@@ -72,11 +80,11 @@ final class HistoryRequest implements History {
       // One more than the limit shows whether a further change exists.
       long wanted = Math.min(PAGE_MAX, limit + 1L - entries.size());
       page = api.call(request().query("limit", wanted).query("after", after)).json();
-      page.list("changes").forEach(change -> entries.add(entry(change)));
+      page.list("changes").forEach(change -> entries.add(convert.apply(change)));
       complete &= page.flag("complete");
       after = page.flag("more") ? page.text("next") : null;
     } while (after != null && entries.size() <= limit);
-    return new Result(
+    return new Pages<>(
         entries.stream().limit(limit).toList(),
         entries.size() > limit,
         complete,
@@ -89,7 +97,7 @@ final class HistoryRequest implements History {
             .query("prefix", selection.prefix())
             .query("order", selection.order());
     RequestOption since = selection.since();
-    return consistency.addTo(since == null ? request : since.addTo(request));
+    return option.addTo(since == null ? request : since.addTo(request));
   }
 
   private static Entry entry(Json change) {

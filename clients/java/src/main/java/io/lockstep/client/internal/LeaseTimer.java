@@ -6,7 +6,9 @@ import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,11 @@ final class LeaseTimer {
   private final Clock clock;
   private final Log log;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Listeners listeners = new Listeners();
+  private final Listeners own = new Listeners();
+
+  /** Each shard on the lease has its own listeners, which end with its task. */
+  private final Set<Listeners> subscribers = new LinkedHashSet<>();
+
   private volatile Expiry expiry;
   private volatile boolean doubted;
   private volatile String lossReason = "";
@@ -81,8 +87,13 @@ final class LeaseTimer {
   }
 
   void onDoubt(Runnable listener) {
+    onDoubt(own, listener);
+  }
+
+  void onDoubt(Listeners listeners, Runnable listener) {
     change(
         () -> {
+          subscribers.add(listeners);
           listeners.doubt.add(listener);
           if (state == State.IN_DOUBT || state == State.LOST) {
             listeners.warn(List.of(listener));
@@ -91,8 +102,13 @@ final class LeaseTimer {
   }
 
   void onLost(Runnable listener) {
+    onLost(own, listener);
+  }
+
+  void onLost(Listeners listeners, Runnable listener) {
     change(
         () -> {
+          subscribers.add(listeners);
           listeners.lost.add(listener);
           if (state == State.LOST) {
             listeners.warn(List.of(listener));
@@ -101,7 +117,19 @@ final class LeaseTimer {
   }
 
   void onRenewed(Runnable listener) {
-    change(() -> listeners.renewed.add(listener));
+    onRenewed(own, listener);
+  }
+
+  void onRenewed(Listeners listeners, Runnable listener) {
+    change(
+        () -> {
+          subscribers.add(listeners);
+          listeners.renewed.add(listener);
+        });
+  }
+
+  void remove(Listeners listeners) {
+    change(() -> subscribers.remove(listeners));
   }
 
   /**
@@ -165,7 +193,7 @@ final class LeaseTimer {
             state = State.HELD;
             log.info(subject + " is held again, because a renewal has succeeded.");
           }
-          listeners.reportRenewal();
+          subscribers.forEach(Listeners::reportRenewal);
         });
   }
 
@@ -227,7 +255,7 @@ final class LeaseTimer {
     if (state == State.HELD) {
       state = State.IN_DOUBT;
       doubted = true;
-      listeners.warn(listeners.doubt);
+      subscribers.forEach(listeners -> listeners.warn(listeners.doubt));
     }
   }
 
@@ -236,7 +264,7 @@ final class LeaseTimer {
     if (state == State.IN_DOUBT) {
       state = State.LOST;
       lossReason = reason;
-      listeners.warn(listeners.lost);
+      subscribers.forEach(listeners -> listeners.warn(listeners.lost));
       log.warn(lossMessage());
     }
   }

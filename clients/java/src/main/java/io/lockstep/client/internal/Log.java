@@ -35,7 +35,7 @@ final class Log {
     write(Level.WARNING, message, null);
   }
 
-  void warn(String message, Throwable trace) {
+  void warn(String message, @Nullable Throwable trace) {
     write(Level.WARNING, message, trace);
   }
 

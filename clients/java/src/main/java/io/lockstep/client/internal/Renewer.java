@@ -29,6 +29,19 @@ final class Renewer {
     boolean canOutliveGrant() {
       return grant != null && grant.kind() != Kind.ONCE;
     }
+
+    boolean isWorker() {
+      return grant != null && grant.kind() == Kind.SHARD;
+    }
+
+    /** A worker may own no shard, so only the list of lost grants shows its end. */
+    void renewed(Json result, long sentAt) {
+      if (isWorker() && !result.list("lost").isEmpty()) {
+        timer.lose("the cluster has ended its grants.");
+      } else {
+        timer.renewed(Expiry.of(result, sentAt));
+      }
+    }
   }
 
   private final Api api;
@@ -117,7 +130,8 @@ final class Renewer {
     try {
       Request request =
           entry.grant == null ? LeaseClient.renewal(entry.lease) : entry.grant.renewal();
-      entry.timer.renewed(Expiry.of(send(request, remaining)));
+      Response response = send(request, remaining);
+      entry.renewed(response.json(), response.sentAt());
     } catch (LockstepException e) {
       if (LeaseClient.hasEnded(e)) {
         entry.timer.lose(e.getMessage());
@@ -166,8 +180,8 @@ final class Renewer {
       entry.timer.lose("its lease has ended.");
     } else if (!result.has("expires_in_ms")) {
       renewSingly(entry);
-    } else if (!entry.canOutliveGrant() || confirmsGrant(result)) {
-      entry.timer.renewed(Expiry.of(result, sentAt));
+    } else if (!entry.canOutliveGrant() || entry.isWorker() || confirmsGrant(result)) {
+      entry.renewed(result, sentAt);
     } else {
       if (!result.has("lost")) {
         // Below level 3 the renewal of a lease says nothing about its grants.

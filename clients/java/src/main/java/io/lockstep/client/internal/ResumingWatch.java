@@ -22,6 +22,7 @@ final class ResumingWatch implements ApiWatch {
 
   private final Api api;
   private final Target target;
+  private final @Nullable String lease;
   private volatile @Nullable ResponseStream stream;
   private volatile boolean closed;
 
@@ -34,17 +35,23 @@ final class ResumingWatch implements ApiWatch {
   private @Nullable Long overQuotaSince;
   private Json stateItems = Json.array();
 
-  private ResumingWatch(Api api, Target target) {
+  private ResumingWatch(Api api, Target target, @Nullable String lease) {
     this.api = api;
     this.target = target;
+    this.lease = lease;
     this.position = target.initial() ? INITIAL : target.from() == 0 ? NOW : target.from() - 1;
   }
 
   /** Opens a watch. Only this first connection fails if the cluster is unreachable. */
   static ResumingWatch open(Api api, Target target) throws InterruptedException {
-    ResumingWatch watch = new ResumingWatch(api, target);
+    ResumingWatch watch = new ResumingWatch(api, target, null);
     watch.connect(false);
     return watch;
+  }
+
+  /** Returns a watch of the events of one lease. It connects at its first read. */
+  static ResumingWatch ofLease(Api api, Target target, String lease) {
+    return new ResumingWatch(api, target, lease);
   }
 
   @Override
@@ -147,6 +154,7 @@ final class ResumingWatch implements ApiWatch {
         KeyJson.request(Request::get, "/v1/watch/", target.name())
             .header("Accept", "application/x-ndjson")
             .query("kind", target.kind())
+            .query("lease", lease)
             .query("prefix", target.prefix())
             .query("previous", target.previous() ? true : null);
     if (position == INITIAL) {

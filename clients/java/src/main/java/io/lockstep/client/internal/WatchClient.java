@@ -42,6 +42,12 @@ final class WatchClient implements AutoCloseable {
     return observer;
   }
 
+  /** Returns the watch of a worker's shards, which has not started. */
+  WatchThread ofWorker(WorkerLease lease, WatchThread.Receiver receiver) {
+    Target target = new Target("shard", Bytes.of(lease.group()), false, true, 0, false);
+    return new WatchThread(ResumingWatch.ofLease(api, target, lease.id.lease()), receiver, running);
+  }
+
   private Watch open(Target target) {
     try {
       return new QueuedWatch(ResumingWatch.open(api, target), running);

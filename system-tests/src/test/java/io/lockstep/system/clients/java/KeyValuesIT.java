@@ -330,6 +330,7 @@ class KeyValuesIT {
             case ELECTION -> Condition.ifLeader(grant.name(), grant.token());
             case SEMAPHORE -> Condition.ifPermit(grant.name(), grant.token());
             case ONCE -> Condition.ifClaim(grant.name(), grant.token());
+            case SHARD -> throw new IllegalArgumentException("ShardsIT tests the guards of shards");
           };
       kv.put("kv/guarded", "held", Condition.ifHeld(grant), byToken);
       assertTrue(kv.txn(held).succeeded());

@@ -1,0 +1,109 @@
+package io.lockstep.client;
+
+import java.time.Duration;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
+
+/**
+ * A group of shards and the settings of a worker. The cluster gives each shard to one worker of the
+ * group. Each setter returns a new, immutable object. Groups need a cluster at level 4.
+ */
+public interface ShardGroup {
+  /** The work on one shard. */
+  @FunctionalInterface
+  interface Task {
+    /** Works until its thread is interrupted, and then returns or throws soon. */
+    void run(Shard shard) throws Exception;
+  }
+
+  /**
+   * Sets the name of the worker: 1 to 256 bytes, unique in the group. The default is the client's
+   * owner with a random suffix. While another worker has the name, {@link #run} waits.
+   */
+  ShardGroup worker(String name);
+
+  /** Sets the time after which the lease ends without a renewal: 1 s to 24 h, by default 15 s. */
+  ShardGroup ttl(Duration ttl);
+
+  /** Sets the worker's share relative to the others: 1 to 1,000, by default 1. */
+  ShardGroup weight(int weight);
+
+  /** Sets the most shards that the worker takes: 1 to 10,000, by default without a limit. */
+  ShardGroup max(int shards);
+
+  /**
+   * Reserves the worker's shards for up to 1 h after its lease has ended, so that it gets them back
+   * after a restart. Nobody works on them meanwhile. It needs a name from {@link #worker}.
+   */
+  ShardGroup grace(Duration grace);
+
+  /**
+   * Sets the source of the tasks' threads, by default daemon threads of the platform. For thousands
+   * of shards, give {@code Thread.ofVirtual().factory()} on Java 21 or newer.
+   */
+  ShardGroup threadFactory(ThreadFactory threads);
+
+  /**
+   * Passes the reason to the listener before the worker tries to join again: an outage, {@code
+   * worker-exists}, or {@code grant-lost} after a lost lease. Of several failed joins with the same
+   * code it gets the first. It runs on the thread of {@link #run}, and its exception ends that
+   * call.
+   */
+  ShardGroup onRetry(Consumer<LockstepException> listener);
+
+  /**
+   * Joins the group, and runs the task on a new thread for each shard that this worker owns. The
+   * first worker creates the group. This method ends only with an exception.
+   *
+   * <ul>
+   *   <li>If a shard must move, the client interrupts its task, waits for its end, and releases it.
+   *   <li>In doubt it interrupts all tasks, and starts them again after a renewal. After a loss it
+   *       joins again. It keeps trying while the cluster is unreachable.
+   *   <li>If a task returns or throws without such an interrupt, the client logs that and starts it
+   *       again after 0.1 to 10 s. An {@link Error} of a task ends this method.
+   * </ul>
+   *
+   * <p>Before this method ends, it interrupts all tasks, renews the lease until they have ended,
+   * and leaves the group.
+   *
+   * @throws InterruptedException if this thread is interrupted
+   * @throws LockstepException with the code {@code count-differs} if the group has another count,
+   *     {@code worker-removed} after {@link #removeWorker}, {@code closed} if the client is closed,
+   *     or another code if the cluster refuses the worker
+   * @throws IllegalArgumentException if the worker has a grace time and no name
+   */
+  void run(Task task) throws InterruptedException;
+
+  /**
+   * Reads the workers and the owner of each shard.
+   *
+   * @throws LockstepException with the code {@code group-not-found}
+   */
+  ShardGroupStatus status();
+
+  /** Describes a read of the group's past changes. */
+  ShardHistory history();
+
+  /**
+   * Changes the number of shards. Running workers follow, and new ones must give the new count. It
+   * needs the permission {@code shard admin}, as {@link #removeWorker} and {@link #delete} do.
+   */
+  void resize(int count);
+
+  /**
+   * Asks a worker to release all its shards, and stops extending its lease. For a worker that is
+   * away, it ends the grace time.
+   *
+   * @return the time after which the shards pass on even without a release
+   * @throws LockstepException with the code {@code worker-not-found}
+   */
+  Duration removeWorker(String worker);
+
+  /**
+   * Deletes the group.
+   *
+   * @throws LockstepException with the code {@code group-not-found}, or {@code name-in-use} while a
+   *     worker has a lease
+   */
+  void delete();
+}

@@ -1,0 +1,187 @@
+package io.lockstep.client.internal;
+
+import io.lockstep.client.Grant.State;
+import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
+import io.lockstep.client.Shard.StopReason;
+import io.lockstep.client.ShardGroup;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The event loop of a worker for the time of one lease. It runs on the caller's thread, and the
+ * watch, the renewals and the tasks queue their events. It does not wait for the network while a
+ * task runs.
+ */
+final class ShardLoop implements WatchThread.Receiver {
+  /** Completes when the tasks have ended and the worker has left. */
+  final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
+  private final WorkerLease lease;
+  private final WatchClient watches;
+  private final ShardReleaser releaser;
+  private final ShardTasks tasks;
+  private @Nullable Throwable failure;
+  private boolean interrupted;
+
+  ShardLoop(WorkerLease lease, WatchClient watches, ThreadFactory threads, ShardGroup.Task task) {
+    this.lease = lease;
+    this.watches = watches;
+    this.releaser = new ShardReleaser(lease, this::ended);
+    this.tasks = new ShardTasks(lease, threads, task, events::add, releaser);
+  }
+
+  /** Returns if the lease is lost, and throws if the worker must not join again. */
+  void run() throws InterruptedException {
+    WatchThread watch = watches.ofWorker(lease, this);
+    try {
+      lease.timer.onDoubt(() -> events.add(() -> tasks.stopAll(StopReason.DOUBT)));
+      lease.timer.onLost(this::wake);
+      lease.timer.onRenewed(this::wake);
+      releaser.start();
+      watch.start();
+      while (tasks.anyRuns()
+          || !events.isEmpty()
+          || !(isLeaving() || lease.timer.state() == State.LOST)) {
+        step();
+      }
+    } finally {
+      watch.stop();
+      releaser.stop();
+      lease.leave();
+      ended.complete(true);
+    }
+    throwIfLeaving();
+  }
+
+  /** Asks the worker to leave. Any thread may call this. */
+  void close() {
+    ended(Api.closedError(Outcome.NOT_APPLIED));
+  }
+
+  boolean ownsCurrentThread() {
+    return tasks.ownsCurrentThread();
+  }
+
+  @Override
+  public void frame(Json frame) {
+    switch (frame.text("event")) {
+      case "change" -> events.add(() -> frame.list("events").forEach(this::apply));
+      case "state" -> events.add(() -> applyState(frame.list("items")));
+      default -> {
+        // The tasks continue during a reset, because the lease protects their shards.
+      }
+    }
+  }
+
+  @Override
+  public void ended(LockstepException reason) {
+    events.add(
+        () -> {
+          if (LeaseClient.hasEnded(reason)
+              || reason.code().equals("worker-not-found")
+              || reason.code().equals("group-not-found")) {
+            lease.timer.lose(reason.getMessage());
+          } else {
+            fail(reason);
+          }
+        });
+  }
+
+  /** Handles one event, or starts one task. Events go first, so many starts delay no stop. */
+  private void step() {
+    try {
+      long wait = mayStart() ? tasks.nanosUntilStart() : Long.MAX_VALUE;
+      Runnable event = events.poll(wait, TimeUnit.NANOSECONDS);
+      if (event != null) {
+        event.run();
+      } else if (mayStart()) {
+        tasks.startNext();
+      }
+    } catch (InterruptedException e) {
+      interrupted = true;
+      tasks.stopAll(StopReason.LEAVING);
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    }
+  }
+
+  private void applyState(List<Json> items) {
+    items.forEach(this::apply);
+    Set<Integer> owned = new HashSet<>();
+    boolean joined = false;
+    for (Json item : items) {
+      joined |= item.text("type").equals("joined");
+      if (item.text("type").equals("acquired")) {
+        owned.addAll(ShardJson.numbers(item));
+      }
+    }
+    if (!joined) {
+      lease.timer.lose("it is no longer in the group.");
+    }
+    tasks.endedExcept(owned);
+  }
+
+  private void apply(Json event) {
+    List<Integer> numbers = ShardJson.numbers(event);
+    switch (event.text("type")) {
+      case "resized" -> lease.count = ShardJson.count(event);
+      case "acquired" -> numbers.forEach(number -> tasks.acquired(number, event.number("token")));
+      case "moving" -> numbers.forEach(tasks::moving);
+      case "released", "expired" -> numbers.forEach(tasks::ended);
+      case "left", "away" -> lease.timer.lose("its lease has ended.");
+      case "removed" -> {
+        String message =
+            "An operator has removed the worker '%s' from '%s'. Start it again to rejoin."
+                .formatted(lease.worker, lease.group());
+        fail(new LockstepException("worker-removed", Outcome.NOT_APPLIED, message));
+      }
+      default -> {
+        // The other events change nothing for this worker.
+      }
+    }
+  }
+
+  private void fail(Throwable cause) {
+    if (!isLeaving()) {
+      failure = cause;
+      tasks.stopAll(StopReason.LEAVING);
+    } else if (cause instanceof Error && !(failure instanceof Error)) {
+      failure = cause;
+    }
+  }
+
+  private void throwIfLeaving() throws InterruptedException {
+    if (interrupted && failure == null) {
+      throw new InterruptedException(lease.id.subject() + " was interrupted.");
+    } else if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    if (failure instanceof Error error) {
+      throw error;
+    } else if (failure instanceof RuntimeException exception) {
+      throw exception;
+    }
+  }
+
+  private boolean isLeaving() {
+    return interrupted || failure != null;
+  }
+
+  private boolean mayStart() {
+    return !isLeaving() && lease.timer.state() == State.HELD;
+  }
+
+  private void wake() {
+    events.add(() -> {});
+  }
+}
