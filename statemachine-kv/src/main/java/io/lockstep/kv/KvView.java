@@ -31,10 +31,12 @@ import io.lockstep.kv.member.MemberTable;
 import io.lockstep.kv.primitive.Latch;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.primitive.StoredAnswer;
+import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.snapshot.EpochOffset;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.InitialStateCursor;
 import io.lockstep.kv.watch.RevisionClock;
+import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.Topic;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
@@ -114,7 +116,7 @@ public final class KvView {
   }
 
   /** The time given to {@link #at} if it is known, otherwise that of the last entry. */
-  private long knownMillis() {
+  public long knownMillis() {
     return latestMillis == Long.MAX_VALUE ? clusterTimeMillis() : latestMillis;
   }
 
@@ -307,6 +309,11 @@ public final class KvView {
     return state.latchesAndPeriods().once(name);
   }
 
+  /** The groups of shards. */
+  public ShardTable shards() {
+    return state.shards();
+  }
+
   /** The request with this idempotency key; null if it is unknown or forgotten. */
   public @Nullable KnownRequest request(String scope, Bytes text) {
     StoredAnswer stored = state.requests().get(scope, text);
@@ -354,6 +361,11 @@ public final class KvView {
   /** As {@link #initialState}, for all names that start with {@code prefix}. */
   public InitialStateCursor initialStateUnder(Topic topic, Bytes prefix, List<NodeId> founders) {
     return new InitialStateReader(state, founders).all(topic, prefix);
+  }
+
+  /** The initial state for the watch of one worker. */
+  public InitialStateCursor initialStateOf(Selection.OfWorker worker) {
+    return new InitialStateReader(state, List.of()).worker(worker);
   }
 
   /** The events that are not compacted, for {@code WatchCursor}. */

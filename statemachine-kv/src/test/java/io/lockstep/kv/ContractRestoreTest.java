@@ -93,6 +93,7 @@ class ContractRestoreTest {
         empty.sequencesAndFences(),
         empty.workers(),
         empty.latchesAndPeriods(),
+        empty.shards(),
         empty.members(),
         empty.access(),
         0);

@@ -28,6 +28,10 @@ import io.lockstep.kv.primitive.LatchOnceTable;
 import io.lockstep.kv.primitive.RequestTable;
 import io.lockstep.kv.primitive.SequenceFenceTable;
 import io.lockstep.kv.primitive.WorkerTable;
+import io.lockstep.kv.shard.ShardGroup;
+import io.lockstep.kv.shard.ShardSet;
+import io.lockstep.kv.shard.ShardTable;
+import io.lockstep.kv.shard.ShardWorker;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Event.ElectionChange;
 import io.lockstep.kv.watch.Event.KeyChange;
@@ -78,6 +82,7 @@ final class Draft {
   SequenceFenceTable sequencesAndFences;
   WorkerTable workers;
   LatchOnceTable latchesAndPeriods;
+  ShardTable shards;
   MemberTable members;
   AccessState access;
 
@@ -133,6 +138,7 @@ final class Draft {
     sequencesAndFences = state.sequencesAndFences();
     workers = state.workers();
     latchesAndPeriods = state.latchesAndPeriods();
+    shards = state.shards();
     members = state.members();
     access = state.access();
     expiryLagMillis = state.expiryLagMillis();
@@ -173,6 +179,7 @@ final class Draft {
         sequencesAndFences,
         workers,
         latchesAndPeriods,
+        shards,
         members,
         access,
         expiryLagMillis);
@@ -355,6 +362,16 @@ final class Draft {
     events.add(new Event.OfNumber(nextRevision(), events.size(), kind, name, value));
   }
 
+  /** Adds an event for a group, or for a worker and some of its shards. */
+  void shardsChanged(
+      Event.ShardChange change, ShardGroup group, @Nullable ShardWorker worker, ShardSet changed) {
+    meter.change(3L + changed.size());
+    long token = change == Event.ShardChange.ACQUIRED ? nextRevision() : 0;
+    events.add(
+        ShardEvents.of(
+            nextRevision(), events.size(), change, group, worker, changed.list(), token));
+  }
+
   void onceChanged(OnceChange change, Bytes name, Bytes period, long token) {
     events.add(new Event.OfOnce(nextRevision(), events.size(), change, name, period, token));
   }
@@ -443,6 +460,7 @@ final class Draft {
         + sequencesAndFences.weightBytes()
         + workers.weightBytes()
         + latchesAndPeriods.weightBytes()
+        + shards.weightBytes()
         + access.table().weightBytes();
   }
 }

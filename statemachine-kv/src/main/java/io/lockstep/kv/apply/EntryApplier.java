@@ -77,7 +77,10 @@ public final class EntryApplier {
     Expiry.run(draft, state, entry.kind());
     AppliedResult applied =
         switch (entry.kind()) {
-          case EMPTY -> applied(draft, new Done());
+          case EMPTY -> {
+            Rebalance.runDue(draft);
+            yield applied(draft, new Done());
+          }
           case MEMBERSHIP -> {
             MemberCommands.changeMembership(draft, entry.payload());
             yield applied(draft, new Done());
@@ -183,6 +186,7 @@ public final class EntryApplier {
       case ConfirmWaiter answer -> WaiterConfirmation.answer(draft, answer);
       case LockForce force -> LockCommands.force(draft, force);
       case OfIds ids -> SequenceCommands.execute(draft, ids);
+      case Command.OfShards shards -> ShardCommands.execute(draft, shards);
       case OfLatchesAndPeriods latchesAndPeriods ->
           LatchOnceCommands.execute(draft, latchesAndPeriods);
       case AnnounceAddress announce -> MemberCommands.announce(draft, announce);

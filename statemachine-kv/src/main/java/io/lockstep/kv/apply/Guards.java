@@ -2,14 +2,17 @@ package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.StaleToken;
+import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.ShardName;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.primitive.OncePeriods;
+import io.lockstep.kv.shard.ShardGrant;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,12 @@ final class Guards {
 
   static boolean holds(Draft draft, LockGuard guard) {
     draft.meter.search(guard.name());
+    if (guard.kind() == GuardKind.SHARD) {
+      ShardGrant grant = shardGrant(draft, guard);
+      return grant != null
+          && grant.token() == guard.token()
+          && (guard.lease() == null || grant.lease().equals(guard.lease()));
+    }
     LockName name = guard.kind().lockName(guard.name());
     LeaseId lease = guard.lease();
     if (name == null) {
@@ -47,7 +56,16 @@ final class Guards {
         && draft.locks.require(name).grants().require(ticket).token() == guard.token();
   }
 
+  /** The current grant of the shard that a guard names; null if there is none. */
+  static @Nullable ShardGrant shardGrant(Draft draft, LockGuard guard) {
+    return draft.shards.grant(ShardName.parse(guard.name()));
+  }
+
   private static long latestToken(Draft draft, LockGuard guard) {
+    if (guard.kind() == GuardKind.SHARD) {
+      ShardGrant grant = shardGrant(draft, guard);
+      return grant == null ? 0 : grant.token();
+    }
     LockName name = guard.kind().lockName(guard.name());
     if (name == null) {
       Long latest = draft.latchesAndPeriods.once(guard.name()).runningTokens().lastKey();

@@ -9,6 +9,8 @@ import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.quota.HistoryCharge;
 import io.lockstep.kv.quota.QuotaTable;
+import io.lockstep.kv.shard.ShardGroup;
+import io.lockstep.kv.shard.ShardTargets;
 import io.lockstep.kv.watch.EventLog;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,9 @@ final class HistoryBudget {
     }
     draft.closeRevision();
     long added = draft.log().weightBytes() - before.log().weightBytes();
+    if (command instanceof Command.OfShards shards && added > 0) {
+      return 2 * added + (REVISION_BYTES + EVENT_BYTES) * shardsToMove(draft, before, shards);
+    }
     if (command instanceof Command.LockAcquire acquire
         && draft.locks.waiters() > before.locks().waiters()) {
       // A waiter pays for its grant and its release too.
@@ -64,6 +69,16 @@ final class HistoryBudget {
     return command instanceof Command.LockAcquire || command instanceof Command.ClaimOnce
         ? 2 * added
         : added;
+  }
+
+  /** The shards that a join or a resize assigns. The release of each can take a revision. */
+  private static int shardsToMove(Draft draft, State before, Command.OfShards command) {
+    ShardGroup group = draft.shards.groups().require(command.group());
+    if (command instanceof Command.JoinGroup join) {
+      return ShardTargets.of(group.count(), group.workerList())[
+          group.workers().rank(join.worker())];
+    }
+    return Math.abs(group.count() - before.shards().groups().require(group.name()).count());
   }
 
   /**

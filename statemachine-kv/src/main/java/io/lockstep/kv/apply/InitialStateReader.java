@@ -11,6 +11,9 @@ import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.member.MemberEntry;
 import io.lockstep.kv.member.MemberRole;
 import io.lockstep.kv.primitive.OncePeriods;
+import io.lockstep.kv.shard.ShardGroup;
+import io.lockstep.kv.shard.ShardTable;
+import io.lockstep.kv.shard.ShardWorker;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Event.LockChange;
 import io.lockstep.kv.watch.Event.MemberChange;
@@ -18,6 +21,7 @@ import io.lockstep.kv.watch.Event.NumberKind;
 import io.lockstep.kv.watch.Event.OnceChange;
 import io.lockstep.kv.watch.InitialStateCursor;
 import io.lockstep.kv.watch.InitialStateItem;
+import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.Topic;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
@@ -32,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the objects of a topic that exist in one state. A watch reports these objects before the
  * first change. Each step takes at most O(log n), because it reads only one holder of a lock, even
- * if the lock has many.
+ * if the lock has many. A step in a group reads the shards of one worker.
  */
 public final class InitialStateReader {
   private final State state;
@@ -69,6 +73,10 @@ public final class InitialStateReader {
           number(NumberKind.SEQUENCE, name, state.sequencesAndFences().sequence(name).next());
       case ONCE -> claims(name, state.latchesAndPeriods().once(name));
       case MEMBER -> members(id -> id.equals(name));
+      case SHARD -> {
+        ShardGroup group = state.shards().groups().get(name);
+        yield group == null ? InitialStateCursor.NONE : group(group, group.workerList());
+      }
     };
   }
 
@@ -103,7 +111,36 @@ public final class InitialStateReader {
               prefix,
               entry -> claims(entry.key(), entry.value()));
       case MEMBER -> members(id -> id.startsWith(prefix));
+      case SHARD ->
+          withPrefix(
+              state.shards().groups().cursor(prefix),
+              prefix,
+              entry -> group(entry.value(), entry.value().workerList()));
     };
+  }
+
+  /** A group with only the selected worker, or with none if the lease has no worker there. */
+  public InitialStateCursor worker(Selection.OfWorker selection) {
+    ShardGroup group = state.shards().groups().get(selection.group());
+    if (group == null) {
+      return InitialStateCursor.NONE;
+    }
+    ShardTable.WorkerName name = state.shards().leases().get(selection.lease());
+    return group(
+        group,
+        name != null && name.group().equals(group.name())
+            ? List.of(group.workers().require(name.worker()))
+            : List.of());
+  }
+
+  private InitialStateCursor group(ShardGroup group, List<ShardWorker> workers) {
+    long revision = state.revision();
+    InitialStateCursor ofWorkers =
+        concatAll(
+            workers,
+            worker ->
+                concatAll(ShardEvents.ofWorker(revision, group, worker), event -> item(event)));
+    return concatAll(List.of(item(ShardEvents.ofGroup(revision, group)), ofWorkers), part -> part);
   }
 
   private InitialStateCursor locks(LockKind kind, Bytes prefix) {
@@ -221,6 +258,12 @@ public final class InitialStateReader {
       items.accept(item);
       return false;
     };
+  }
+
+  private static <T> InitialStateCursor concatAll(
+      List<T> objects, Function<T, InitialStateCursor> itemsOf) {
+    Iterator<T> rest = objects.iterator();
+    return concat(() -> rest.hasNext() ? rest.next() : null, itemsOf);
   }
 
   /** Reads the items of several objects in turn. {@code objects} returns null at the end. */

@@ -20,6 +20,7 @@ import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.primitive.LatchOnceTable;
 import io.lockstep.kv.primitive.WorkerTable;
+import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Set;
@@ -134,8 +135,8 @@ final class LeaseAuthorization {
   }
 
   /**
-   * The permission for the worker id or the claim of a period that the lease was made for. Null for
-   * other leases, and below {@link Level#THIRD}.
+   * The permission for the worker id, the group or the claim of a period that the lease was made
+   * for. Null for other leases, and below {@link Level#THIRD}.
    */
   private Need.@Nullable OnName needOfPurpose(Lease lease) {
     if (state.level() < Level.THIRD) {
@@ -144,6 +145,10 @@ final class LeaseAuthorization {
     WorkerTable.Held worker = state.workers().heldBy(lease.id());
     if (worker != null) {
       return new Need.OnName(ObjectKind.WORKER, Verb.WRITE, worker.pool());
+    }
+    ShardTable.WorkerName member = state.shards().leases().get(lease.id());
+    if (member != null) {
+      return new Need.OnName(ObjectKind.SHARD, Verb.WRITE, member.group());
     }
     LatchOnceTable.Work work = state.latchesAndPeriods().workOf(lease.id());
     return work == null ? null : new Need.OnName(ObjectKind.ONCE, Verb.WRITE, work.name());

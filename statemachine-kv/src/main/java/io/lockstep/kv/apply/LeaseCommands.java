@@ -83,7 +83,7 @@ final class LeaseCommands {
       return refusal;
     }
     pollTickets(draft, renew);
-    GrantReports reports = new GrantReports(draft.latchesAndPeriods);
+    GrantReports reports = new GrantReports(draft.latchesAndPeriods, draft.shards);
     List<RenewalResult> results = new ArrayList<>(renew.renewals().size());
     for (Renewal renewal : renew.renewals()) {
       draft.meter.search(2);
@@ -124,9 +124,9 @@ final class LeaseCommands {
   }
 
   /**
-   * Ends a lease and everything it holds, in this order: its keys, its claim of a period, its
-   * grants and its waiters. Keys, grants and waiters are each processed in name order. Then grants
-   * the locks to their next waiters.
+   * Ends a lease and everything it holds, in this order: its keys, its claim of a period or its
+   * shards, its grants and its waiters. Keys, grants and waiters are each processed in name order.
+   * Then grants the locks to their next waiters.
    */
   static void end(Draft draft, Lease lease, LeaseEnd leaseEnd) {
     if (lease.holdsOrAwaitsLock()) {
@@ -188,6 +188,7 @@ final class LeaseCommands {
       KeyCommands.removeDetached(draft, record, change);
     }
     LatchOnceCommands.endClaim(draft, lease, leaseEnd);
+    ShardCommands.endLease(draft, lease.id(), leaseEnd);
   }
 
   private static void endWithWorkerId(Draft draft, Lease lease, LeaseEnd leaseEnd, long revision) {

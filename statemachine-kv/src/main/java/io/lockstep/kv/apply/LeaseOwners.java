@@ -75,7 +75,10 @@ final class LeaseOwners {
         : List.of();
   }
 
-  /** The leases that this entry has made for keys. Their ids contain the index of the entry. */
+  /**
+   * The leases that this entry has made for keys or a worker. Their ids contain the index of the
+   * entry.
+   */
   private static List<LeaseId> leasesOfEntry(Draft draft) {
     List<LeaseId> created = new ArrayList<>();
     MapCursor<LeaseId, ?> leases = draft.leases.live(new LeaseId(draft.index - 1, Long.MAX_VALUE));

@@ -44,6 +44,7 @@ import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
 import io.lockstep.kv.command.Compare;
+import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
@@ -54,6 +55,7 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Renewal;
+import io.lockstep.kv.command.ShardName;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.watch.Selection;
@@ -94,6 +96,7 @@ public final class Needs {
             ? ofTopic(topic, KeyRange.of(name))
             : new Need.OnLease(lease, Verb.READ);
       }
+      case Selection.OfWorker worker -> ofTopic(Topic.SHARD, worker.names());
       case Selection.Prefix(Topic topic, Bytes prefix) -> ofTopic(topic, KeyRange.prefix(prefix));
     };
   }
@@ -107,6 +110,7 @@ public final class Needs {
           case FENCE -> ObjectKind.FENCE;
           case SEQUENCE -> ObjectKind.SEQUENCE;
           case ONCE -> ObjectKind.ONCE;
+          case SHARD -> ObjectKind.SHARD;
           case LEASE -> ObjectKind.LEASE;
           case MEMBER -> ObjectKind.CLUSTER;
         };
@@ -164,6 +168,7 @@ public final class Needs {
       case Transfer transfer -> lock(Verb.WRITE, transfer.name());
       case LockForce force -> lock(Verb.ADMIN, force.name());
       case OfIds ids -> ids(ids);
+      case Command.OfShards shards -> name(ObjectKind.SHARD, verbOf(shards), shards.group());
       case OfLatchesAndPeriods latchOrPeriod -> latchOrPeriod(latchOrPeriod);
       case Compact _, EtcdCompact _, SetLimits _, RaiseLevel _, RaiseRevision _, SetLeaderZone _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
@@ -172,6 +177,13 @@ public final class Needs {
       case ConfirmWaiter _, ServerAlive _, ServerGone _ -> out.accept(new Need.OnlyNodes());
       case AnnounceAddress _, PublishKey _, FirstQuota _ -> out.accept(new Need.OnlyNodes());
     }
+  }
+
+  private static Verb verbOf(Command.OfShards command) {
+    return switch (command) {
+      case Command.JoinGroup _, Command.ReleaseShards _ -> Verb.WRITE;
+      case Command.ResizeGroup _, Command.RemoveWorker _, Command.DeleteGroup _ -> Verb.ADMIN;
+    };
   }
 
   private void ids(OfIds command) {
@@ -253,7 +265,8 @@ public final class Needs {
   }
 
   private void guard(LockGuard guard) {
-    name(guard.kind().object(), Verb.READ, guard.name());
+    Bytes name = guard.kind() == GuardKind.SHARD ? ShardName.groupOf(guard.name()) : guard.name();
+    name(guard.kind().object(), Verb.READ, name);
   }
 
   private void lock(Verb verb, LockName name) {

@@ -10,6 +10,8 @@ import io.lockstep.kv.command.Request;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.quota.ObjectCharges;
 import io.lockstep.kv.quota.QuotaTable;
+import io.lockstep.kv.shard.ShardGroup;
+import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,9 @@ final class ObjectBudget {
 
   /** Records the effect of a command that has just been executed, or returns its refusal. */
   static @Nullable Failure charge(Draft draft, State before, Request request) {
+    if (request.command() instanceof Command.OfShards command) {
+      return chargeGroup(draft, before, command.group(), request.author());
+    }
     ObjectCharges.Key key = keyOf(request.command(), request.author());
     if (key == null) {
       return null;
@@ -45,6 +50,35 @@ final class ObjectBudget {
       draft.access = draft.access.with(quotas.with(quotas.objects().plus(key, growth)));
     }
     return null;
+  }
+
+  /** A group counts for the user who has set its count last. Its workers count as leases. */
+  private static @Nullable Failure chargeGroup(Draft draft, State before, Bytes name, String user) {
+    long earlier = groupBytes(before.shards(), name);
+    long bytes = groupBytes(draft.shards, name);
+    if (bytes == earlier) {
+      return null;
+    }
+    QuotaTable quotas = draft.access.quotas();
+    ObjectCharges charges = quotas.objects().without(ObjectKind.SHARD, name);
+    long max = quotas.max(user, QuotaLimit.OBJECT_BYTES);
+    if (bytes > earlier && charges.totals().of(user) + bytes > max) {
+      return new Failure.QuotaReached(
+          QuotaSubject.user(user),
+          QuotaLimit.OBJECT_BYTES,
+          max,
+          quotas.objects().totals().of(user));
+    }
+    if (bytes > 0 && max != Quota.UNLIMITED) {
+      charges = charges.plus(new ObjectCharges.Key(ObjectKind.SHARD, name, user), bytes);
+    }
+    draft.access = draft.access.with(quotas.with(charges));
+    return null;
+  }
+
+  private static long groupBytes(ShardTable table, Bytes name) {
+    ShardGroup group = table.groups().get(name);
+    return group == null ? 0 : ShardGroup.weightOf(group.count());
   }
 
   /** The change of the object's size. It is negative only if the object was removed. */

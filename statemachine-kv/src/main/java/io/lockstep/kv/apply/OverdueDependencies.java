@@ -3,6 +3,7 @@ package io.lockstep.kv.apply;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.GrantReference;
+import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.Guarded;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.KeyRecord;
@@ -31,6 +32,9 @@ import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.primitive.StoredAnswer;
 import io.lockstep.kv.primitive.WorkerPool;
+import io.lockstep.kv.shard.ShardGrant;
+import io.lockstep.kv.shard.ShardGroup;
+import io.lockstep.kv.shard.ShardWorker;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -47,8 +51,9 @@ import org.jspecify.annotations.Nullable;
  * yet. These objects end before the request is executed, so that no command or guard treats one of
  * them as alive.
  *
- * <p>A request depends on the leases that it names, and on those of the keys, locks, periods and
- * worker ids that it reads or changes. It also depends on the waiters and delays of these locks.
+ * <p>A request depends on the leases that it names, and on those of the keys, locks, periods,
+ * shards and worker ids that it reads or changes. It also depends on the waiters and delays of
+ * these locks.
  */
 final class OverdueDependencies {
   /**
@@ -130,6 +135,7 @@ final class OverdueDependencies {
       case Command.ClaimOnce claim -> periods(claim.name());
       case Command.FinishOnce finish -> periods(finish.name());
       case Command.RemoveOnce remove -> periods(remove.name());
+      case Command.OfShards shards -> group(shards);
       case Command.LeaseGrant _,
           Command.ReserveIds _,
           Command.TakeIds _,
@@ -267,7 +273,10 @@ final class OverdueDependencies {
 
   private void guard(LockGuard guard) {
     LockName name = guard.kind().lockName(guard.name());
-    if (name == null) {
+    if (guard.kind() == GuardKind.SHARD) {
+      ShardGrant grant = Guards.shardGrant(draft, guard);
+      lease(grant == null ? null : grant.lease());
+    } else if (name == null) {
       periods(guard.name());
     } else if (!Guards.holds(draft, guard)
         || !isHeld(name, new GrantReference.ByToken(guard.token()))) {
@@ -316,6 +325,15 @@ final class OverdueDependencies {
 
   private void periods(Bytes name) {
     leasesOf(draft.latchesAndPeriods.once(name).running(), OncePeriods.Claimed::lease);
+  }
+
+  private void group(Command.OfShards command) {
+    ShardGroup group = draft.shards.groups().get(command.group());
+    if (command instanceof Command.ReleaseShards release) {
+      lease(release.lease());
+    } else if (group != null) {
+      leasesOf(group.workers(), ShardWorker::lease);
+    }
   }
 
   private void pool(Bytes name) {

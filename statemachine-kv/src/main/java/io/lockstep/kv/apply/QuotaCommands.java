@@ -57,7 +57,9 @@ final class QuotaCommands {
   /** Whether a quota can refuse {@code command}, or must record its effect. */
   static boolean applyTo(Draft draft, Command command) {
     boolean changesObject =
-        command instanceof Command.OfIds || command instanceof Command.OfLatchesAndPeriods;
+        command instanceof Command.OfIds
+            || command instanceof Command.OfLatchesAndPeriods
+            || command instanceof Command.DeleteGroup;
     return !draft.access.quotas().isEmpty() && (grows(command) || changesObject);
   }
 

@@ -10,6 +10,9 @@ import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.primitive.LatchOnceTable;
+import io.lockstep.kv.shard.ShardGrant;
+import io.lockstep.kv.shard.ShardGroup;
+import io.lockstep.kv.shard.ShardWorker;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Objects;
 
@@ -19,7 +22,30 @@ public final class Removals {
 
   /** Ignores conditions and guards. Takes one search for each name or range in the command. */
   public static boolean hasTarget(State state, Command command) {
-    return hasKeys(state.keys(), command) || hasGrant(state, command) || hasObject(state, command);
+    return hasKeys(state.keys(), command)
+        || hasGrant(state, command)
+        || hasObject(state, command)
+        || command instanceof Command.OfShards shards && hasTargetInGroup(state, shards);
+  }
+
+  private static boolean hasTargetInGroup(State state, Command.OfShards command) {
+    ShardGroup group = state.shards().groups().get(command.group());
+    return group != null
+        && switch (command) {
+          case Command.ReleaseShards release ->
+              release.shards().stream()
+                  .anyMatch(
+                      shard -> {
+                        ShardGrant grant = group.grant(shard, release.lease());
+                        return grant != null && grant.isMoving();
+                      });
+          case Command.RemoveWorker remove -> {
+            ShardWorker worker = group.workers().get(remove.worker());
+            yield worker != null && !worker.removed();
+          }
+          case Command.DeleteGroup _ -> true;
+          case Command.JoinGroup _, Command.ResizeGroup _ -> false;
+        };
   }
 
   private static boolean hasKeys(KeySpace keys, Command command) {

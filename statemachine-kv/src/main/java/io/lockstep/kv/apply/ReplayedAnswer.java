@@ -40,6 +40,7 @@ import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.Invariant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers a retry from the stored answer to the first attempt. Remaining times, queue positions and
@@ -158,14 +159,11 @@ public final class ReplayedAnswer {
             ? missingLeaseFailure(worker.lease())
             : worker.expiringIn(expiresIn(lease));
       }
-      case TxnDone done -> {
-        List<Result.Success> steps = new ArrayList<>(done.results().size());
-        for (Result.Success one : done.results()) {
-          steps.add(step(one));
-        }
-        yield new TxnDone(done.then(), steps);
-      }
+      case TxnDone done ->
+          new TxnDone(done.then(), done.results().stream().map(this::step).toList());
       case Renewed renewed -> renewed(renewed);
+      case Result.OfGroup group -> ofGroup(group);
+      case Failure.WorkerExists(LeaseId id, long _) -> new Failure.WorkerExists(id, timeLeft(id));
       case Proclaimed(LockName name, long token) -> {
         Lock lock = state.locks().get(name);
         boolean stillHeld = lock != null && lock.grants().firstByToken(token) != null;
@@ -200,6 +198,24 @@ public final class ReplayedAnswer {
         : first;
   }
 
+  private Result ofGroup(Result.OfGroup first) {
+    return switch (first) {
+      case Result.GroupJoined(int count, LeaseId id, long ttlMillis, long _) ->
+          state.leases().get(id) == null
+              ? missingLeaseFailure(id)
+              : new Result.GroupJoined(count, id, ttlMillis, timeLeft(id));
+      case Result.WorkerRemoved removed ->
+          new Result.WorkerRemoved(removed.lease(), timeLeft(removed.lease()));
+      case Result.ShardsReleased unchanged -> unchanged;
+    };
+  }
+
+  /** The remaining time of a lease; 0 if it has ended. */
+  private long timeLeft(@Nullable LeaseId id) {
+    Lease lease = id == null ? null : state.leases().get(id);
+    return lease == null ? 0 : expiresIn(lease);
+  }
+
   private RenewalResult held(LockGranted first) {
     Lock lock = state.locks().get(first.name());
     Grant grant = lock == null ? null : lock.grants().get(first.ticket());
@@ -209,7 +225,7 @@ public final class ReplayedAnswer {
   }
 
   private Result renewed(Renewed renewed) {
-    GrantReports reports = new GrantReports(state.latchesAndPeriods());
+    GrantReports reports = new GrantReports(state.latchesAndPeriods(), state.shards());
     List<RenewalResult> results = new ArrayList<>(renewed.results().size());
     for (RenewalResult result : renewed.results()) {
       meter.search(2);
@@ -264,13 +280,13 @@ public final class ReplayedAnswer {
    * ended.
    */
   private HolderInfo withCurrentTime(HolderInfo holder) {
-    Lease lease = state.leases().get(holder.lease());
+
     return new HolderInfo(
         holder.owner(),
         holder.token(),
         holder.lease(),
         holder.sinceRevision(),
-        lease == null ? 0 : expiresIn(lease));
+        timeLeft(holder.lease()));
   }
 
   private long expiresIn(Lease lease) {

@@ -37,6 +37,16 @@ public class SafetyRules {
     return 800;
   }
 
+  /** How many shards one step of a rebalance grants or begins to move. */
+  protected int shardStep() {
+    return 1_000;
+  }
+
+  /** Whether a moving shard stays with its owner until the owner releases it. */
+  protected boolean awaitsRelease() {
+    return true;
+  }
+
   /** The work that a request may take, in the units of {@code WorkMeter}. */
   protected long requestUnitsMax() {
     return 500_000_000;

@@ -13,6 +13,7 @@ import io.lockstep.kv.primitive.LatchOnceTable;
 import io.lockstep.kv.primitive.RequestTable;
 import io.lockstep.kv.primitive.SequenceFenceTable;
 import io.lockstep.kv.primitive.WorkerTable;
+import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.Revision;
 
@@ -39,6 +40,7 @@ public record State(
     SequenceFenceTable sequencesAndFences,
     WorkerTable workers,
     LatchOnceTable latchesAndPeriods,
+    ShardTable shards,
     MemberTable members,
     AccessState access,
     long expiryLagMillis) {
@@ -72,6 +74,7 @@ public record State(
           SequenceFenceTable.EMPTY,
           WorkerTable.EMPTY,
           LatchOnceTable.EMPTY,
+          ShardTable.EMPTY,
           MemberTable.EMPTY,
           AccessState.EMPTY,
           0);
@@ -99,6 +102,7 @@ public record State(
         sequencesAndFences,
         workers,
         latchesAndPeriods,
+        shards,
         members,
         changed,
         expiryLagMillis);
@@ -114,6 +118,7 @@ public record State(
         + sequencesAndFences.weightBytes()
         + workers.weightBytes()
         + latchesAndPeriods.weightBytes()
+        + shards.weightBytes()
         + access.table().weightBytes();
   }
 
@@ -231,6 +236,9 @@ public record State(
     Digest digest = new Digest(appliedIndex).add(clusterTimeMillis);
     if (!access.isEmpty()) {
       digest.add(access.digest());
+    }
+    if (!shards.groups().isEmpty()) {
+      digest.add(shards.groups().digest());
     }
     return (level == Level.FIRST ? digest : digest.add(level))
         .addNullable(limits)

@@ -384,6 +384,41 @@ public sealed interface Command {
    */
   record RemoveOnce(Bytes name) implements OfLatchesAndPeriods {}
 
+  /** Commands for a group of shards. */
+  sealed interface OfShards extends Command {
+    Bytes group();
+  }
+
+  /**
+   * Adds a worker to a group, and creates the group if necessary. The worker gets the lease {@code
+   * LeaseId(log index, nonce)}, and leaves when that ends.
+   *
+   * @param count the number of shards; 0 to join an existing group whatever its count
+   * @param worker 1 to 256 bytes of UTF-8
+   */
+  record JoinGroup(
+      Bytes group, int count, String worker, WorkerOptions options, long ttlMillis, long nonce)
+      implements OfShards {}
+
+  /** Releases moving shards. Skips those that the lease does not hold under the given token. */
+  record ReleaseShards(Bytes group, LeaseId lease, List<ShardToken> shards) implements OfShards {
+    public ReleaseShards {
+      shards = List.copyOf(shards);
+    }
+  }
+
+  /** Changes the number of shards. The owners of surplus shards are asked to release them. */
+  record ResizeGroup(Bytes group, int count) implements OfShards {}
+
+  /**
+   * Asks a worker to release all its shards, and stops extending its lease. If the worker is away,
+   * this ends its grace time.
+   */
+  record RemoveWorker(Bytes group, String worker) implements OfShards {}
+
+  /** Deletes a group. Refused while one of its workers has a lease. */
+  record DeleteGroup(Bytes group) implements OfShards {}
+
   /**
    * Removes the history up to {@code revision}, but keeps the revisions that the limits require.
    */

@@ -126,6 +126,7 @@ final class CommandCodec {
       case RaiseRevision raise -> out.u8(RAISE_REVISION).varint(raise.revision());
       case Add add -> writeAdd(out.u8(add.bounds().isNone() ? 13 : ADD_BOUNDED), add);
       case OfIds ids -> IdCommandCodec.write(out, ids);
+      case Command.OfShards shards -> ShardCodec.write(out, shards);
       case OfLatchesAndPeriods latchesAndPeriods -> LatchOnceCodec.write(out, latchesAndPeriods);
       case Txn(Transaction transaction, List<LockGuard> guards) -> {
         TxnCodec.write(out.u8(14), transaction);
@@ -185,6 +186,9 @@ final class CommandCodec {
       default -> {
         if (tag < IdCommandCodec.FIRST_TAG) {
           throw new Malformed("unknown command " + tag);
+        }
+        if (tag >= ShardCodec.FIRST_COMMAND) {
+          yield ShardCodec.readCommand(tag, in);
         }
         yield tag < LatchOnceCodec.FIRST_TAG
             ? IdCommandCodec.read(tag, in)

@@ -75,9 +75,12 @@ public record CommandTraits(int format, int level, RequestPriority priority, Gro
   /** The row of a command. Its guards can raise its format and its level. */
   public static CommandTraits of(Command command) {
     CommandTraits traits = table(command);
-    return GuardCodec.needsFullForm(command)
-        ? row(13, THIRD, traits.priority, traits.growth)
-        : traits;
+    if (!GuardCodec.needsFullForm(command)) {
+      return traits;
+    }
+    return GuardCodec.namesShard(command)
+        ? row(14, Level.FOURTH, traits.priority, traits.growth)
+        : row(13, THIRD, traits.priority, traits.growth);
   }
 
   /** The table. The first matching row applies, so variants precede their command. */
@@ -116,6 +119,7 @@ public record CommandTraits(int format, int level, RequestPriority priority, Gro
       case ClaimOnce _ -> row(9, FIRST, ACQUIRE, GROWS);
       case RemoveLatch _ -> row(3, FIRST, REMOVE, BOUNDED);
       case RemovePool _, RemoveOnce _ -> row(8, FIRST, REMOVE, BOUNDED);
+      case Command.OfShards c -> ofShards(c);
       case SetLimits c when !c.changesAll() -> row(8, FIRST, SERVICE, BOUNDED);
       case SetLimits _, Compact _, ServerAlive _ -> row(1, FIRST, SERVICE, BOUNDED);
       case EtcdCompact _ -> row(13, THIRD, SERVICE, BOUNDED);
@@ -126,11 +130,26 @@ public record CommandTraits(int format, int level, RequestPriority priority, Gro
       case AnnounceAddress _ -> row(4, FIRST, SERVICE, BOUNDED);
       case PublishKey _ -> row(5, FIRST, SERVICE, BOUNDED);
       case RaiseRevision _, SetLeaderZone _ -> row(13, THIRD, SERVICE, BOUNDED);
+      case ChangeAccess c when permitsShards(c) -> row(14, Level.FOURTH, SERVICE, GROWS);
       case ChangeAccess _ -> row(12, SECOND, SERVICE, GROWS);
       // The only format that is newer than its level allows. A node proposes this command only
       // after all members have reported that they support the new level.
       case RaiseLevel _ -> row(12, FIRST, SERVICE, BOUNDED);
     };
+  }
+
+  private static CommandTraits ofShards(Command.OfShards command) {
+    return switch (command) {
+      case Command.JoinGroup _ -> row(14, Level.FOURTH, ACQUIRE, GROWS);
+      case Command.ResizeGroup _ -> row(14, Level.FOURTH, WRITE, GROWS);
+      case Command.ReleaseShards _, Command.RemoveWorker _ -> row(14, Level.FOURTH, RENEW, BOUNDED);
+      case Command.DeleteGroup _ -> row(14, Level.FOURTH, REMOVE, BOUNDED);
+    };
+  }
+
+  private static boolean permitsShards(ChangeAccess command) {
+    return command.change() instanceof AccessChange.PutRole(Role role)
+        && role.permissions().stream().anyMatch(permission -> permission.on() == ObjectKind.SHARD);
   }
 
   private static CommandTraits row(int format, int level, RequestPriority priority, Growth growth) {

@@ -288,14 +288,38 @@ public sealed interface Failure extends Result {
   record NameNotFound() implements OfPrimitives {}
 
   /**
-   * The name cannot be removed while it has claimed periods, or numbers that are leased or in
-   * quarantine.
+   * The name cannot be removed while it has workers, claimed periods, or numbers that are leased or
+   * in quarantine.
    *
-   * @param count the number of these periods or numbers
+   * @param count the number of these workers, periods or numbers
    * @param retryAfterMillis the time until the last quarantine ends; 0 if a number is leased or a
    *     period is claimed
    */
   record NameInUse(long count, long retryAfterMillis) implements OfPrimitives {}
+
+  /** Failures of the commands for a group of shards. */
+  sealed interface OfShards extends Failure {}
+
+  /** There is no group with this name. */
+  record GroupNotFound() implements OfShards {}
+
+  /** The group has no worker with this name or lease. */
+  record WorkerNotFound() implements OfShards {}
+
+  /** The worker expects {@code given} shards, but the group has {@code count}. */
+  record CountDiffers(int given, int count) implements OfShards {}
+
+  /** A worker with this name still has a lease. */
+  record WorkerExists(LeaseId lease, long expiresInMillis) implements OfShards {}
+
+  /** The group has the maximum number of workers, including those that are away. */
+  record TooManyWorkers(long limit) implements OfShards {}
+
+  /** The cluster has the maximum number of groups. */
+  record TooManyGroups(long limit) implements OfShards {}
+
+  /** The owner was not asked to release this shard, and would get it back at once. */
+  record ShardNotMoving(int shard) implements OfShards {}
 
   /** Failures that concern the quota of a prefix or a user. */
   sealed interface OfQuota extends Failure {}

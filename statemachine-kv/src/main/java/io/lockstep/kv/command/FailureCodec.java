@@ -107,6 +107,7 @@ final class FailureCodec {
       case RevisionUnreadable(long revision, long oldest, long present) ->
           out.u8(97).varint(revision).varint(oldest).varint(present);
       case Failure.OfPrimitives ids -> IdResultCodec.write(out, ids);
+      case Failure.OfShards shards -> ShardCodec.write(out, shards);
       case TxnTooLarge(TxnBound bound, long limit) -> out.u8(57).u8(bound.code()).varint(limit);
     }
   }
@@ -212,6 +213,7 @@ final class FailureCodec {
       case 200 -> new Failure.TooMuchWork();
       case 201 -> new Failure.ExpiryBacklog();
       case 176, 177, 178, 179, 180, 181, 182, 183, 184, 185 -> IdResultCodec.readFailure(tag, in);
+      case 220, 221, 222, 223, 224, 225, 226 -> ShardCodec.readFailure(tag, in);
       default -> throw new Malformed("unknown result " + tag);
     };
   }

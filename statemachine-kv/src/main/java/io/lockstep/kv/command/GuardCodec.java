@@ -5,6 +5,7 @@ import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The binary encoding of guards. A {@linkplain LockGuard#isPlain plain} guard is a name and a
@@ -18,27 +19,41 @@ final class GuardCodec {
   private static final int FULL = 64;
 
   private static final List<GuardKind> KINDS = List.of(GuardKind.values());
+  private static final Predicate<LockGuard> NOT_PLAIN = Predicate.not(LockGuard::isPlain);
 
   private GuardCodec() {}
 
   /** Whether a guard or a condition of {@code command} needs the full form. */
   static boolean needsFullForm(Command command) {
-    return command instanceof Guarded guarded && needsFullForm(guarded.guards())
-        || command instanceof Command.Txn txn && needsFullForm(txn.transaction());
+    return anyGuard(command, NOT_PLAIN);
   }
 
   private static boolean needsFullForm(List<LockGuard> guards) {
-    return !guards.isEmpty() && !guards.stream().allMatch(LockGuard::isPlain);
+    return anyGuard(guards, NOT_PLAIN);
   }
 
-  private static boolean needsFullForm(Transaction transaction) {
+  /** Whether a guard or a condition of {@code command} names a shard. */
+  static boolean namesShard(Command command) {
+    return anyGuard(command, guard -> guard.kind() == GuardKind.SHARD);
+  }
+
+  private static boolean anyGuard(Command command, Predicate<LockGuard> test) {
+    return command instanceof Guarded guarded && anyGuard(guarded.guards(), test)
+        || command instanceof Command.Txn txn && anyGuard(txn.transaction(), test);
+  }
+
+  private static boolean anyGuard(List<LockGuard> guards, Predicate<LockGuard> test) {
+    return !guards.isEmpty() && guards.stream().anyMatch(test);
+  }
+
+  private static boolean anyGuard(Transaction transaction, Predicate<LockGuard> test) {
     for (Compare condition : transaction.conditions()) {
-      if (condition instanceof Compare.LockHeld(LockGuard guard) && !guard.isPlain()) {
+      if (condition instanceof Compare.LockHeld(LockGuard guard) && test.test(guard)) {
         return true;
       }
     }
     return transaction.anyOperation(
-        step -> step instanceof Operation.Nested(Transaction in) && needsFullForm(in));
+        step -> step instanceof Operation.Nested(Transaction in) && anyGuard(in, test));
   }
 
   static void write(ByteWriter out, List<LockGuard> guards) {

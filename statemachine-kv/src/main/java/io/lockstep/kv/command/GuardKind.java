@@ -8,7 +8,9 @@ public enum GuardKind {
   LOCK(ObjectKind.LOCK),
   ELECTION(ObjectKind.ELECTION),
   SEMAPHORE(ObjectKind.SEMAPHORE),
-  ONCE(ObjectKind.ONCE);
+  ONCE(ObjectKind.ONCE),
+  /** The name of the guard is a {@link ShardName}. */
+  SHARD(ObjectKind.SHARD);
 
   private final ObjectKind object;
 
@@ -21,13 +23,13 @@ public enum GuardKind {
     return object;
   }
 
-  /** The name in the table of locks; null for {@link #ONCE}, whose claims are not locks. */
+  /** The name in the table of locks; null for claims and shards, which have their own tables. */
   public @Nullable LockName lockName(Bytes name) {
     return switch (this) {
       case LOCK -> LockName.lock(name);
       case ELECTION -> LockName.election(name);
       case SEMAPHORE -> LockName.semaphore(name);
-      case ONCE -> null;
+      case ONCE, SHARD -> null;
     };
   }
 }

@@ -4,8 +4,8 @@ import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition of a write: the lock, election, semaphore or period of {@code name} must be held
- * under {@code token} when the write is applied.
+ * A condition of a write: the lock, election, semaphore, period or shard of {@code name} must be
+ * held under {@code token} when the write is applied.
  *
  * @param lease the lease that must hold the grant; null for any lease. Shared holders that are
  *     granted at one revision have the same token, so only the lease tells them apart

@@ -24,7 +24,9 @@ public enum ObjectKind {
   CLUSTER(11, false),
   BACKUP(12, false),
   /** Users, roles and the {@link AuthMode}. */
-  USER(13, false);
+  USER(13, false),
+  /** Groups of shards. A permission covers the name of the group. */
+  SHARD(14, true);
 
   private final int code;
   private final boolean named;

@@ -22,7 +22,10 @@ public enum QuotaLimit {
   REQUESTS_PER_SECOND(Kind.USER),
   /** The history that writes may create in one period. It has a default. */
   HISTORY_BYTES(null),
-  /** The bytes that a user has added to sequences, fences, latches, periods and worker pools. */
+  /**
+   * The bytes that a user has added to sequences, fences, latches, periods, worker pools and shard
+   * groups.
+   */
   OBJECT_BYTES(Kind.USER),
   /** The requests without a response, except watches. Each node counts its own. */
   OPEN_REQUESTS(Kind.USER);

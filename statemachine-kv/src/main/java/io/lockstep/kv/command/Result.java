@@ -252,6 +252,23 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   /** The work that was claimed under this token is done, now or earlier. */
   record PeriodFinished(long token) implements OfPrimitives {}
 
+  /** Results of the commands for a group of shards. */
+  sealed interface OfGroup extends Success {}
+
+  /** The worker has joined a group of {@code count} shards. */
+  record GroupJoined(int count, LeaseId lease, long ttlMillis, long expiresInMillis)
+      implements OfGroup {}
+
+  /** The command has released this many shards. */
+  record ShardsReleased(long released) implements OfGroup {}
+
+  /**
+   * The worker is removed. Its shards pass on after {@code expiresInMillis} at the latest.
+   *
+   * @param lease null if the worker was away
+   */
+  record WorkerRemoved(@Nullable LeaseId lease, long expiresInMillis) implements OfGroup {}
+
   /** The change of users or roles took effect. {@code created} is true if the object is new. */
   record AccessChanged(boolean created) implements Success {}
 

@@ -134,6 +134,8 @@ public final class ResultCodec {
       case 13 -> readFound(in);
       case 14 -> readTxn(in, depth);
       case 160, 161, 162, 163, 164, 165, 166 -> IdResultCodec.readSuccess(tag, in);
+      case ShardCodec.JOINED, ShardCodec.RELEASED, ShardCodec.WORKER_REMOVED ->
+          ShardCodec.readSuccess(tag, in);
       default -> FailureCodec.read(tag, in);
     };
   }
@@ -183,6 +185,7 @@ public final class ResultCodec {
         out.bool(created).varint(ttl).varint(expiresIn);
       }
       case OfPrimitives ids -> IdResultCodec.write(out, ids);
+      case Result.OfGroup group -> ShardCodec.write(out, group);
       case RecordsFound found -> writeFound(out.u8(13), found);
       case TxnDone(boolean then, List<Success> results) -> {
         out.u8(14).bool(then).varint(results.size());

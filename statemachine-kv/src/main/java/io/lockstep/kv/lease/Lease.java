@@ -88,14 +88,22 @@ public record Lease(
     return kind == LeaseKind.OF_LOCK || kind == LeaseKind.RELEASING;
   }
 
+  /** Whether the lease was created for a worker in a group of shards. */
+  public boolean isForWorker() {
+    return kind == LeaseKind.OF_WORKER || kind == LeaseKind.OF_REMOVED_WORKER;
+  }
+
   /** The time left until the lease expires, as of {@code clusterTimeMillis}. */
   public long expiresInMillis(long clusterTimeMillis) {
     return Math.max(0, deadlineMillis - clusterTimeMillis);
   }
 
-  /** Whether the lease has keys, grants or waiters. Watches report the end of such a lease. */
+  /**
+   * Whether the lease has keys, grants, waiters or a worker. Watches report the end of such a
+   * lease.
+   */
   public boolean holdsSomething() {
-    return !keys.isEmpty() || holdsOrAwaitsLock();
+    return !keys.isEmpty() || holdsOrAwaitsLock() || isForWorker();
   }
 
   /**
@@ -113,7 +121,7 @@ public record Lease(
 
   /** Whether other clients may wait for the end of this lease, through either API. */
   boolean mayBlockOthers() {
-    return lockKeys > 0 || holdsOrAwaitsLock();
+    return lockKeys > 0 || holdsOrAwaitsLock() || isForWorker();
   }
 
   /** Whether the lease holds a lock or waits for one. */
@@ -123,10 +131,10 @@ public record Lease(
 
   /**
    * Returns this lease with a new TTL that starts at {@code clusterTimeMillis}. A lease that is
-   * {@link LeaseKind#RELEASING} stays as it is.
+   * {@link LeaseKind#RELEASING} or of a removed worker stays as it is.
    */
   public Lease renewed(long clusterTimeMillis, long newTtlMillis) {
-    return kind == LeaseKind.RELEASING
+    return kind == LeaseKind.RELEASING || kind == LeaseKind.OF_REMOVED_WORKER
         ? this
         : withEnd(newTtlMillis, clusterTimeMillis + newTtlMillis, kind);
   }
@@ -134,6 +142,11 @@ public record Lease(
   /** Returns this lease with its grant released at this time, or at its deadline if earlier. */
   public Lease releasingAt(long clusterTimeMillis) {
     return withEnd(ttlMillis, Math.min(deadlineMillis, clusterTimeMillis), LeaseKind.RELEASING);
+  }
+
+  /** Returns this lease with a deadline that no renewal postpones. */
+  public Lease ofRemovedWorker() {
+    return withEnd(ttlMillis, deadlineMillis, LeaseKind.OF_REMOVED_WORKER);
   }
 
   private Lease withEnd(long newTtlMillis, long newDeadlineMillis, LeaseKind newKind) {
@@ -230,7 +243,7 @@ public record Lease(
             .add(keys.digest())
             .add(locks.digest())
             .add(waitingFor.digest());
-    if (kind == LeaseKind.OF_KEY || kind == LeaseKind.RELEASING) {
+    if (kind != LeaseKind.PLAIN && kind != LeaseKind.OF_LOCK) {
       digest.add(kind.code());
     }
     for (Label label : labels) {

@@ -14,7 +14,11 @@ public enum LeaseKind {
    * A lease of the kind {@link #OF_LOCK} whose grant is released at its deadline. Renewals do not
    * change it. Exists from the third level on.
    */
-  RELEASING(3);
+  RELEASING(3),
+  /** The lease of a worker in a group of shards. Exists from the fourth level on. */
+  OF_WORKER(4),
+  /** The lease of a worker that an operator has removed. Renewals do not change it. */
+  OF_REMOVED_WORKER(5);
 
   private final int code;
 

@@ -113,7 +113,7 @@ final class LeaseTableBuilder {
     Holdings holdings = live.get(lease);
     if (holdings == null) {
       throw new Malformed(
-          "a key, lock, worker id or claim belongs to a lease that is not in the snapshot");
+          "a key, lock, worker or claim belongs to a lease that is not in the snapshot");
     }
     return holdings;
   }

@@ -10,6 +10,7 @@ import io.lockstep.kv.command.LostGrant;
 import io.lockstep.kv.command.LostGrants;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Sequence;
+import io.lockstep.kv.command.ShardName;
 import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.Lease;
@@ -31,8 +32,11 @@ import io.lockstep.kv.primitive.WorkerPool;
 import io.lockstep.kv.primitive.WorkerPool.Slot;
 import io.lockstep.kv.primitive.WorkerTable;
 import io.lockstep.kv.quota.TicketOwners;
+import io.lockstep.kv.shard.ShardGroup;
+import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.Invariant;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +53,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Grants of locks, semaphores and elections are forced to end, and all waiters are removed. A
- *       lease that was made for a grant ends too, unless keys are attached to it.
+ *       lease that was made for a grant ends too, unless keys are attached to it. The workers of
+ *       shard groups and their leases end in the same way. The groups stay.
  *   <li>Every other lease gets its full TTL again, counted from the cluster time of the state.
  *       Cluster time advances only while the new cluster has a leader. The lease keeps its keys,
  *       worker ids and claims of once-per-period work. Its renewals report the grants that it has
@@ -146,6 +151,7 @@ public final class NewEpoch {
         ids(),
         workers(),
         latchesAndPeriods(),
+        before.shards().withoutWorkers(),
         MemberTable.EMPTY,
         access(leases),
         0);
@@ -203,7 +209,7 @@ public final class NewEpoch {
     for (Lease lease = cursor.nextValue(); lease != null; lease = cursor.nextValue()) {
       Lease after = restarted(lease);
       live.add(after);
-      if (lease.isForOneGrant() && lease.keys().isEmpty()) {
+      if (endsWithGrants(lease) && lease.keys().isEmpty()) {
         ending.add(after);
       }
     }
@@ -219,7 +225,7 @@ public final class NewEpoch {
    * created for a grant becomes a plain lease.
    */
   private Lease restarted(Lease lease) {
-    LeaseKind kind = lease.isForOneGrant() ? LeaseKind.PLAIN : lease.kind();
+    LeaseKind kind = endsWithGrants(lease) ? LeaseKind.PLAIN : lease.kind();
     Lease empty =
         Lease.start(lease.id(), lease.ttlMillis(), kind, lease.labels(), lostGrants(lease), now);
     return new Lease(
@@ -236,6 +242,25 @@ public final class NewEpoch {
         lease.lockKeys());
   }
 
+  private static boolean endsWithGrants(Lease lease) {
+    return lease.isForOneGrant() || lease.isForWorker();
+  }
+
+  private LostGrants withShards(LostGrants others, LeaseId lease) {
+    ShardTable.WorkerName name = before.shards().leases().get(lease);
+    if (name == null) {
+      return others;
+    }
+    ShardGroup group = before.shards().groups().require(name.group());
+    LostGrants lost = others;
+    for (int shard : group.workers().require(name.worker()).owned().list()) {
+      Bytes text = new ShardName(group.name(), shard).text();
+      lost =
+          lost.with(new LostGrant(ObjectKind.SHARD, text, group.grants().require(shard).token()));
+    }
+    return lost;
+  }
+
   /** The lost grants of a lease, including those that the new epoch ends. */
   private LostGrants lostGrants(Lease lease) {
     LostGrants lost = lease.lost();
@@ -247,6 +272,7 @@ public final class NewEpoch {
       Grant grant = before.locks().require(held.key()).grants().require(held.value());
       lost = lost.with(LostGrant.of(held.key(), grant.token()));
     }
+    lost = withShards(lost, lease.id());
     LatchOnceTable.Work work = before.latchesAndPeriods().workOf(lease.id());
     if (work == null) {
       return lost;

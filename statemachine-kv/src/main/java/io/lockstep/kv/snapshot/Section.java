@@ -17,6 +17,7 @@ import io.lockstep.kv.primitive.LatchOnceTableCodec;
 import io.lockstep.kv.primitive.RequestTableCodec;
 import io.lockstep.kv.primitive.SequenceFenceTableCodec;
 import io.lockstep.kv.primitive.WorkerTableCodec;
+import io.lockstep.kv.shard.ShardTableCodec;
 import io.lockstep.kv.watch.EventLogCodec;
 import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.raft.bytes.ByteReader;
@@ -139,7 +140,14 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               1,
               Level.FOURTH,
               ChargesSection::write,
-              ChargesSection::read));
+              ChargesSection::read),
+          new Section(
+              20,
+              "shards",
+              1,
+              Level.FOURTH,
+              (state, out) -> ShardTableCodec.write(out, state.shards()),
+              (in, state) -> state.shards = ShardTableCodec.read(in)));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {

@@ -12,6 +12,7 @@ import io.lockstep.kv.primitive.LatchOnceTable;
 import io.lockstep.kv.primitive.RequestTable;
 import io.lockstep.kv.primitive.SequenceFenceTable;
 import io.lockstep.kv.primitive.WorkerTable;
+import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.watch.EventLog;
 
 /** Builds a state from the parts of a snapshot. Each section sets its own fields. */
@@ -26,6 +27,7 @@ final class StateBuilder {
   SequenceFenceTable ids = SequenceFenceTable.EMPTY;
   WorkerTable workers = WorkerTable.EMPTY;
   LatchOnceTable latchesAndPeriods = LatchOnceTable.EMPTY;
+  ShardTable shards = ShardTable.EMPTY;
   MemberTable members = MemberTable.EMPTY;
   AccessState access = AccessState.EMPTY;
 
@@ -51,6 +53,7 @@ final class StateBuilder {
     }
     requireLive(workers.leases());
     requireLive(latchesAndPeriods.leases());
+    requireLive(shards.leases().cursor());
     return new State(
         appliedIndex,
         clusterTimeMillis,
@@ -64,6 +67,7 @@ final class StateBuilder {
         ids,
         workers,
         latchesAndPeriods,
+        shards,
         members,
         access,
         0);

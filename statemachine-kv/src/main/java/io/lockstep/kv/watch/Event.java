@@ -7,6 +7,7 @@ import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.member.MemberRole;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,6 +192,80 @@ public sealed interface Event {
     @Override
     public long weightBytes() {
       return 64L + name.length() + period.length();
+    }
+  }
+
+  /** What happened in a group of shards. The order is part of the snapshot format. */
+  enum ShardChange {
+    /** The group was created, or has another count. */
+    RESIZED,
+    /** The group was deleted. */
+    DELETED,
+    /** A worker has joined or returned. */
+    JOINED,
+    /** An operator has removed a worker. Its lease is no longer extended. */
+    REMOVED,
+    /** The lease of a worker has ended, and the shards are reserved for its return. */
+    AWAY,
+    /** A worker is no longer in the group. */
+    LEFT,
+    /** The shards were granted to a worker. */
+    ACQUIRED,
+    /** The owner is asked to release the shards. */
+    MOVING,
+    /** The owner has released the shards, or its lease was revoked. */
+    RELEASED,
+    /** The lease of the shards' owner has expired. */
+    EXPIRED,
+    /** The shards are no longer reserved for a worker. */
+    FREED
+  }
+
+  /**
+   * A group, a worker, or some shards of one worker changed.
+   *
+   * @param count the number of shards in the group
+   * @param worker empty for a change of the whole group
+   * @param lease the lease of the worker; null if there is no worker, or it was away already
+   * @param shards in ascending order
+   * @param token the token of {@link ShardChange#ACQUIRED} shards; otherwise 0
+   */
+  record OfShard(
+      long revision,
+      int ordinal,
+      ShardChange change,
+      Bytes group,
+      int count,
+      String worker,
+      @Nullable LeaseId lease,
+      List<Integer> shards,
+      long token)
+      implements Event {
+    public OfShard {
+      shards = List.copyOf(shards);
+    }
+
+    @Override
+    public long digest() {
+      Digest digest =
+          new Digest(10)
+              .add(change.name())
+              .add(revision)
+              .add(ordinal)
+              .add(group)
+              .add(count)
+              .add(worker)
+              .addNullable(lease)
+              .add(token);
+      for (int shard : shards) {
+        digest.add(shard);
+      }
+      return digest.value();
+    }
+
+    @Override
+    public long weightBytes() {
+      return 96L + group.length() + worker.length() + 20L * shards.size();
     }
   }
 

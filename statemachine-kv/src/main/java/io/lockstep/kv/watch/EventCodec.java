@@ -4,6 +4,7 @@ import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.LockMode;
+import io.lockstep.kv.command.ShardCodec;
 import io.lockstep.kv.member.MemberTableCodec;
 import io.lockstep.kv.watch.Event.ElectionChange;
 import io.lockstep.kv.watch.Event.LeaseEnd;
@@ -31,6 +32,7 @@ final class EventCodec {
   private static final int MEMBER = 7;
   private static final int SEMAPHORE = 8;
   private static final int ONCE = 9;
+  private static final int SHARD = 10;
 
   // Enum constants in the order of their codes.
   private static final List<LockChange> LOCK_CHANGES =
@@ -55,6 +57,8 @@ final class EventCodec {
           MemberChange.ADDED, MemberChange.PROMOTED, MemberChange.REMOVED, MemberChange.ADDRESS);
   private static final List<LeaseEnd> LEASE_ENDS =
       List.of(LeaseEnd.EXPIRED, LeaseEnd.REVOKED, LeaseEnd.RELEASED);
+
+  private static final List<Event.ShardChange> SHARD_CHANGES = List.of(Event.ShardChange.values());
 
   private EventCodec() {}
 
@@ -82,6 +86,7 @@ final class EventCodec {
               .text(member.address());
       case Event.OfElection election -> writeOfElection(out.u8(ELECTION), election);
       case Event.OfSemaphore semaphore -> writeOfSemaphore(out.u8(SEMAPHORE), semaphore);
+      case Event.OfShard shard -> writeOfShard(out.u8(SHARD), shard);
       case Event.OfLease ended ->
           FieldCodec.write(out.u8(LEASE).u8(Fields.code(LEASE_ENDS, ended.end())), ended.lease());
     }
@@ -94,6 +99,7 @@ final class EventCodec {
       case SHARED_LOCK -> readOfLock(in, revision, ordinal, LockMode.SHARED);
       case ELECTION -> readOfElection(in, revision, ordinal);
       case SEMAPHORE -> readOfSemaphore(in, revision, ordinal);
+      case SHARD -> readOfShard(in, revision, ordinal);
       case LEASE ->
           new Event.OfLease(
               revision, ordinal, Fields.constant(LEASE_ENDS, in), FieldCodec.leaseId(in));
@@ -122,6 +128,26 @@ final class EventCodec {
               Fields.address(in));
       default -> throw new Malformed("unknown event " + kind);
     };
+  }
+
+  private static void writeOfShard(ByteWriter out, Event.OfShard event) {
+    out.u8(Fields.code(SHARD_CHANGES, event.change())).bytes(event.group());
+    Fields.write(out.varint(event.count()).text(event.worker()), event.lease());
+    ShardCodec.writeShards(out, event.shards());
+    out.varint(event.token());
+  }
+
+  private static Event readOfShard(ByteReader in, long revision, int ordinal) {
+    return new Event.OfShard(
+        revision,
+        ordinal,
+        Fields.constant(SHARD_CHANGES, in),
+        Fields.name(in),
+        ShardCodec.count(in),
+        FieldCodec.text(in),
+        Fields.lease(in),
+        ShardCodec.shards(in),
+        Fields.number(in));
   }
 
   private static void writeOfLock(ByteWriter out, Event.OfLock event) {

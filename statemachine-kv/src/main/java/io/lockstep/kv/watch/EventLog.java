@@ -347,6 +347,7 @@ public final class EventLog {
       case Event.OfLease change -> change.weightBytes();
       case Event.OfNumber change -> change.weightBytes();
       case Event.OfOnce change -> change.weightBytes();
+      case Event.OfShard change -> change.weightBytes();
       case Event.OfMember change -> change.weightBytes();
     };
   }

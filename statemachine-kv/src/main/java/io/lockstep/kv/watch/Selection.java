@@ -1,6 +1,7 @@
 package io.lockstep.kv.watch;
 
 import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.LeaseId;
 import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ public sealed interface Selection {
       case KeyPrefix(Bytes prefix) -> KeyRange.prefix(prefix);
       case KeysIn(KeyRange range) -> range;
       case One(Topic _, Bytes name) -> KeyRange.of(name);
+      case OfWorker(Bytes group, LeaseId _) -> KeyRange.of(group);
       case Prefix(Topic _, Bytes prefix) -> KeyRange.prefix(prefix);
     };
   }
@@ -54,6 +56,21 @@ public sealed interface Selection {
     @Override
     public boolean selects(Event event) {
       return Topic.of(event) == topic && Topic.name(event).equals(name);
+    }
+  }
+
+  /** Changes of the worker that has {@code lease}, of its shards, and of its group's count. */
+  record OfWorker(Bytes group, LeaseId lease) implements Selection {
+    @Override
+    public Topic topic() {
+      return Topic.SHARD;
+    }
+
+    @Override
+    public boolean selects(Event event) {
+      return event instanceof Event.OfShard change
+          && (lease.equals(change.lease()) || change.change() == Event.ShardChange.RESIZED)
+          && change.group().equals(group);
     }
   }
 

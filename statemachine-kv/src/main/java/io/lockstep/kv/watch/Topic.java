@@ -21,7 +21,9 @@ public enum Topic {
   /** Claims of once-per-period work, and their ends. */
   ONCE,
   /** Members and their client URLs. */
-  MEMBER;
+  MEMBER,
+  /** Groups of shards and their workers. The name is that of the group. */
+  SHARD;
 
   /** The topic of an event; null for keys and for events that watches do not report. */
   public static @Nullable Topic of(Event event) {
@@ -34,6 +36,7 @@ public enum Topic {
       case Event.OfLease change -> LEASE;
       case Event.OfMember change -> MEMBER;
       case Event.OfOnce change -> ONCE;
+      case Event.OfShard change -> SHARD;
       case Event.OfNumber change ->
           switch (change.kind()) {
             case SEQUENCE -> SEQUENCE;
@@ -52,6 +55,7 @@ public enum Topic {
       case Event.OfLease change -> Bytes.utf8(change.lease().toString());
       case Event.OfNumber change -> change.name();
       case Event.OfOnce change -> change.name();
+      case Event.OfShard change -> change.group();
       case Event.OfMember change -> Bytes.utf8(change.member().text());
     };
   }

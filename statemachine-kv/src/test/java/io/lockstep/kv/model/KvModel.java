@@ -135,6 +135,7 @@ public final class KvModel {
       return new LevelTooLow(3);
     }
     return switch (command) {
+      case Command.OfShards _ -> throw new UnsupportedOperationException("the model has no shards");
       case Put put -> keys.put(put);
       case Delete delete -> keys.delete(delete);
       case DeletePrefix delete -> keys.deletePrefix(delete);

@@ -137,6 +137,7 @@ class DivergenceIT {
             wrong.sequencesAndFences(),
             wrong.workers(),
             wrong.latchesAndPeriods(),
+            wrong.shards(),
             wrong.members(),
             wrong.access(),
             0);

@@ -1,0 +1,66 @@
+package io.lockstep.kv.apply;
+
+import io.lockstep.kv.shard.ShardGroup;
+import io.lockstep.kv.shard.ShardWorker;
+import io.lockstep.kv.watch.Event;
+import io.lockstep.kv.watch.Event.ShardChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the events of groups, for changes and for the initial state of a watch. */
+final class ShardEvents {
+  private ShardEvents() {}
+
+  static Event of(
+      long revision,
+      int ordinal,
+      ShardChange change,
+      ShardGroup group,
+      @Nullable ShardWorker worker,
+      List<Integer> shards,
+      long token) {
+    return new Event.OfShard(
+        revision,
+        ordinal,
+        change,
+        group.name(),
+        group.count(),
+        worker == null ? "" : worker.name(),
+        worker == null ? null : worker.lease(),
+        shards,
+        token);
+  }
+
+  /** The event that would create a group without workers. */
+  static Event ofGroup(long revision, ShardGroup group) {
+    return of(revision, 0, ShardChange.RESIZED, group, null, List.of(), 0);
+  }
+
+  /** The events that would create a worker with its shards. */
+  static List<Event> ofWorker(long revision, ShardGroup group, ShardWorker worker) {
+    if (worker.isAway()) {
+      return List.of(of(revision, 0, ShardChange.AWAY, group, worker, worker.reserved().list(), 0));
+    }
+    List<Event> events = new ArrayList<>();
+    events.add(of(revision, 0, ShardChange.JOINED, group, worker, List.of(), 0));
+    if (worker.removed()) {
+      events.add(of(revision, 0, ShardChange.REMOVED, group, worker, List.of(), 0));
+    }
+    SortedMap<Long, List<Integer>> byToken = new TreeMap<>();
+    for (Integer shard : worker.owned().list()) {
+      byToken
+          .computeIfAbsent(group.grants().require(shard).token(), _ -> new ArrayList<>())
+          .add(shard);
+    }
+    byToken.forEach(
+        (token, shards) ->
+            events.add(of(revision, 0, ShardChange.ACQUIRED, group, worker, shards, token)));
+    if (!worker.moving().isEmpty()) {
+      events.add(of(revision, 0, ShardChange.MOVING, group, worker, worker.moving().list(), 0));
+    }
+    return events;
+  }
+}

@@ -1,0 +1,123 @@
+package io.lockstep.kv.shard;
+
+import io.lockstep.kv.command.FieldCodec;
+import io.lockstep.kv.command.Fields;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.ShardCodec;
+import io.lockstep.kv.command.ShardLimits;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.raft.bytes.ByteReader;
+import io.lockstep.raft.bytes.ByteReader.Malformed;
+import io.lockstep.raft.bytes.ByteWriter;
+import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.raft.spi.ItemReader;
+import io.lockstep.raft.spi.ItemWriter;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.List;
+
+/** Encodes the groups in a snapshot: one item for each group, followed by one for each worker. */
+public final class ShardTableCodec {
+  private ShardTableCodec() {}
+
+  public static void write(ItemWriter out, ShardTable table) throws IOException {
+    Fields.writeCount(out, table.groups().size());
+    MapCursor<Bytes, ShardGroup> groups = table.groups().cursor();
+    for (ShardGroup group = groups.nextValue(); group != null; group = groups.nextValue()) {
+      out.begin()
+          .bytes(group.name())
+          .varint(group.count())
+          .i64(group.nextStepMillis())
+          .varint(group.workers().size());
+      out.end();
+      for (ShardWorker worker : group.workerList()) {
+        writeWorker(out.begin(), group, worker);
+        out.end();
+      }
+    }
+  }
+
+  private static void writeWorker(ByteWriter out, ShardGroup group, ShardWorker worker) {
+    ShardCodec.write(out.text(worker.name()), worker.options());
+    Fields.write(out, worker.lease());
+    out.bool(worker.removed()).varint(worker.graceEndMillis());
+    ShardCodec.writeShards(out, worker.reserved().list());
+    List<Integer> owned = worker.owned().list();
+    ShardCodec.writeShards(out, owned);
+    for (Integer shard : owned) {
+      ShardGrant grant = group.grants().require(shard);
+      out.varint(grant.token()).varint(grant.sinceMillis()).varint(grant.releaseByMillis());
+    }
+  }
+
+  public static ShardTable read(ItemReader in) throws IOException {
+    ShardTable table = ShardTable.EMPTY;
+    for (long left = Fields.readCount(in); left > 0; left--) {
+      ShardGroup group = readGroup(in);
+      Fields.ascending(table.groups().lastKey(), group.name());
+      table = table.with(group);
+      for (ShardWorker worker : group.workerList()) {
+        LeaseId lease = worker.lease();
+        if (lease != null && table.leases().contains(lease)) {
+          throw new Malformed("two workers have the same lease");
+        }
+        table = lease == null ? table : table.withLease(lease, group.name(), worker.name());
+      }
+    }
+    return table;
+  }
+
+  private static ShardGroup readGroup(ItemReader in) throws IOException {
+    ByteReader item = in.next();
+    ShardGroup group =
+        ShardGroup.empty(Fields.name(item), ShardCodec.count(item)).withNextStep(item.i64());
+    long workers = FieldCodec.number(item, ShardLimits.WORKERS_MAX);
+    item.end();
+    BitSet seen = new BitSet();
+    for (; workers > 0; workers--) {
+      item = in.next();
+      group = readWorker(item, group, seen);
+      item.end();
+    }
+    return group;
+  }
+
+  private static ShardGroup readWorker(ByteReader in, ShardGroup before, BitSet seen) {
+    String name = Fields.ascending(before.workers().lastKey(), ShardCodec.worker(in));
+    ShardWorker worker =
+        new ShardWorker(
+            name,
+            ShardCodec.options(in),
+            Fields.lease(in),
+            in.bool(),
+            Fields.number(in),
+            ShardSet.EMPTY,
+            ShardSet.EMPTY,
+            ShardSet.of(readShards(in, seen)));
+    ShardGroup group = before.withWorker(worker);
+    for (Integer shard : readShards(in, seen)) {
+      if (worker.isAway()) {
+        throw new Malformed("a worker without a lease owns a shard");
+      }
+      ShardSet one = ShardSet.of(List.of(shard));
+      group =
+          group.withGrants(
+              one,
+              new ShardGrant(name, worker.requireLease(), Fields.number(in), Fields.number(in), 0));
+      long releaseByMillis = Fields.number(in);
+      group = releaseByMillis == 0 ? group : group.withMoves(name, one, releaseByMillis);
+    }
+    return group;
+  }
+
+  private static List<Integer> readShards(ByteReader in, BitSet seen) {
+    List<Integer> shards = ShardCodec.shards(in);
+    for (int shard : shards) {
+      if (seen.get(shard)) {
+        throw new Malformed("shard " + shard + " is assigned twice");
+      }
+      seen.set(shard);
+    }
+    return shards;
+  }
+}
