@@ -115,3 +115,22 @@ groups:
         annotations:
           summary: "A long turn of the thread {{ $labels.thread }} on {{ $labels.instance }} has delayed other clients"
           runbook: docs/how-to/respond-to-alerts.md#lockstepthreadstalled
+
+      # Only the leader counts, because a node that is cut off reports an old state.
+      - alert: LockstepShardsUnowned
+        expr: max by (job) (lockstep_shards_unowned and lockstep_raft_role == 3) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} shards in {{ $labels.job }} have no owner"
+          runbook: docs/how-to/respond-to-alerts.md#lockstepshardsunowned
+
+      - alert: LockstepShardsOverdue
+        expr: max by (job) (lockstep_shards_overdue and lockstep_raft_role == 3) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} shards in {{ $labels.job }} cannot move, because their owners do not release them"
+          runbook: docs/how-to/respond-to-alerts.md#lockstepshardsoverdue

@@ -123,3 +123,23 @@ tests:
         exp_samples:
           - { labels: '{alertname="LockstepNoLeader", job="a"}', value: 1 }
       - { expr: 'count(ALERTS) or vector(0)', eval_time: 6m, exp_samples: [ { value: 0 } ] }
+
+  - name: only lasting problems of shards on the leader cause alerts
+    interval: 1m
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x20' }
+      - { series: 'lockstep_shards_unowned{job="a", instance="n1"}', values: '4x3 0x5 4x10' }
+      - { series: 'lockstep_shards_overdue{job="a", instance="n1"}', values: '0 0 1 1 0x5 1x10' }
+      - { series: 'lockstep_raft_role{job="a", instance="n2"}', values: '0x20' }
+      - { series: 'lockstep_shards_unowned{job="a", instance="n2"}', values: '4x20' }
+      - { series: 'lockstep_shards_overdue{job="a", instance="n2"}', values: '1x20' }
+    alert_rule_test:
+      - { alertname: LockstepShardsUnowned, eval_time: 3m, exp_alerts: [] }
+      - { alertname: LockstepShardsOverdue, eval_time: 3m, exp_alerts: [] }
+      - { alertname: LockstepShardsUnowned, eval_time: 9m, exp_alerts: [] }
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing", severity="warning"})'
+        eval_time: 16m
+        exp_samples:
+          - { labels: '{alertname="LockstepShardsUnowned", job="a"}', value: 1 }
+          - { labels: '{alertname="LockstepShardsOverdue", job="a"}', value: 1 }

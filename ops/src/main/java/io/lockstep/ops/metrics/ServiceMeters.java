@@ -17,6 +17,7 @@ public final class ServiceMeters {
       Supplier<PeerStats> peers,
       Supplier<Coordinator.OpenRequests> coordinator) {
     state(metrics, views);
+    ShardMeters.bind(metrics, views);
     peers(metrics, peers);
     metrics.gauge(
         "lockstep.requests.outstanding",
