@@ -28,6 +28,7 @@ public final class ApiDescription {
           "semaphores",
           "elections",
           "gates",
+          "shards",
           "sequences",
           "lists",
           "watches",

@@ -59,6 +59,7 @@ import io.lockstep.http.server.RequestListener;
 import io.lockstep.http.server.RequestMemory;
 import io.lockstep.http.server.RetainedStateLimit;
 import io.lockstep.http.server.ServerContext;
+import io.lockstep.http.shards.ShardsResource;
 import io.lockstep.http.users.AccessChanges;
 import io.lockstep.http.users.AuthResource;
 import io.lockstep.http.users.RolesResource;
@@ -371,6 +372,8 @@ public final class HttpService {
         .prefix(IdsResource.PREFIX, new IdsResource(mutations))
         .prefix(LatchesResource.PREFIX, new LatchesResource(coordinator, mutations, reads))
         .prefix(OnceResource.PREFIX, new OnceResource(coordinator, mutations, reads))
+        .prefix(ShardsResource.PREFIX, new ShardsResource(coordinator, mutations, reads, grants))
+        .exact(ShardsResource.PATH, ShardsResource.list(reads))
         .prefix(WorkerIdsResource.PREFIX, new WorkerIdsResource(coordinator, mutations))
         .prefix(FencesResource.PREFIX, new FencesResource(mutations, reads))
         .exact(MultiWatchResource.PATH, new MultiWatchResource(coordinator, reads, hub, watch))

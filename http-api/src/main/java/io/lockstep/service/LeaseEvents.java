@@ -58,6 +58,7 @@ final class LeaseEvents {
       case Event.OfKey key -> null;
       case Event.OfNumber number -> null;
       case Event.OfOnce once -> null;
+      case Event.OfShard shard -> null;
       case Event.OfMember member -> null;
       case Event.OfLock lock -> lock.lease();
       case Event.OfElection election -> election.lease();

@@ -75,6 +75,8 @@ final class SystemWatcher implements WatchConnection.Client {
       case Selection.OneKey key -> throw new IllegalArgumentException("a watcher watches a prefix");
       case Selection.KeysIn keys ->
           throw new IllegalArgumentException("a watcher watches a prefix");
+      case Selection.OfWorker one ->
+          throw new IllegalArgumentException("a watcher watches a prefix");
       case Selection.One one -> throw new IllegalArgumentException("a watcher watches a prefix");
     };
   }
@@ -105,6 +107,8 @@ final class SystemWatcher implements WatchConnection.Client {
           lower(number.kind().name()) + " " + number.name().utf8() + " " + number.value();
       case Event.OfOnce once ->
           once(once.name().utf8(), once.change().name(), once.period().utf8(), once.token());
+      case Event.OfShard shard ->
+          "shard " + shard.group().utf8() + " " + lower(shard.change().name());
       case Event.OfMember member ->
           "member " + member.member() + " " + lower(member.change().name()) + " " + member.role();
       case Event.OfElection election ->

@@ -256,6 +256,7 @@ final class Witness {
         case Event.OfSemaphore semaphore -> holders.semaphore(semaphore, stamp);
         case Event.OfLease lease -> {}
         case Event.OfMember member -> {}
+        case Event.OfShard shard -> {}
         case Event.OfOnce once -> periods.observe(once);
         case Event.OfNumber rise ->
             check(ids.hasRisen(rise), "sequences and fences only rise", rise.toString());

@@ -50,6 +50,10 @@ public final class AuditChanges {
       begin(json, "raise_revision").field("revision", revision).end();
     } else if (command instanceof Command.SetLeaderZone(String zone)) {
       begin(json, "configure").field("leader_zone", zone).end();
+    } else if (command instanceof Command.ResizeGroup resize) {
+      begin(json, "resize_group").field("count", resize.count()).end();
+    } else if (command instanceof Command.RemoveWorker remove) {
+      begin(json, "remove_worker").field("worker", remove.worker()).end();
     } else if (command instanceof Command.RaiseLevel(int level)) {
       begin(json, "raise_level").field("level", level).end();
     }

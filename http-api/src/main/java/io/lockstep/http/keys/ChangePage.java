@@ -3,11 +3,14 @@ package io.lockstep.http.keys;
 import io.lockstep.http.keys.ChangeQuery.Position;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
+import io.lockstep.http.request.ShardFields;
 import io.lockstep.http.request.Times;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.EventLog;
+import io.lockstep.kv.watch.Topic;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +28,8 @@ final class ChangePage {
   private final EventLog log;
   private final ChangeQuery query;
 
-  /** Null if no key is selected, so that there is nothing to search for. */
-  private final @Nullable Predicate<Bytes> keys;
+  /** Null if no name is selected, so that there is nothing to search for. */
+  private final @Nullable Predicate<Bytes> names;
 
   private final long first;
   private final long last;
@@ -34,7 +37,7 @@ final class ChangePage {
   /** 1 from the oldest change to the newest, or -1. */
   private final int direction;
 
-  private final List<Event.OfKey> found = new ArrayList<>();
+  private final List<Event> found = new ArrayList<>();
   private long bytes;
 
   /** The revision that the search is in. */
@@ -43,11 +46,11 @@ final class ChangePage {
   /** The events of {@link #revision} that the search has not read. */
   private List<Event> unread = List.of();
 
-  ChangePage(Exchange exchange, KvView view, ChangeQuery query, @Nullable Predicate<Bytes> keys) {
+  ChangePage(Exchange exchange, KvView view, ChangeQuery query, @Nullable Predicate<Bytes> names) {
     this.exchange = exchange;
     this.log = view.events();
     this.query = query;
-    this.keys = keys;
+    this.names = names;
     first = query.firstRevision(log);
     last = view.revision();
     direction = query.newestFirst() ? -1 : 1;
@@ -72,7 +75,7 @@ final class ChangePage {
 
   /** Runs one step of the search. The last step sends the page. */
   void search() {
-    if (keys == null) {
+    if (names == null) {
       send(false);
       return;
     }
@@ -89,7 +92,7 @@ final class ChangePage {
       int size = unread.size();
       int count = Math.min(budget, size);
       for (int i = 0; i < count; i++) {
-        if (!take(unread.get(query.newestFirst() ? size - 1 - i : i), keys)) {
+        if (!take(unread.get(query.newestFirst() ? size - 1 - i : i), names)) {
           send(true);
           return;
         }
@@ -102,23 +105,31 @@ final class ChangePage {
 
   /** Adds the event to the page if it is selected. Returns false if the page has no room for it. */
   private boolean take(Event event, Predicate<Bytes> selected) {
-    if (event instanceof Event.OfKey change && selected.test(change.key())) {
-      bytes += change.weightBytes(true);
+    boolean hasKind =
+        query.kind() == ObjectKind.KEY
+            ? event instanceof Event.OfKey
+            : event instanceof Event.OfShard;
+    if (hasKind && selected.test(Topic.name(event))) {
+      bytes += event.weightBytes(true);
       boolean tooLarge = bytes > exchange.loop().options().sizes().pageBytesMax();
       if (found.size() == query.limit() || tooLarge && !found.isEmpty()) {
         return false;
       }
-      found.add(change);
+      found.add(event);
     }
     return true;
   }
 
   private void send(boolean more) {
     JsonWriter json = exchange.json().begin().name("changes").beginArray();
-    for (Event.OfKey change : found) {
+    for (Event change : found) {
       KeyFields.write(
           json.begin().field("revision", change.revision()), log.at(change.revision()).stamp());
-      KeyFields.write(json, change, true).end();
+      if (change instanceof Event.OfKey key) {
+        KeyFields.write(json, key, true).end();
+      } else {
+        ShardFields.write(json, (Event.OfShard) change).end();
+      }
     }
     json.endArray().field("more", more);
     if (more) {

@@ -18,7 +18,7 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** {@code GET /v1/changes}: lists the past changes of a key, or of the keys with a prefix. */
+/** {@code GET /v1/changes}: lists the past changes of keys or groups, by name or prefix. */
 public final class ChangesResource implements Resource {
   public static final String PATH = "/v1/changes";
 
@@ -48,28 +48,35 @@ public final class ChangesResource implements Resource {
           exchange,
           consistency,
           (x, view) ->
-              new ChangePage(x, view, wanted, readable(x.access().reader(view), name)).search());
+              new ChangePage(
+                      x, view, wanted, readable(x.access().reader(view), wanted.kind(), name))
+                  .search());
     } else {
-      KvGet.requireKey(name, "add ?prefix to list the changes of all keys");
+      if (wanted.kind() == ObjectKind.SHARD) {
+        Keys.requireGroup(name);
+      } else {
+        KvGet.requireKey(name, "add ?prefix to list the changes of all keys");
+      }
       reads.read(
           exchange,
           consistency,
-          Need.onKey(Verb.READ, name),
+          new Need.OnName(wanted.kind(), Verb.READ, name),
           (x, view) -> new ChangePage(x, view, wanted, name::equals).search());
     }
   }
 
-  /** Selects the keys with {@code prefix} that the client may read; null if it may read none. */
-  static @Nullable Predicate<Bytes> readable(@Nullable Authorization reader, Bytes prefix) {
+  /** Selects the names with {@code prefix} that the client may read; null if it may read none. */
+  static @Nullable Predicate<Bytes> readable(
+      @Nullable Authorization reader, ObjectKind kind, Bytes prefix) {
     if (reader == null) {
-      return key -> key.startsWith(prefix);
+      return name -> name.startsWith(prefix);
     }
     Rights rights = reader.rights();
     KeyRange wanted = KeyRange.prefix(prefix);
-    if (rights.allowedRanges(ObjectKind.KEY, Verb.READ).stream()
+    if (rights.allowedRanges(kind, Verb.READ).stream()
         .noneMatch(allowed -> allowed.isBeforeEnd(prefix) && wanted.isBeforeEnd(allowed.from()))) {
       return null;
     }
-    return key -> key.startsWith(prefix) && rights.allows(ObjectKind.KEY, Verb.READ, key);
+    return name -> name.startsWith(prefix) && rights.allows(kind, Verb.READ, name);
   }
 }

@@ -11,11 +11,11 @@ import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseBinding;
-import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.Operand;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Operator;
+import io.lockstep.kv.command.ShardName;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -88,8 +88,11 @@ final class TxnBody {
     }
     Bytes name = Bytes.utf8(text);
     Keys.requireName(name);
+    if (kind == GuardKind.SHARD && ShardName.parse(name) == null) {
+      throw json.refuse(field, "must be GROUP/NUMBER, such as orders/7");
+    }
     return new Compare.LockHeld(
-        new LockGuard(kind, name, token, json.has("lease") ? lease(json) : null));
+        new LockGuard(kind, name, token, json.has("lease") ? json.lease("lease") : null));
   }
 
   private static Compare compare(JsonBody json) {
@@ -101,7 +104,7 @@ final class TxnBody {
       compare = compareFence(json);
     } else if (json.has("alive")) {
       boolean alive = json.bool("alive", true);
-      compare = new Compare.LeaseAlive(lease(json), alive);
+      compare = new Compare.LeaseAlive(json.lease("lease"), alive);
     } else {
       compare = compareKeys(json);
     }
@@ -116,7 +119,7 @@ final class TxnBody {
       throw json.refuse(
           "key",
           "is missing or conflicts: send exactly one of key, prefix, lock, election, semaphore,"
-              + " once, fence, alive");
+              + " once, shard, fence, alive");
     }
     if (key != null) {
       Keys.require(key);
@@ -158,7 +161,7 @@ final class TxnBody {
       case "mod_revision" -> new Operand.ModRevision(json.number("mod_revision", 0, 0));
       case "create_revision" -> new Operand.CreateRevision(json.number("create_revision", 0, 0));
       case "version" -> new Operand.Version(json.number("version", 0, 0));
-      case "lease" -> new Operand.OfLease(withoutLease ? null : lease(json));
+      case "lease" -> new Operand.OfLease(withoutLease ? null : json.lease("lease"));
       default -> new Operand.Value(value(json));
     };
   }
@@ -234,7 +237,7 @@ final class TxnBody {
           keep ? "keep_lease" : "ttl", "conflicts: send at most one of lease, ttl, keep_lease");
     }
     if (attach) {
-      return new LeaseBinding.Attach(lease(json));
+      return new LeaseBinding.Attach(json.lease("lease"));
     }
     if (ttl >= 0) {
       return new LeaseBinding.OwnTtl(ttl, nonces.getAsLong());
@@ -276,14 +279,5 @@ final class TxnBody {
       throw json.refuse("value", "or value_base64 is required");
     }
     return value;
-  }
-
-  private static LeaseId lease(JsonBody json) {
-    String text = json.text("lease");
-    LeaseId id = text == null ? null : LeaseId.parse(text);
-    if (id == null) {
-      throw json.refuse("lease", "must be a lease id");
-    }
-    return id;
   }
 }

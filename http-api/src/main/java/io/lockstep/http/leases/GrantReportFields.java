@@ -5,7 +5,10 @@ import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.GrantReport;
 import io.lockstep.kv.command.LostGrant;
 import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.ShardName;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the fields of a lease renewal that report the grants of the lease. */
@@ -25,7 +28,9 @@ final class GrantReportFields {
     boolean incomplete = report.lost().incomplete();
     json.field("grants_held", report.held()).name("lost").beginArray();
     for (LostGrant grant : report.lost().grants()) {
-      if (reader == null || reader.allows(new Need.OnName(grant.kind(), Verb.READ, grant.name()))) {
+      Bytes object =
+          grant.kind() == ObjectKind.SHARD ? ShardName.groupOf(grant.name()) : grant.name();
+      if (reader == null || reader.allows(new Need.OnName(grant.kind(), Verb.READ, object))) {
         json.begin().field("kind", grant.kind().text()).key("name", grant.name());
         json.field("token", grant.token()).end();
       } else {

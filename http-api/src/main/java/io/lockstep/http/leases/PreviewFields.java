@@ -5,8 +5,11 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.lease.LeasePreview;
+import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.raft.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +26,19 @@ final class PreviewFields {
     if (lease.user() != null) {
       json.field("user", lease.user());
     }
-    if (!lease.owner().isEmpty()) {
+    ShardTable.WorkerName worker = readableWorker(view, id, reader);
+    if (worker != null) {
+      json.field("owner", worker.worker());
+    } else if (!lease.owner().isEmpty()) {
       json.field("owner", lease.owner());
     }
     if (lease.lockCount() != null) {
       json.field("lock_count", lease.lockCount());
     }
     json.name("preview").beginArray();
+    if (worker != null) {
+      begin(json, ObjectKind.SHARD, worker.group()).end();
+    }
     for (LockName name : lease.locks()) {
       begin(json, ObjectKind.of(name.kind()), name.text()).end();
     }
@@ -40,6 +49,17 @@ final class PreviewFields {
       begin(json, ObjectKind.KEY, key).end();
     }
     return json.endArray();
+  }
+
+  private static ShardTable.@Nullable WorkerName readableWorker(
+      KvView view, LeaseId id, @Nullable Authorization reader) {
+    ShardTable.WorkerName worker = view.shards().leases().get(id);
+    if (worker == null || reader == null) {
+      return worker;
+    }
+    return reader.allows(new Need.OnName(ObjectKind.SHARD, Verb.READ, worker.group()))
+        ? worker
+        : null;
   }
 
   private static JsonWriter begin(JsonWriter json, ObjectKind kind, Bytes name) {

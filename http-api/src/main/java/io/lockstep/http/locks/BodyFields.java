@@ -9,7 +9,7 @@ import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.raft.bytes.Bytes;
 
 /** Reads and checks fields that several kinds of request have. */
-final class BodyFields {
+public final class BodyFields {
   private static final long WAIT_MILLIS_MAX = 60_000;
 
   private BodyFields() {}
@@ -24,7 +24,7 @@ final class BodyFields {
   }
 
   /** Reads a required string field of 1 to {@code bytesMax} bytes of UTF-8. */
-  static Bytes requiredText(JsonBody json, String name, int bytesMax) {
+  public static Bytes requiredText(JsonBody json, String name, int bytesMax) {
     String text = json.text(name);
     if (text == null) {
       throw JsonBody.missing(name);

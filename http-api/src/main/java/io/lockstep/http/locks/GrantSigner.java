@@ -8,15 +8,19 @@ import io.lockstep.http.request.Problems;
 import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.ReadTask;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.ShardName;
 import io.lockstep.kv.lock.GrantView;
+import io.lockstep.kv.shard.ShardGrant;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.LocalState;
 import io.lockstep.service.RequestRefusal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,13 +67,18 @@ public final class GrantSigner {
       if (signed == null) {
         return json;
       }
-      boolean one = names.size() == 1;
-      if (signed.tokens().isEmpty()) {
-        return json.fieldNull(one ? "grant" : "grants").field("grant_missing", signed.missing());
+      if (names.size() == 1) {
+        return signed.writeOne(json);
       }
-      return one
-          ? json.field("grant", signed.tokens().getFirst())
+      return signed.tokens().isEmpty()
+          ? json.fieldNull("grants").field("grant_missing", signed.missing())
           : writeEach(json, signed.tokens(), names);
+    }
+
+    private JsonWriter writeOne(JsonWriter json) {
+      return tokens.isEmpty()
+          ? json.fieldNull("grant").field("grant_missing", missing)
+          : json.field("grant", tokens.getFirst());
     }
 
     private static JsonWriter writeEach(
@@ -110,7 +119,34 @@ public final class GrantSigner {
     coordinator.read(deadlineNanos, new ConfirmedRead(exchange, names, lease, then));
   }
 
-  private SignedGrants signNow(List<LockName> names, LeaseId lease) {
+  /**
+   * Writes the signed grant of a shard into an open object, or the reason why there is none. Call
+   * this after a linearizable read.
+   */
+  public JsonWriter writeShard(JsonWriter json, ShardName shard, LeaseId lease) {
+    return signNow(List.of(shard), (view, name) -> HeldGrant.of(view, name, lease)).writeOne(json);
+  }
+
+  /** The claims of a grant, and the remaining time of its lease. */
+  private record HeldGrant(Consumer<JsonWriter> claims, long expiresInMillis) {
+    static @Nullable HeldGrant of(KvView view, LockName name, LeaseId lease) {
+      GrantView grant = view.grant(name, lease);
+      return grant == null
+          ? null
+          : new HeldGrant(json -> GrantToken.write(json, grant), grant.expiresInMillis());
+    }
+
+    static @Nullable HeldGrant of(KvView view, ShardName name, LeaseId lease) {
+      ShardGrant grant = view.shards().grant(name);
+      return grant == null || !grant.lease().equals(lease)
+          ? null
+          : new HeldGrant(
+              json -> GrantToken.write(json, name, grant), view.listings().expiresInMillis(lease));
+    }
+  }
+
+  private <N> SignedGrants signNow(
+      List<N> names, BiFunction<KvView, N, @Nullable HeldGrant> grants) {
     String cluster = directory.clusterId();
     // Read the clock before the state, so that the signed expiry is never later than the real one.
     long wallMillis = coordinator.wallMillis();
@@ -120,8 +156,8 @@ public final class GrantSigner {
       return SignedGrants.NO_KEY;
     }
     List<String> tokens = new ArrayList<>();
-    for (LockName name : names) {
-      GrantView grant = state.view().grant(name, lease);
+    for (N name : names) {
+      HeldGrant grant = grants.apply(state.view(), name);
       if (grant == null) {
         return SignedGrants.NOT_HELD;
       }
@@ -131,7 +167,8 @@ public final class GrantSigner {
         return SignedGrants.NOT_CONFIRMED;
       }
       tokens.add(
-          GrantToken.sign(key, cluster, coordinator.self(), grant, wallMillis, safeForMillis));
+          GrantToken.sign(
+              key, cluster, coordinator.self(), grant.claims(), wallMillis, safeForMillis));
     }
     return new SignedGrants(tokens, "");
   }
@@ -153,7 +190,10 @@ public final class GrantSigner {
     @Override
     protected void answered(@Nullable RequestRefusal refusal) {
       boolean usable = refusal == null && coordinator.mayServe();
-      then.accept(usable ? signNow(names, lease) : SignedGrants.NOT_CONFIRMED);
+      then.accept(
+          usable
+              ? signNow(names, (view, name) -> HeldGrant.of(view, name, lease))
+              : SignedGrants.NOT_CONFIRMED);
     }
   }
 }

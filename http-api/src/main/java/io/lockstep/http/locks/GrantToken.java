@@ -1,9 +1,13 @@
 package io.lockstep.http.locks;
 
 import io.lockstep.http.request.JsonWriter;
+import io.lockstep.kv.command.LockMode;
+import io.lockstep.kv.command.ShardName;
 import io.lockstep.kv.lock.GrantView;
+import io.lockstep.kv.shard.ShardGrant;
 import io.lockstep.raft.NodeId;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 
 /**
  * Signs a grant as a compact JWS (RFC 7515) with EdDSA (RFC 8037). The token names the lock and its
@@ -22,10 +26,11 @@ public final class GrantToken {
   private GrantToken() {}
 
   /**
-   * Signs {@code grant} and returns the token.
+   * Signs a grant and returns the token.
    *
    * @param cluster the cluster's id
    * @param node the signing node
+   * @param grant writes the claims that describe the grant
    * @param wallMillis the node's wall clock, read before {@code safeForMillis} was computed
    * @param safeForMillis the minimum remaining lifetime of the lease, counted from {@code
    *     wallMillis}
@@ -34,14 +39,14 @@ public final class GrantToken {
       SigningKey key,
       String cluster,
       NodeId node,
-      GrantView grant,
+      Consumer<JsonWriter> grant,
       long wallMillis,
       long safeForMillis) {
     JsonWriter header = new JsonWriter(128);
     header.begin().field("alg", "EdDSA").field("kid", key.id()).field("typ", TYPE).end();
     JsonWriter claims = new JsonWriter(512);
     claims.begin().field("iss", "lockstep:" + cluster).field("cluster", cluster);
-    write(claims, grant);
+    grant.accept(claims);
     // Both times are rounded down, so that "exp" is never later than the real expiry.
     claims
         .field("iat", wallMillis / SECOND_MILLIS)
@@ -55,7 +60,17 @@ public final class GrantToken {
     return signingInput + "." + SigningKey.base64Url(signature);
   }
 
-  private static void write(JsonWriter claims, GrantView grant) {
+  static void write(JsonWriter claims, ShardName name, ShardGrant grant) {
+    claims
+        .field("kind", "shard")
+        .key("name", name.text())
+        .field("mode", LockFields.text(LockMode.EXCLUSIVE))
+        .field("token", grant.token())
+        .field("lease", grant.lease().toString())
+        .field("owner", grant.worker());
+  }
+
+  static void write(JsonWriter claims, GrantView grant) {
     switch (grant.name().kind()) {
       case LOCK -> claims.field("kind", "lock");
       case ELECTION -> claims.field("kind", "election");

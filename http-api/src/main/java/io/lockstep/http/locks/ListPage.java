@@ -2,6 +2,7 @@ package io.lockstep.http.locks;
 
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.PageCursor;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.Listings;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.map.MapCursor;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Writes one page of a list of named objects. This runs on an event loop, so a page ends after a
  * bounded number of scanned entries and written bytes. It can be empty although more pages follow.
  */
-final class ListPage {
+public final class ListPage {
   /** An item shows at most this many holders. */
   static final int HOLDERS_MAX = 100;
 
@@ -29,7 +30,8 @@ final class ListPage {
    */
   record Range(Bytes prefix, @Nullable Bytes after, int limit) {}
 
-  final JsonWriter json;
+  public final JsonWriter json;
+  public final KvView view;
   final Listings listings;
 
   /** Whether the client accepts a state of any age. */
@@ -39,16 +41,17 @@ final class ListPage {
   private final int bytesMax;
   private int scanned;
 
-  ListPage(JsonWriter json, Listings listings, boolean stale, Range range, int bytesMax) {
+  ListPage(JsonWriter json, KvView view, boolean stale, Range range, int bytesMax) {
     this.json = json;
-    this.listings = listings;
+    this.view = view;
+    this.listings = view.listings();
     this.stale = stale;
     this.range = range;
     this.bytesMax = bytesMax;
   }
 
   /** The least name that the page can contain. */
-  Bytes from() {
+  public Bytes from() {
     Bytes after = range.after();
     return after == null || after.compareTo(range.prefix()) < 0
         ? range.prefix()
@@ -56,7 +59,7 @@ final class ListPage {
   }
 
   /** Writes a page of a table whose keys are the names, without a filter. */
-  <V> void write(MapCursor<Bytes, V> cursor, Consumer<V> fields) {
+  public <V> void write(MapCursor<Bytes, V> cursor, Consumer<V> fields) {
     write(cursor, name -> name, value -> true, fields);
   }
 

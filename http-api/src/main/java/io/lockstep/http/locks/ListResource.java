@@ -34,7 +34,7 @@ public final class ListResource implements Resource {
   /** Reads the filters of a request, and returns the writer of its page. */
   private final Function<Query, Consumer<ListPage>> list;
 
-  private ListResource(
+  public ListResource(
       Reads reads, String path, ObjectKind kind, Function<Query, Consumer<ListPage>> list) {
     this.reads = reads;
     this.path = path;
@@ -106,7 +106,7 @@ public final class ListResource implements Resource {
       Consumer<ListPage> writer) {
     JsonWriter json = exchange.json().begin();
     int bytesMax = exchange.loop().options().sizes().pageBytesMax();
-    writer.accept(new ListPage(json, view.listings(), stale, range, bytesMax));
+    writer.accept(new ListPage(json, view, stale, range, bytesMax));
     exchange.answer(200, view.revision(), json.field("revision", view.revision()).end());
   }
 

@@ -10,17 +10,17 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Function;
 
 /**
- * Serves DELETE requests for latches, worker id pools and names under {@code /v1/once}. Deleting a
- * name under {@code /v1/once} discards its record of completed periods.
+ * Serves DELETE requests for latches, groups, worker id pools and names under {@code /v1/once}.
+ * Deleting a name under {@code /v1/once} discards its record of completed periods.
  */
-final class NameRemoval {
+public final class NameRemoval {
   private NameRemoval() {}
 
   /**
    * Submits the command that removes the object. Its name is the part of the path after {@code
    * prefix}.
    */
-  static void serve(
+  public static void serve(
       Exchange exchange, String prefix, Mutations mutations, Function<Bytes, Command> command) {
     Bytes name = exchange.target().bytesFrom(prefix.length());
     Keys.requireName(name);

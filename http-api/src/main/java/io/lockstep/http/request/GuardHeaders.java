@@ -3,18 +3,20 @@ package io.lockstep.http.request;
 import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockGuard;
+import io.lockstep.kv.command.ShardName;
+import io.lockstep.raft.bytes.Bytes;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reads {@code If-Lock}, {@code If-Leader}, {@code If-Permit} and {@code If-Claim}. A guard has the
- * form {@code name;token=47} or {@code name;token=47;lease=ID}. One header may contain several
- * guards, separated by commas.
+ * Reads {@code If-Lock}, {@code If-Leader}, {@code If-Permit}, {@code If-Claim} and {@code
+ * If-Shard}. A guard has the form {@code name;token=47} or {@code name;token=47;lease=ID}. One
+ * header may contain several guards, separated by commas.
  *
  * <p>{@code If-Lock} also takes the other guards, with {@code ;kind=election} and so on. Released
- * nodes refuse that form, whereas they ignore the other three headers and write without a guard.
+ * nodes refuse that form, whereas they ignore the other headers and write without a guard.
  */
 public final class GuardHeaders {
   /** All kinds, in the order in which their guards are checked. */
@@ -28,6 +30,7 @@ public final class GuardHeaders {
   private static final CharSequence IF_LEADER = HttpHeaders.createOptimized("If-Leader");
   private static final CharSequence IF_PERMIT = HttpHeaders.createOptimized("If-Permit");
   private static final CharSequence IF_CLAIM = HttpHeaders.createOptimized("If-Claim");
+  private static final CharSequence IF_SHARD = HttpHeaders.createOptimized("If-Shard");
 
   private GuardHeaders() {}
 
@@ -38,6 +41,7 @@ public final class GuardHeaders {
       case ELECTION -> IF_LEADER;
       case SEMAPHORE -> IF_PERMIT;
       case ONCE -> IF_CLAIM;
+      case SHARD -> IF_SHARD;
     };
   }
 
@@ -96,9 +100,16 @@ public final class GuardHeaders {
       }
     }
     require(token > 0 && !parts[0].isEmpty(), kind);
+    Bytes name = decodedName(kind, parts[0]);
+    if (guarded == GuardKind.SHARD && ShardName.parse(name) == null) {
+      throw new ProblemException(bad(kind, "must name a shard as GROUP/NUMBER, such as orders/7"));
+    }
+    return new LockGuard(guarded, name, token, lease);
+  }
+
+  private static Bytes decodedName(GuardKind kind, String text) {
     try {
-      return new LockGuard(
-          guarded, PercentDecoding.bytes(text, 0, parts[0].length()), token, lease);
+      return PercentDecoding.bytes(text, 0, text.length());
     } catch (ProblemException e) {
       throw new ProblemException(bad(kind, "must have a percent-encoded name"));
     }
@@ -111,7 +122,7 @@ public final class GuardHeaders {
       }
     }
     throw new ProblemException(
-        bad(GuardKind.LOCK, "must have lock, election, semaphore or once after kind="));
+        bad(GuardKind.LOCK, "must have lock, election, semaphore, once or shard after kind="));
   }
 
   private static void require(boolean wellFormed, GuardKind kind) {

@@ -69,8 +69,8 @@ final class IdProblems {
                 retryAfterMillis > 0
                     ? count + " numbers are in quarantine after lost leases: retry later"
                     : count
-                        + " numbers or periods are still in use: finish the work or revoke the"
-                        + " leases, then retry")
+                        + " workers, numbers or periods still use this name: finish the work or"
+                        + " revoke the leases, then retry")
             .with("count", count);
     return retryAfterMillis > 0 ? problem.retryAfter(retryAfterMillis) : problem;
   }

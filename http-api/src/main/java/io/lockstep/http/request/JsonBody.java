@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lockstep.kv.command.LeaseId;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -144,6 +145,38 @@ public final class JsonBody {
       throw missing(path + name);
     }
     return number(name, min, min);
+  }
+
+  /** An integer from {@code min} to {@code max}; {@code absent} if there is none. */
+  public int numberIn(String name, int min, int max, int absent) {
+    JsonNode value = read(name);
+    if (value == null) {
+      return absent;
+    }
+    Long number = exact(value);
+    if (number == null || number < min || number > max) {
+      throw refuse(name, "must be an integer from " + min + " to " + max);
+    }
+    normalized.put(name, () -> LongNode.valueOf(number));
+    return number.intValue();
+  }
+
+  /** A required integer from {@code min} to {@code max}. */
+  public int numberIn(String name, int min, int max) {
+    if (!has(name)) {
+      throw missing(path + name);
+    }
+    return numberIn(name, min, max, min);
+  }
+
+  /** A required id of a lease. */
+  public LeaseId lease(String name) {
+    String text = text(name);
+    LeaseId id = text == null ? null : LeaseId.parse(text);
+    if (id == null) {
+      throw refuse(name, "must be a lease id");
+    }
+    return id;
   }
 
   /** A size in bytes, given as a number or with a unit; {@code absent} if there is none. */

@@ -63,6 +63,8 @@ public enum ProblemCode {
   LATCH_NOT_FOUND(
       404, "Latch not found", "No party has arrived at a latch of this name, or it was removed."),
   NAME_NOT_FOUND(404, "Name not found", "Nothing is stored under this name."),
+  GROUP_NOT_FOUND(404, "Group not found", "No group of shards has this name."),
+  WORKER_NOT_FOUND(404, "Worker not found", "The group has no worker with this name or lease."),
   MEMBER_NOT_FOUND(404, "Member not found", "The cluster has no such member."),
   REQUEST_NOT_FOUND(
       404,
@@ -140,8 +142,21 @@ public enum ProblemCode {
   NAME_IN_USE(
       409,
       "Name in use",
-      "A period of this name is still claimed, or worker ids of this pool are leased or in"
+      "A period of this name is still claimed, this group has workers,"
+          + " or worker ids of this pool are leased or in"
           + " quarantine. Finish the work or revoke the leases, or retry later."),
+  COUNT_DIFFERS(
+      409,
+      "Count differs",
+      "The group has another number of shards: send that count or none, or resize the group."),
+  WORKER_EXISTS(
+      409,
+      "Worker exists",
+      "A worker of this name has a lease: use another name, or wait until that lease has ended."),
+  SHARD_NOT_MOVING(
+      409,
+      "Shard not moving",
+      "The worker was not asked to release this shard. To give up all shards, delete the lease."),
   PERIOD_DONE(409, "Period done", "The work of this period is already done."),
   KEY_WITHOUT_LEASE(
       409, "Key without a lease", "The key has no lease to renew: it stays until it is deleted."),
@@ -190,7 +205,7 @@ public enum ProblemCode {
   STALE_TOKEN(
       412,
       "Stale token",
-      "The grant in If-Lock, If-Leader, If-Permit or If-Claim is not held with the given token; or,"
+      "The grant in If-Lock or another guard is not held with the given token; or,"
           + " with status 409, the fence has accepted a newer token."),
   BODY_TOO_LARGE(413, "Body too large", "The request's body is over the limit."),
   VALUE_TOO_LARGE(413, "Value too large", "The value is over the limit."),
@@ -200,7 +215,8 @@ public enum ProblemCode {
       "Unsupported media",
       "A body must not have a Content-Encoding and must not be multipart."),
   KEY_LENGTH(422, "Key length out of range", "A key is 1 to 1,024 bytes."),
-  NAME_LENGTH(422, "Name length out of range", "A name is 1 to 1,024 bytes."),
+  NAME_LENGTH(
+      422, "Name length out of range", "A name is 1 to 1,024 bytes, that of a group 1 to 255."),
   TTL_OUT_OF_RANGE(422, "TTL out of range", "A time to live must be within its limits."),
   DURATION_OUT_OF_RANGE(422, "Duration out of range", "A duration must be within its limits."),
   TOO_MANY_KEYS(
@@ -260,6 +276,8 @@ public enum ProblemCode {
       429,
       "Pool exhausted",
       "Every number of the pool is leased, or in quarantine after a lost lease."),
+  TOO_MANY_WORKERS(429, "Too many workers", "The group has the maximum number of workers."),
+  TOO_MANY_GROUPS(429, "Too many groups", "The cluster has the maximum number of shard groups."),
   QUEUE_FULL(429, "Queue full", "The maximum number of requests are waiting for this lock."),
   ANSWERS_FULL(
       429,

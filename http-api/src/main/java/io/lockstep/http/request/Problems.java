@@ -154,6 +154,7 @@ public final class Problems {
                   ProblemCode.KEY_LENGTH, "a key or name is 1 to " + length.limit() + " bytes long")
               .with("limit", length.limit());
       case Failure.OfPrimitives refused -> IdProblems.of(refused);
+      case Failure.OfShards refused -> ShardProblems.of(refused);
       case Failure.OfTransaction refused -> TxnProblems.of(refused);
       case Failure.OfRevert refused -> RevertProblems.of(refused);
       case Failure.OfGateway other ->
@@ -288,6 +289,7 @@ public final class Problems {
           case ONCE ->
               "the claim in If-Claim is not held with this token:"
                   + " stop writing, and claim the period again";
+          case SHARD -> "the shard in If-Shard is not held with this token: stop the work on it";
         };
     Problem problem = Problem.of(ProblemCode.STALE_TOKEN, detail);
     if (Utf8.valid(stale.name())) {

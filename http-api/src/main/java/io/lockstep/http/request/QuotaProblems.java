@@ -89,7 +89,7 @@ public final class QuotaProblems {
       case WATCHES -> "close watches on this node";
       case REQUESTS_PER_SECOND -> "slow down";
       case HISTORY_BYTES -> "write less often or smaller values while history_bytes refills";
-      case OBJECT_BYTES -> "reuse names, remove latches, periods and pools of worker ids";
+      case OBJECT_BYTES -> "reuse names, remove latches, periods, groups and pools of worker ids";
       case OPEN_REQUESTS -> "send fewer requests at once";
     };
   }

@@ -15,6 +15,7 @@ import io.lockstep.kv.command.KeyMeta;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
+import io.lockstep.kv.command.ShardLimits;
 import io.lockstep.raft.bytes.Bytes;
 
 /** Checks keys and names, and writes keys as JSON. */
@@ -54,6 +55,11 @@ public final class Keys {
   /** Throws if a name, such as that of a lock, is too short or too long. */
   public static void requireName(Bytes name) {
     checkLength(ProblemCode.NAME_LENGTH, "name", name, Limits.NAME_BYTES_MAX);
+  }
+
+  /** Throws if the name of a group of shards is too short or too long. */
+  public static void requireGroup(Bytes name) {
+    checkLength(ProblemCode.NAME_LENGTH, "name", name, ShardLimits.GROUP_BYTES_MAX);
   }
 
   /** Throws if a prefix is longer than any key. It may be empty. */

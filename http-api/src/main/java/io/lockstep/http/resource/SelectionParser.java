@@ -5,10 +5,12 @@ import static java.util.stream.Collectors.joining;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
+import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.Topic;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,15 @@ public final class SelectionParser {
     throw new ProblemException(
         Problem.of(ProblemCode.BAD_PARAMETER, field + " is one of " + KINDS)
             .with("parameter", field));
+  }
+
+  /** Narrows the selection of one group to the worker with {@code lease}. Refuses any other. */
+  public static Selection ofWorker(
+      Selection group, LeaseId lease, Function<String, ProblemException> refusal) {
+    if (group instanceof Selection.One(Topic topic, Bytes name) && topic == Topic.SHARD) {
+      return new Selection.OfWorker(name, lease);
+    }
+    throw refusal.apply("is only for the watch of one group: use the kind shard, and no prefix");
   }
 
   private static String text(Topic topic) {

@@ -170,6 +170,11 @@ public final class MultiWatchResource implements Resource {
         prefix == null
             ? SelectionParser.of(kind, Objects.requireNonNull(name), false, "kind")
             : SelectionParser.of(kind, prefix, true, "kind");
+    if (item.text("lease") != null) {
+      selection =
+          SelectionParser.ofWorker(
+              selection, item.lease("lease"), error -> item.refuse("lease", error));
+    }
     long from = item.number("from", 1, 0);
     boolean initial = item.bool("initial", false);
     boolean previous = item.bool("previous", false);

@@ -4,6 +4,7 @@ import io.lockstep.http.request.AccessProblems;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
 import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.ShardFields;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.watch.Event;
@@ -146,6 +147,7 @@ final class WatchFrameWriter {
       case Event.OfLease lease -> writeLease(out, lease);
       case Event.OfNumber number -> writeNumber(out, number);
       case Event.OfOnce once -> writeOnce(out, once);
+      case Event.OfShard shard -> ShardFields.write(out.begin(), shard).end();
       case Event.OfMember member -> writeMember(out, member);
     }
   }

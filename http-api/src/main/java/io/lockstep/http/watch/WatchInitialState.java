@@ -36,6 +36,8 @@ public sealed interface WatchInitialState permits KeyInitialState, TopicInitialS
       case Selection.One one ->
           new TopicInitialState(
               view.revision(), view.initialState(one.topic(), one.name(), founders));
+      case Selection.OfWorker worker ->
+          new TopicInitialState(view.revision(), view.initialStateOf(worker));
       case Selection.Prefix all ->
           new TopicInitialState(
               view.revision(), view.initialStateUnder(all.topic(), all.prefix(), founders));

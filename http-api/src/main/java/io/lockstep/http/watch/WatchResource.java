@@ -18,11 +18,13 @@ import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.Needs;
+import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.RequestRefusal;
 import io.vertx.core.http.HttpHeaders;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/watch}: streams of changes. */
 public final class WatchResource implements Resource {
@@ -61,13 +63,15 @@ public final class WatchResource implements Resource {
     Bytes name = Keys.of(exchange, PREFIX);
     Query query = exchange.query();
     boolean prefix = query.flag("prefix");
-    Selection selection = SelectionParser.of(query.text("kind"), name, prefix, "kind");
+    Selection selection =
+        withLease(
+            SelectionParser.of(query.text("kind"), name, prefix, "kind"), query.text("lease"));
     boolean initial = query.flag("initial");
     long from = query.revision("from");
     boolean previous = query.flag("previous");
     ClusterCheck.require(exchange);
     query.finish();
-    if (previous && (selection instanceof Selection.One || selection instanceof Selection.Prefix)) {
+    if (previous && selection.topic() != null) {
       throw Query.bad("previous", "is only for watches of keys");
     }
     if (initial && from != 0) {
@@ -84,6 +88,17 @@ public final class WatchResource implements Resource {
       reads.current(
           exchange, Needs.of(selection), (x, view) -> begin(x, view, format, selection, initial));
     }
+  }
+
+  private static Selection withLease(Selection selection, @Nullable String lease) {
+    if (lease == null) {
+      return selection;
+    }
+    LeaseId id = LeaseId.parse(lease);
+    if (id == null) {
+      throw Query.bad("lease", "must be a lease id");
+    }
+    return SelectionParser.ofWorker(selection, id, error -> Query.bad("lease", error));
   }
 
   /** The stream format that the client accepts. */

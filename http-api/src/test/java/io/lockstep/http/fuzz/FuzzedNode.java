@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * administrator. The node has no real peers, so no address in a request is contacted.
  *
  * <p>In a request, {@code $L} stands for a lease, and {@code "$T"}, {@code "$E"} and {@code "$S"}
- * for the tokens of the lock, the election and the semaphore with the name {@code held}.
+ * for the tokens of the lock, the election and the semaphore with the name {@code held}. {@code $W}
+ * is the lease of a worker, and {@code "$G"} the token of its shards.
  */
 final class FuzzedNode {
   private static final int REQUESTS_PER_NODE = 3_000;
@@ -224,7 +225,24 @@ final class FuzzedNode {
     placeholders.put("\"$T\"", token("/v1/locks/held:acquire", body + "}"));
     placeholders.put("\"$E\"", token("/v1/elections/held:campaign", body + "}"));
     placeholders.put("\"$S\"", token("/v1/semaphores/held:acquire", body + ",\"limit\":3}"));
+    joinGroup();
     return !placeholders.containsValue("");
+  }
+
+  /**
+   * Creates the group {@code orders}, in which the worker {@code $W} must release shards 4 to 7.
+   */
+  private void joinGroup() throws IOException {
+    String group = "/v1/shards/orders";
+    for (String lease : node.client().get(group, administrator).json().findValuesAsText("lease")) {
+      node.client().delete("/v1/leases/" + lease, administrator);
+    }
+    node.client().delete(group, administrator);
+    String body = "{\"count\":8,\"ttl\":\"10m\",\"worker\":";
+    placeholders.put("$W", post(group + ":join", body + "\"w1\"}").path("lease").asText());
+    post(group + ":join", body + "\"w2\"}");
+    placeholders.put(
+        "\"$G\"", node.client().get(group, administrator).json().at("/shards/7/token").asText());
   }
 
   private String token(String target, String body) throws IOException {

@@ -35,7 +35,8 @@ class ChangesResourceTest {
     assertEquals(
         List.of("", "b", "b/1"),
         Stream.of("", "a", "b", "b/1", "c")
-            .filter(prefix -> ChangesResource.readable(ann, Bytes.utf8(prefix)) != null)
+            .filter(
+                prefix -> ChangesResource.readable(ann, ObjectKind.KEY, Bytes.utf8(prefix)) != null)
             .toList());
     JsonNode page = LONE.http().get("/v1/changes/c?prefix", token).json();
     assertEquals("[] false", page.get("changes") + " " + page.get("more"));

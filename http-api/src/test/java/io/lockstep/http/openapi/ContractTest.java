@@ -439,6 +439,7 @@ class ContractTest {
                     operation ->
                         operation.method().equals("GET")
                             || hasTag(operation, "watches")
+                            || operation.id().equals("signShard")
                             || hasTag(operation, "users")
                             || operation.id().equals("upgradeCluster"))
                 .toList();

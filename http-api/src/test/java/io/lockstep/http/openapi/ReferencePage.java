@@ -29,7 +29,8 @@ final class ReferencePage {
           "If-Lock",
           "If-Leader",
           "If-Permit",
-          "If-Claim");
+          "If-Claim",
+          "If-Shard");
 
   /** Statuses that the table of common responses explains. */
   private static final List<String> COMMON_STATUSES =

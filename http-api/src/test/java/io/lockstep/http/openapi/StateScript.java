@@ -43,6 +43,7 @@ final class StateScript {
     fencesAndLatches();
     periods();
     sequences();
+    new ShardScript(contract, node).run();
     lists();
     requests();
     signatures();
@@ -66,7 +67,7 @@ final class StateScript {
   /** Lists the objects that the earlier steps have left. */
   private void lists() throws IOException {
     String[] kinds = {
-      "locks", "elections", "semaphores", "latches", "once", "fences", "ids", "worker-ids"
+      "locks", "elections", "semaphores", "latches", "once", "fences", "ids", "worker-ids", "shards"
     };
     for (String kind : kinds) {
       request(200, "GET", "/v1/" + kind, "");
@@ -541,6 +542,8 @@ final class StateScript {
     request(507, "POST", "/v1/fences/more:advance", "{\"token\":47}");
     request(507, "POST", "/v1/latches/more:arrive", "{\"parties\":2,\"id\":\"w1\"}");
     request(507, "POST", "/v1/once/more:claim", "{\"period\":\"p\"}");
+    request(507, "POST", "/v1/shards/more:join", "{\"count\":1,\"worker\":\"a\"}");
+    request(507, "POST", "/v1/shards/orders:resize", "{\"count\":100}");
     request(507, "POST", "/v1/ids/more:next", "");
     request(507, "POST", "/v1/worker-ids/more:lease", "{\"bits\":10}");
     request(200, "DELETE", "/v1/kv/for-ever", "");

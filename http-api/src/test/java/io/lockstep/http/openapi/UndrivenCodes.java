@@ -67,6 +67,12 @@ final class UndrivenCodes {
               "user-quota-exceeded", (document, operation) -> true, "a quota: QuotasTest"),
           new Exemption("rate-limited", (document, operation) -> true, "a quota: QuotasTest"),
           new Exemption("ids-exhausted", (document, operation) -> true, "2^60 ids"),
+          new Exemption(
+              "too-many-workers",
+              (document, operation) -> true,
+              "1,000 workers: LargestRequestsIT"),
+          new Exemption(
+              "too-many-groups", (document, operation) -> true, "10,000 groups: LargestRequestsIT"),
           new Exemption("too-many-members", (document, operation) -> true, "23 members"),
           new Exemption(
               "outcome-unknown",

@@ -43,6 +43,7 @@ final class ModelGuards {
       case LOCK -> holders(LockName.lock(guard.name()));
       case ELECTION -> holders(LockName.election(guard.name()));
       case SEMAPHORE -> holders(LockName.semaphore(guard.name()));
+      case SHARD -> throw new IllegalArgumentException("the model has no shards");
       case ONCE -> model.latchesAndPeriods.claims(guard.name());
     };
   }

@@ -132,6 +132,7 @@ public final class ModelInitialState {
               e);
       case Event.OfNumber e ->
           numbers.computeIfAbsent(e.kind(), kind -> new TreeMap<>()).put(e.name(), e.value());
+      case Event.OfShard e -> throw new IllegalArgumentException("the model has no shards");
       case Event.OfOnce e -> {
         switch (e.change()) {
           case CLAIMED -> claims.put(e.token(), e);

@@ -1,0 +1,133 @@
+package io.lockstep.http.shards;
+
+import io.lockstep.http.locks.ListPage;
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Problems;
+import io.lockstep.http.resource.ListResponse;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.ShardLimits;
+import io.lockstep.kv.shard.ShardGrant;
+import io.lockstep.kv.shard.ShardGroup;
+import io.lockstep.kv.shard.ShardSet;
+import io.lockstep.kv.shard.ShardTargets;
+import io.lockstep.kv.shard.ShardWorker;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a group as {@code view} has it. The lists of a large group are sent in pieces. */
+record GroupStatus(KvView view, ShardGroup group) {
+  /** Returns the group of this name, or refuses the request. */
+  static ShardGroup require(KvView view, Bytes name) {
+    ShardGroup group = view.shards().groups().get(name);
+    if (group == null) {
+      throw new ProblemException(Problems.of(new Failure.GroupNotFound(), null));
+    }
+    return group;
+  }
+
+  static void writePage(ListPage page) {
+    page.write(
+        page.view.shards().groups().cursor(page.from()),
+        group -> new GroupStatus(page.view, group).writeTotals(page.json));
+  }
+
+  /**
+   * Responds with the group.
+   *
+   * @param summary whether to omit the lists of workers and shards
+   * @param only the worker to which the lists are limited; null for all
+   */
+  void send(Exchange exchange, boolean summary, @Nullable String only) {
+    ListResponse response =
+        new ListResponse(exchange, view.revision())
+            .then(json -> writeTotals(json.begin().key("name", group.name())));
+    if (!summary) {
+      addLists(response, only);
+    }
+    response.then(json -> json.field("revision", view.revision()).end()).send();
+  }
+
+  private void addLists(ListResponse response, @Nullable String only) {
+    List<ShardWorker> workers = group.workerList();
+    int[] targets = ShardTargets.of(group.count(), workers);
+    List<Integer> positions = new ArrayList<>();
+    ShardSet shards = only == null ? group.unowned() : ShardSet.EMPTY;
+    @Nullable String[] reservedFor = new String[ShardLimits.COUNT_MAX];
+    for (int i = 0; i < workers.size(); i++) {
+      ShardWorker worker = workers.get(i);
+      if (only == null || only.equals(worker.name())) {
+        positions.add(i);
+        shards = shards.plus(worker.owned()).plus(worker.reserved());
+        worker.reserved().list().forEach(shard -> reservedFor[shard] = worker.name());
+      }
+    }
+    response
+        .list("workers", positions, (json, i) -> writeWorker(json, workers.get(i), targets[i]))
+        .list(
+            "shards", shards.list(), (json, shard) -> writeShard(json, shard, reservedFor[shard]));
+  }
+
+  private void writeTotals(JsonWriter json) {
+    json.field("count", group.count())
+        .field("worker_count", group.workers().size())
+        .field("owned", group.grants().size())
+        .field("moving", group.moves().size())
+        .field("overdue", group.overdueCount(view.knownMillis()))
+        .field("reserved", group.reservedCount())
+        .field("unowned", group.unowned().size())
+        .field("balanced", group.isBalanced());
+  }
+
+  private void writeWorker(JsonWriter json, ShardWorker worker, int target) {
+    json.begin().field("worker", worker.name());
+    LeaseId lease = worker.lease();
+    if (lease == null) {
+      json.field("state", "away")
+          .field("expires_in_ms", Math.max(0, worker.graceEndMillis() - view.knownMillis()));
+    } else {
+      json.field("state", worker.removed() ? "removed" : "active").field("lease", lease.toString());
+      String user = view.listings().user(lease);
+      if (user != null) {
+        json.field("user", user);
+      }
+      json.field("expires_in_ms", view.listings().expiresInMillis(lease));
+    }
+    json.field("weight", worker.options().weight());
+    if (worker.options().max() > 0) {
+      json.field("max", worker.options().max());
+    }
+    json.field("grace_ms", worker.options().graceMillis())
+        .field("target", target)
+        .field("owned", worker.ownedCount())
+        .field("moving", worker.moving().size())
+        .field("overdue", worker.moving().list().stream().filter(this::isOverdue).count())
+        .field("reserved", worker.reserved().size())
+        .end();
+  }
+
+  private boolean isOverdue(int shard) {
+    return group.grants().require(shard).isOverdue(view.knownMillis());
+  }
+
+  private void writeShard(JsonWriter json, int shard, @Nullable String reservedFor) {
+    json.begin().field("shard", shard);
+    ShardGrant grant = group.grants().get(shard);
+    if (grant != null) {
+      json.field("state", !grant.isMoving() ? "owned" : isOverdue(shard) ? "overdue" : "moving")
+          .field("worker", grant.worker())
+          .field("token", grant.token())
+          .field("held_ms", Math.max(0, view.knownMillis() - grant.sinceMillis()));
+    } else if (reservedFor != null) {
+      json.field("state", "reserved").field("worker", reservedFor);
+    } else {
+      json.field("state", "unowned");
+    }
+    json.end();
+  }
+}
