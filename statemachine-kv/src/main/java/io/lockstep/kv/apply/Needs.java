@@ -154,12 +154,7 @@ public final class Needs {
         renew.renewals().forEach(this::renewal);
         guards(renew.guards());
       }
-      case LockAcquire acquire -> {
-        acquire.names().forEach(name -> lock(Verb.WRITE, name));
-        if (acquire.leaseSource() instanceof LeaseSource.ExistingLease existing) {
-          out.accept(new Need.OnLease(existing.lease(), Verb.WRITE));
-        }
-      }
+      case LockAcquire acquire -> acquire(acquire);
       case LockRelease release -> lock(Verb.WRITE, release.name());
       case ReleaseAfter release -> lock(Verb.WRITE, release.name());
       case RenewWithTtl renew -> renewal(renew.renewal());
@@ -176,6 +171,13 @@ public final class Needs {
       case ChangeAccess _ -> out.accept(Need.on(ObjectKind.USER, Verb.ADMIN));
       case ConfirmWaiter _, ServerAlive _, ServerGone _ -> out.accept(new Need.OnlyNodes());
       case AnnounceAddress _, PublishKey _, FirstQuota _ -> out.accept(new Need.OnlyNodes());
+    }
+  }
+
+  private void acquire(LockAcquire acquire) {
+    acquire.names().forEach(name -> lock(Verb.WRITE, name));
+    if (acquire.leaseSource() instanceof LeaseSource.ExistingLease existing) {
+      out.accept(new Need.OnLease(existing.lease(), Verb.WRITE));
     }
   }
 

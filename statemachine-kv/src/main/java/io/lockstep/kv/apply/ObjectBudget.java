@@ -52,7 +52,7 @@ final class ObjectBudget {
     return null;
   }
 
-  /** A group counts for the user who has set its count last. Its workers count as leases. */
+  /** A group counts for the user whose join or resize has changed its size last. */
   private static @Nullable Failure chargeGroup(Draft draft, State before, Bytes name, String user) {
     long earlier = groupBytes(before.shards(), name);
     long bytes = groupBytes(draft.shards, name);
@@ -78,7 +78,7 @@ final class ObjectBudget {
 
   private static long groupBytes(ShardTable table, Bytes name) {
     ShardGroup group = table.groups().get(name);
-    return group == null ? 0 : ShardGroup.weightOf(group.count());
+    return group == null ? 0 : group.weightBytes();
   }
 
   /** The change of the object's size. It is negative only if the object was removed. */

@@ -100,12 +100,9 @@ final class Rebalance {
       return;
     }
     freedCount += surplus.size();
-    if (worker.isAway() && surplus.size() == worker.reserved().size()) {
-      group = ShardCommands.leave(draft, group, worker);
-    } else {
-      group = group.withoutReservations(worker.name(), surplus);
-      draft.shardsChanged(ShardChange.FREED, group, worker, surplus);
-    }
+
+    group = group.withoutReservations(worker.name(), surplus);
+    draft.shardsChanged(ShardChange.FREED, group, worker, surplus);
     // The targets depend on the reservations.
     nextStepMillis = draft.now;
   }

@@ -182,7 +182,7 @@ final class ShardCommands {
       group = group.withoutGrants(worker.name(), worker.owned());
     }
     ShardSet reserved = worker.kept().plus(worker.reserved());
-    if (worker.removed() || worker.options().graceMillis() == 0 || reserved.isEmpty()) {
+    if (worker.removed() || worker.options().graceMillis() == 0) {
       group = leave(draft, group, worker);
     } else {
       draft.shardsChanged(ShardChange.AWAY, group, worker, reserved);

@@ -159,16 +159,11 @@ public record ShardGroup(
         unowned.plus(shards.below(count)));
   }
 
-  /**
-   * The size of a group without workers. It includes all grants, so that no quota can refuse one.
-   */
-  public static long weightOf(int count) {
-    return GROUP_BYTES + SHARD_BYTES * count;
-  }
-
+  /** Includes a grant for each shard, so that no quota can refuse one. */
   @Override
   public long weightBytes() {
-    return weightOf(count + grants.size() - grants.rank(count))
+    return GROUP_BYTES
+        + SHARD_BYTES * (count + grants.size() - grants.rank(count))
         + ShardWorker.WEIGHT_BYTES * workers.size();
   }
 
