@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
       ExpiryCommand.class,
       IdsCommand.class,
       JoinCommand.class,
+      ShardsCommand.class,
       OverheadCommand.class,
       GrowthCommand.class
     })

@@ -19,7 +19,16 @@ class BenchCommandTest {
   void withoutASubcommandItListsThemAll() {
     assertEquals(0, line.execute());
     for (String name :
-        List.of("compare", "grpc", "libraries", "expiry", "ids", "join", "overhead", "growth")) {
+        List.of(
+            "compare",
+            "grpc",
+            "libraries",
+            "expiry",
+            "ids",
+            "join",
+            "shards",
+            "overhead",
+            "growth")) {
       assertTrue(output.toString().contains("\n  " + name + " "), name);
     }
   }
