@@ -150,6 +150,21 @@ class InterruptsTest(LeasesTestCase):
         self.jumped += BOUND
         wait_until(lambda: not self.leases())
 
+    def test_interrupted_worker_ends_its_tasks_before_run_raises_and_leaves_nothing(self):
+        running = set()
+
+        def task(shard):
+            running.add(shard)
+            shard.stop.wait()
+            running.remove(shard)
+
+        # The calling thread only starts the worker and waits, so few places exist.
+        for place in [*range(60), *range(60, 120, 17)]:
+            group = self.ls.shards(self.name, 2, ttl=TTL)
+            Interruption(place, ERRORS[place % len(ERRORS)]()).run(partial(group.run, task))
+            self.assertEqual(set(), running)
+        wait_until(lambda: not self.leases())
+
     def test_interrupted_release_is_finished(self):
         for kind in ("lock", "lease"):
             for name, interruption in self.interruptions():

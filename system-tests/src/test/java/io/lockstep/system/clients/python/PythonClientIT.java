@@ -43,7 +43,7 @@ class PythonClientIT {
   void asyncioTestsPassOnTheNewestPython() throws Exception {
     Path python = Python.newest();
     try (LockstepNode node = LockstepNode.start()) {
-      runTests(python, node, "test_aio.py");
+      runTests(python, node, "test_aio*.py");
     }
   }
 
