@@ -191,6 +191,51 @@ class ConsoleTest extends ConsoleTestBase {
   }
 
   @Test
+  void groupShowsItsShardsLiveAndIsResizedEmptiedAndDeleted() throws IOException {
+    String join = "/v1/shards/eu/orders:join";
+    JsonNode first = post(join, "{'count':6,'worker':'w1','ttl':'1h','max':4,'grace':'1h'}");
+    open("shards");
+    page.awaitText("main table", "eu/orders 6 1 2 unowned");
+    page.click("eu/orders");
+    page.click(first.path("lease").asText());
+    page.awaitText(".facts", "Group of shards eu/orders");
+    page.click("eu/orders");
+    page.awaitText(".states", "4 owned 0 moving 0 overdue 0 reserved 2 unowned");
+    page.check(".shard-grid .owned");
+    page.awaitMatch("#shard-details", "Shard . is owned by w1, with token [0-9]+");
+
+    JsonNode second = post(join, "{'worker':'" + MARKUP + "','ttl':'1h'}");
+    page.awaitAll(".shard-grid .moving b", "A");
+    page.click("B" + MARKUP);
+    page.awaitAll(".shard-grid .shard:not(.faded) b", "B", "B");
+    page.awaitText("[aria-label='Latest changes']", "joined " + MARKUP, "resized to 6 shards");
+    assertEquals(0, page.count("main img"));
+    http.delete("/v1/leases/" + first.path("lease").asText());
+    page.awaitAll(".shard-grid .reserved b", "A", "A", "A");
+
+    page.click("Remove w1");
+    page.awaitText("dialog", "reservation of 3 shards", "lockstep shards remove eu/orders w1");
+    page.confirm("Remove worker");
+    page.awaitAll(".shard-grid .owned b", "B", "B", "B", "B", "B", "B");
+
+    page.click("Resize");
+    page.fill("dialog input", "10,000");
+    page.awaitText("dialog", "lockstep shards resize eu/orders 10000" + endpoints());
+    page.confirm("Resize");
+    page.await("document.querySelectorAll('.shard-grid .owned').length === 10000");
+    assertFits("shards/eu/orders");
+    page.fill("main input", "9999");
+    page.awaitText("#shard-details", "Shard 9999 is owned by " + MARKUP);
+
+    page.click("Delete");
+    page.click("Delete group");
+    page.awaitText("dialog .problem", "still has a worker");
+    http.delete("/v1/leases/" + second.path("lease").asText());
+    page.confirm("Delete group");
+    page.awaitText("main", "This group does not exist", "deleted");
+  }
+
+  @Test
   void electionsSemaphoresAndLeasesShowTheirHoldersLive() throws IOException {
     JsonNode won =
         post("/v1/elections/chief:campaign", "{'ttl':'1h','owner':'db1','value':'10.0.0.7'}");

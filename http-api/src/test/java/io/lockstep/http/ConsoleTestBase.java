@@ -26,7 +26,16 @@ abstract class ConsoleTestBase {
   static final HttpOptions OPTIONS = HttpOptions.listen("127.0.0.1", 0);
   static final String MARKUP = "<img src=x onerror=alert(1)>";
   static final List<String> VIEWS =
-      List.of("overview", "keys", "changes", "locks", "elections", "semaphores", "leases", "usage");
+      List.of(
+          "overview",
+          "keys",
+          "changes",
+          "locks",
+          "elections",
+          "semaphores",
+          "shards",
+          "leases",
+          "usage");
 
   static Browser browser;
   static ConsolePage page;

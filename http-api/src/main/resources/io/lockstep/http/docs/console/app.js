@@ -13,6 +13,7 @@ import { visible } from "./names.js";
 import { Overview } from "./overview.js";
 import { Roles } from "./roles.js";
 import { link, useRoute } from "./route.js";
+import { Shards } from "./shards.js";
 import { SignIn, switchUser } from "./sign-in.js";
 import { html, Note } from "./ui.js";
 import { Usage } from "./usage.js";
@@ -28,6 +29,7 @@ const VIEWS = {
   keys: { title: "Keys", View: Keys, on: "key" },
   changes: { title: "Changes", View: Changes, on: "key" },
   ...Object.fromEntries(Object.entries(KINDS).map(([view, { title, on }]) => [view, { title, on, View: LocksOrLock }])),
+  shards: { title: "Shards", View: Shards, on: "shard" },
   leases: { title: "Leases", View: Leases },
   usage: { title: "Usage", View: Usage },
   users: { title: "Users", View: Users, on: "user" },

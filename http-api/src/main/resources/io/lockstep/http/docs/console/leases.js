@@ -30,13 +30,19 @@ function labels(lease) {
 
 /** The first objects of a lease, and the number of the others. */
 function contents({ preview = [], key_count: keys, lock_count: locks = 0 }) {
-  const others = keys + locks - preview.length;
+  const others = keys + locks - preview.filter(({ kind }) => kind !== "shard").length;
   const entry = (object) => {
     const name = bytesOf(object, "name");
     const href = object.kind === "key" ? keyLink(name) : link(`${object.kind}s`, name);
     return html`<li><small>${object.waiting && "waits for "}${object.kind}</small> <${Name} name=${name} href=${href} /></li>`;
   };
   return preview.length > 0 && html`<ul>${preview.map(entry)}${others > 0 && html`<li><small>and ${number(others)} more</small></li>`}</ul>`;
+}
+
+function groupOf({ preview = [] }) {
+  const group = preview.find(({ kind }) => kind === "shard");
+  const name = group && bytesOf(group, "name");
+  return name && html`<${Name} name=${name} href=${link("shards", name)} />`;
 }
 
 function Attached({ title, names, linkTo }) {
@@ -57,6 +63,7 @@ function Lease({ id }) {
     "Time left": timeLeft(lease, session),
     TTL: duration(lease.ttl_ms),
     Keys: number(lease.key_count),
+    "Group of shards": groupOf(lease),
     Labels: labels(lease),
   });
   return html`

@@ -6,7 +6,7 @@ import { useLive, useSession } from "./live.js";
 import { bytesOf, visible } from "./names.js";
 import { whyEmpty } from "./permissions.js";
 import { link } from "./route.js";
-import { Badge, Card, Filter, html, Loaded, Name, Note, Table, Tabs, textIfAny } from "./ui.js";
+import { AlsoReadable, Badge, Card, Filter, html, Loaded, Name, Note, Table, Tabs, textIfAny } from "./ui.js";
 
 const ROWS_MAX = 100;
 
@@ -98,8 +98,7 @@ export function Locks({ route: { view, query } }) {
         <${LockTable} view=${view} locks=${locks} prefix=${prefix} />
         ${count > locks.length && html`<${Note}>The first ${locks.length} of ${number(count)}. Enter the start of a name to find others.<//>`}`}
       <//>
-      ${others.length > 0 && html`
-        <p class="note names">You may also read: ${others.map(([name, href]) => html`<${Name} name=${name} href=${href} /> `)}</p>`}
+      <${AlsoReadable} links=${others} />
     </section>
     <${CommandLine} line=${command(view, [], { prefix, stale: !hasLeader })} />`;
 }

@@ -12,7 +12,7 @@ import { Choices, Filter, html, Input, Loaded, Name, Note, Table, Text, Warning 
 
 const ROWS_MAX = 100;
 
-const NAMED_KINDS = ["key", "lock", "semaphore", "election", "sequence", "worker", "fence", "latch", "once"];
+const NAMED_KINDS = ["key", "lock", "semaphore", "election", "sequence", "worker", "fence", "latch", "once", "shard"];
 const KINDS = [...NAMED_KINDS, "lease", "cluster", "backup", "user"];
 const VERBS = ["read", "write", "admin"];
 

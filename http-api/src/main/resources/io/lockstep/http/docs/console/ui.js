@@ -120,6 +120,10 @@ export const Filter = ({ name, value, linkTo }) => html`
   <${Field} type="search" placeholder=${name} aria-label=${name} value=${value}
     onChange=${(bytes) => location.replace(linkTo(bytes))} />`;
 
+/** The names and prefixes that a list omits, each with its address. */
+export const AlsoReadable = ({ links }) => links.length > 0 && html`
+  <p class="note names">You may also read: ${links.map(([name, href]) => html`<${Name} name=${name} href=${href} /> `)}</p>`;
+
 /** Links to the first and the next page of a list. */
 export const Pages = ({ first, next }) =>
   first || next

@@ -1,0 +1,46 @@
+// The dialogs that resize or delete a group of shards, or remove a worker.
+import { nameUrl } from "./api.js";
+import { command } from "./command.js";
+import { Confirm } from "./dialog.js";
+import { count, number } from "./format.js";
+import { useState } from "./lib/hooks.js";
+import { fromText, label, visible } from "./names.js";
+import { html, Input, Warning } from "./ui.js";
+
+const COUNT_MAX = 10_000;
+
+export const groupUrl = (name) => nameUrl("/v1/shards", name);
+
+export function Resize({ name, group }) {
+  const [text, setText] = useState(String(group.count));
+  const wanted = /^(\d+|\d+,\d{3})$/.test(text.trim()) ? Number(text.replace(",", "")) : 0;
+  const valid = wanted >= 1 && wanted <= COUNT_MAX;
+  return html`
+    <${Confirm} title="Resize ${label(name)}?" verb="Resize" danger=${valid && wanted < group.count} ready=${valid && wanted !== group.count}
+      line=${command("shards resize", [name, valid ? String(wanted) : "COUNT"])}
+      run=${(send) => send("POST", `${groupUrl(name)}:resize`, { count: wanted })} done="${label(name)} has ${count(wanted, "shard")}.">
+      <p>The group has ${count(group.count, "shard")}. Running workers follow the change. A worker that starts with the old count is refused.</p>
+      <${Input} title="Number of shards, from 1 to ${number(COUNT_MAX)}" inputmode="numeric" required aria-invalid=${!valid} value=${text} onChange=${setText} />
+      ${valid && wanted < group.count && html`<${Warning}>The work on ${count(group.count - wanted, "shard")} stops, from number ${wanted} on.<//>`}
+    <//>`;
+}
+
+export function RemoveWorker({ name, worker: { worker, state, owned, reserved } }) {
+  const consequence = state === "away"
+    ? `loses its grace time and the reservation of ${count(reserved, "shard")}.`
+    : `must stop and release ${count(owned, "shard")}. If it does not, it keeps them until its lease ends, which it can no longer extend.`;
+  return html`
+    <${Confirm} title="Remove ${visible(worker)} from ${label(name)}?" verb="Remove worker" danger
+      line=${command("shards remove", [name, fromText(worker)])}
+      run=${(send) => send("POST", `${groupUrl(name)}:remove`, { worker })} done="${visible(worker)} is removed from ${label(name)}.">
+      <p><b>${visible(worker)}</b> ${consequence}</p>
+      <p>It joins the group again if its program is restarted.</p>
+    <//>`;
+}
+
+export const DeleteGroup = ({ name }) => html`
+  <${Confirm} title="Delete ${label(name)}?" verb="Delete group" danger line=${command("shards delete", [name])}
+    run=${(send) => send("DELETE", groupUrl(name))} done="${label(name)} is deleted."
+    conflict="the group still has a worker with a lease: stop or remove its workers, and wait until they have left">
+    <p>The cluster forgets the number of shards and all reservations. The next worker that joins creates the group again.</p>
+  <//>`;

@@ -1,0 +1,120 @@
+// One group of shards: its owners, its workers and its latest changes.
+import { nameUrl, read, readIfExists } from "./api.js";
+import { Author, historyStart } from "./changes.js";
+import { command, CommandLine } from "./command.js";
+import { Action } from "./dialog.js";
+import { count, duration, number } from "./format.js";
+import { useLive, useSession } from "./live.js";
+import { timeLeft } from "./locks.js";
+import { fromText, visible } from "./names.js";
+import { link } from "./route.js";
+import { DeleteGroup, groupUrl, RemoveWorker, Resize } from "./shard-actions.js";
+import { Grid, useWorkerIndexes, WorkerLink } from "./shard-grid.js";
+import { Badge, Card, Filter, html, Loaded, Name, Note, Table, textIfAny } from "./ui.js";
+
+const ROWS_MAX = 100;
+const CHANGES_MAX = 20;
+const NUMBERS_MAX = 8;
+
+/** The tones of the states of shards and workers, and of the types of changes. */
+const TONES = {
+  active: "good", joined: "good", acquired: "good",
+  moving: "accent", resized: "accent",
+  away: "warn", reserved: "warn", expired: "warn",
+  overdue: "bad", unowned: "bad", removed: "bad", deleted: "bad",
+};
+
+/** The badges for the shards of a group or a worker that need attention. The node counts an overdue shard as moving too. */
+const unsettled = ({ moving, overdue, reserved, unowned }) =>
+  Object.entries({ moving: moving - overdue, overdue, reserved, unowned })
+    .filter(([, shards]) => shards > 0)
+    .map(([state, shards]) => html`<${Badge} tone=${TONES[state]}>${number(shards)} ${state}<//> `);
+
+export function GroupState({ group }) {
+  const badges = unsettled(group);
+  return badges.length > 0 ? badges : html`<${Badge} tone=${group.balanced ? "good" : "accent"}>${group.balanced ? "balanced" : "rebalancing"}<//>`;
+}
+
+function Workers({ name, workers, indexes, selection }) {
+  const session = useSession();
+  const columns = {
+    Worker: ({ worker }) => html`<${WorkerLink} worker=${worker} indexes=${indexes} selection=${selection} />`,
+    State: (worker) => html`<${Badge} tone=${TONES[worker.state]}>${worker.state}<//> ${unsettled(worker)}`,
+    Owns: (worker) => number(worker.owned),
+    Target: (worker) => number(worker.target),
+    Weight: workers.some((worker) => worker.weight > 1) && ((worker) => number(worker.weight)),
+    Maximum: (worker) => worker.max && number(worker.max),
+    Grace: (worker) => worker.grace_ms > 0 && duration(worker.grace_ms),
+    "Time left": (worker) => timeLeft(worker, session),
+    User: (worker) => textIfAny(worker.user),
+    Lease: ({ lease }) => lease && html`<${Name} name=${lease} href=${session.may.any("lease", "read") && link("leases", lease)} />`,
+    "": session.may.name("shard", "admin", name) && ((worker) => worker.state !== "removed" && html`
+      <${Action} danger name="Remove ${visible(worker.worker)}" dialog=${() => html`<${RemoveWorker} name=${name} worker=${worker} />`}>Remove<//>`),
+  };
+  const { prefix = "" } = selection;
+  const rows = workers.filter(({ worker }) => fromText(worker).startsWith(prefix)).sort((a, b) => b.overdue - a.overdue);
+  const filter = (prefix || workers.length > ROWS_MAX) &&
+    html`<${Filter} name="Workers that start with" value=${prefix} linkTo=${(prefix) => selection.link({ prefix })} />`;
+  return html`
+    <${Card} title="Workers" aside=${filter}>
+      <${Table} rows=${rows.slice(0, ROWS_MAX)} id=${({ worker }) => worker} columns=${columns} empty="No workers are here." />
+      ${rows.length > ROWS_MAX && html`<${Note}>The first ${ROWS_MAX} of ${number(rows.length)}. Enter the start of a name to find others.<//>`}
+    <//>`;
+}
+
+function Assignment({ route: { name, query }, group }) {
+  const indexes = useWorkerIndexes(group.workers);
+  const selection = { ...query, link: (selected) => link("shards", name, { prefix: query.prefix, ...selected }) };
+  return html`
+    <${Grid} group=${group} indexes=${indexes} selection=${selection} />
+    <${Workers} name=${name} workers=${group.workers} indexes=${indexes} selection=${selection} />`;
+}
+
+function shardsOf({ type, count: total, shards = [] }) {
+  if (type === "resized") {
+    return `to ${count(total, "shard")}`;
+  }
+  const others = shards.length > NUMBERS_MAX ? ` and ${number(shards.length - NUMBERS_MAX)} more` : "";
+  return shards.length > 0 && `${shards.length === 1 ? "shard" : "shards"} ${shards.slice(0, NUMBERS_MAX).join(", ")}${others}`;
+}
+
+function History({ name }) {
+  const query = { kind: "shard", order: "newest", limit: CHANGES_MAX };
+  const live = useLive(() => read(nameUrl("/v1/changes", name, query)), [name], useSession().revision);
+  return html`
+    <${Card} title="Latest changes">
+      <${Loaded} live=${live}>${(page) => html`
+        <ol class="brief">
+          ${page.changes.map((change) => html`
+            <li class="event">
+              <${Badge} tone=${TONES[change.type]}>${change.type}<//><b>${textIfAny(change.worker)}</b>
+              <span>${shardsOf(change)}</span><${Author} change=${change} />
+            </li>`)}
+        </ol>
+        <${Note}>${historyStart(page)}<//>`}
+      <//>
+    <//>`;
+}
+
+export function Group({ route }) {
+  const { name } = route;
+  const { may, hasLeader } = useSession();
+  const allowed = may.name("shard", "read", name);
+  const live = useLive(async () => allowed && readIfExists(groupUrl(name)), [name, allowed]);
+  const group = live.data;
+  return html`
+    <div class="title">
+      <h1><a href=${link("shards")}>Shards</a> / <${Name} name=${name} /></h1>
+      ${group && html`<${GroupState} group=${group} />`}
+      ${group && may.name("shard", "admin", name) && html`
+        <span class="actions">
+          <${Action} dialog=${() => html`<${Resize} name=${name} group=${group} />`}>Resize<//>
+          <${Action} danger dialog=${() => html`<${DeleteGroup} name=${name} />`}>Delete<//>
+        </span>`}
+    </div>
+    <${Loaded} live=${live}>${() => !allowed ? html`<${Note}>Your user may not read this group.<//>` : html`
+      ${group ? html`<${Assignment} route=${route} group=${group} />` : html`<${Note}>This group does not exist.<//>`}
+      <${History} name=${name} />
+      <${CommandLine} line=${command("shards show", [name], { stale: !hasLeader })} />`}
+    <//>`;
+}
