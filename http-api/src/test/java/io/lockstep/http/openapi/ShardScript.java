@@ -43,6 +43,7 @@ final class ShardScript {
     String first = "{'worker':'a','count':2,'max':2,'ttl':'1h','grace':'1h'}";
     String lease = post(200, ":join", first, "Idempotency-Key: join").get("lease").asText();
     post(409, ":join", first);
+    post(422, ":join", "{'worker':'b','ttl':'1ms'}");
     post(409, ":join", "{'worker':'b','count':3}");
     String second = post(200, ":join", "{'worker':'b','ttl':'1h'}").get("lease").asText();
     long token = request(200, "GET", GROUP).at("/shards/0/token").asLong();

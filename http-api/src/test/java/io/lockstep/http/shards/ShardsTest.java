@@ -14,15 +14,21 @@ import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Waiting;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the routes under {@code /v1/shards}, and guards with shards. */
 class ShardsTest {
-  @RegisterExtension static final LoneNode NODE = LoneNode.standard();
+  @RegisterExtension static final LoneNode NODE = LoneNode.standard().perTest();
 
   private final Groups groups = new Groups(NODE);
-  private final RawHttpClient http = NODE.http();
+  private RawHttpClient http;
+
+  @BeforeEach
+  void connect() {
+    http = NODE.http();
+  }
 
   private String shards(String target) throws IOException {
     return values(groups.show(target).get("shards"), "shard", "state", "worker");
@@ -149,6 +155,20 @@ class ShardsTest {
     assertEquals("0 unowned, 1 unowned", shards("away"));
     ok(http.delete("/v1/shards/away"));
     refused("group-not-found", http.get("/v1/shards/away"));
+  }
+
+  @Test
+  void shardThatMovesForLongerThanTheTtlIsOverdue() throws Exception {
+    groups.join("late", 2, "a");
+    groups.join("late", 2, "b");
+    // This advances the time of reads, but not that of the log, so no lease expires.
+    NODE.node().clock.advance(2 * 3_600_000);
+
+    JsonNode group = groups.show("late?consistency=stale");
+
+    assertEquals("owned, overdue", values(group.get("shards"), "state"));
+    assertEquals("1 1", values(group, "moving", "overdue"));
+    assertEquals("1, 0", values(group.get("workers"), "overdue"));
   }
 
   @Test

@@ -7,10 +7,12 @@ import io.lockstep.http.fixture.BulkWrites;
 import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.watch.EventBlocks;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.WatchStep;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -138,6 +140,32 @@ class WatchHubTest {
     runTurns();
     calls = 0;
     return BulkWrites.delete(LONE.node(), "k/");
+  }
+
+  @Test
+  void eventOfOneWorkerDoesNotWakeTheOthers() throws Exception {
+    String group = "/v1/shards/orders";
+    List<Counter> workers = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      String body = "{\"count\":1,\"ttl\":\"1h\",\"worker\":\"w" + i + "\"}";
+      LeaseId lease =
+          LeaseId.parse(LONE.http().post(group + ":join", body).json().get("lease").asText());
+      workers.add(new Counter());
+      hub.watch(
+          queue,
+          new Selection.OfWorker(Bytes.utf8("orders"), lease),
+          LONE.node().coordinator.view().revision(),
+          workers.getLast());
+    }
+    runTurns();
+    calls = 0;
+
+    LONE.http().post(group + ":remove", "{\"worker\":\"w19\"}");
+    awake.set(true);
+    runTurns();
+
+    assertEquals(1, workers.getLast().events);
+    assertEquals(1, calls);
   }
 
   @Test

@@ -196,7 +196,8 @@ class WatchKindsTest {
             .get("detail")
             .asText()
             .endsWith(
-                "is one of key, lock, election, semaphore, lease, fence, sequence, once, member"),
+                "is one of key, lock, election, semaphore, lease, fence, sequence, once,"
+                    + " member, shard"),
         refused.text());
     assertEquals(422, http.get("/v1/watch/?kind=fence").status(), "a fence without a name");
   }
