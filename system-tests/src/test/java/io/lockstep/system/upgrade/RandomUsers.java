@@ -20,12 +20,17 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Generates changes of users, roles and quotas, and chooses the client of each request. Permissions
  * are mostly enforced, and the roles allow most but not all requests.
  */
 final class RandomUsers {
+  /** The kinds that a permission can have below the fourth level. */
+  static final List<ObjectKind> RELEASED_KINDS =
+      Stream.of(ObjectKind.values()).filter(kind -> kind != ObjectKind.SHARD).toList();
+
   private static final List<String> USERS = List.of("alice", "alice", "bob", "bob", "anonymous");
   private static final List<String> ROLES = List.of("a", "b", "c");
   private static final List<String> PREFIXES = List.of("a/", "a/b/", "c", "lock-1", "lock-");
@@ -118,7 +123,7 @@ final class RandomUsers {
 
   private Role role(String name) {
     List<Permission> permissions = new ArrayList<>();
-    for (ObjectKind kind : ObjectKind.values()) {
+    for (ObjectKind kind : RELEASED_KINDS) {
       boolean all = !kind.isNamed() || random.nextBoolean();
       KeyRange names = all ? Permission.ALL_NAMES : KeyRange.prefix(Bytes.utf8(any(PREFIXES)));
       permissions.add(

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.command.Level;
-import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.ops.node.Curl;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LongRun;
@@ -13,7 +12,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -151,7 +149,7 @@ class RollingUpgradeIT {
    */
   private static String enforcePermissions(TestNodeProcess node) throws Exception {
     String role =
-        Arrays.stream(ObjectKind.values())
+        RandomUsers.RELEASED_KINDS.stream()
             .map(kind -> "{\"on\":\"" + kind.text() + "\",\"may\":[\"read\",\"write\",\"admin\"]}")
             .collect(Collectors.joining(",", "{\"permissions\":[", "]}"));
     String created = Curl.administrate(node.data, "PUT", "/v1/roles/load", role);
