@@ -36,7 +36,7 @@ final class DrivenClient {
   }
 
   CompletableFuture<JsonNode> send(ObjectNode command) {
-    if (command.has("ttl_ms")) {
+    if (command.has("ttl_ms") && !command.required("do").asText().equals("shards")) {
       acquisitions.put(command.required("handle").asText(), command);
     }
     return driver.send(command.put("client", id));

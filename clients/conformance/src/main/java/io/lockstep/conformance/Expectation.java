@@ -23,10 +23,12 @@ final class Expectation {
     return expected.equals(actual);
   }
 
-  /** Fails unless the message is as the step expects. An error must be expected explicitly. */
+  /** Fails unless the message is as the step expects. An error must be expected or allowed. */
   static void check(JsonNode step, JsonNode message) {
     JsonNode expected = step.path("expect");
-    require(expected.has("error") || !message.has("error"), "got " + message);
+    boolean allowed =
+        step.has("allow") && message.path("error").asText().matches(step.get("allow").asText());
+    require(expected.has("error") || allowed || !message.has("error"), "got " + message);
     require(expected.isMissingNode() || matches(expected, message), "got " + message);
   }
 

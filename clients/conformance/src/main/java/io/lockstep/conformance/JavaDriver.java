@@ -56,7 +56,7 @@ public final class JavaDriver {
     String client = command.path("client").asText();
     try {
       switch (command.required("do").asText()) {
-        case "ping" -> result.put("signals", false);
+        case "ping" -> result.put("signals", false).put("shards", true);
         case "connect" ->
             clients.put(
                 client, new JavaDriverClient(command, e -> out.println(e.put("client", client))));

@@ -9,6 +9,7 @@ import io.lockstep.client.Grant;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
+import io.lockstep.client.ShardGroup;
 import io.lockstep.client.Watch;
 import io.lockstep.client.WatchEvent;
 import io.lockstep.client.internal.Client;
@@ -80,6 +81,7 @@ final class JavaDriverClient {
         result.put("state", grant == null ? null : state(grant));
       }
       case "lead" -> lead(handle, command);
+      case "shards" -> shards(handle, command);
       case "finish_work" -> workFinished.countDown();
       case "cancel" -> find(callers, handle).interrupt();
       case "use" -> task(handle).run(command, result);
@@ -191,6 +193,18 @@ final class JavaDriverClient {
               }
               events.accept(event(handle, "stopped"));
             });
+  }
+
+  private void shards(String handle, JsonNode command) throws InterruptedException {
+    callers.put(handle, Thread.currentThread());
+    ShardGroup group =
+        lockstep
+            .shards(command.required("name").asText(), command.required("count").asInt())
+            .ttl(duration(command, "ttl_ms"));
+    if (command.has("worker")) {
+      group = group.worker(command.get("worker").asText());
+    }
+    group.run(new JavaDriverShards(this, command, workFinished));
   }
 
   private void putMany(String key, int count) {

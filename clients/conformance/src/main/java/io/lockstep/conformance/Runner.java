@@ -3,6 +3,7 @@ package io.lockstep.conformance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +30,10 @@ public final class Runner {
     List<String> driver = arguments.subList(separator + 1, arguments.size());
     if (prefixes.size() == 1 && prefixes.getFirst().matches("--seeds=\\d+(\\.\\.\\d+)?")) {
       List<Long> seeds = RandomProgram.seeds(prefixes.getFirst().replace("--seeds=", ""));
-      return run(starter, new Suite.Client("", driver, List.of(), seeds));
+      return run(starter, new Suite.Client("", driver, ShardProgram.of("", seeds), seeds));
     }
-    List<Scenario> all = Scenario.readAll(SCENARIOS, "");
+    List<Scenario> all = new ArrayList<>(Scenario.readAll(SCENARIOS, ""));
+    all.addAll(ShardProgram.of("", RandomProgram.EVERYDAY_SEEDS));
     for (String prefix : prefixes) {
       if (all.stream().noneMatch(scenario -> scenario.name().startsWith(prefix))) {
         System.err.println("No scenario begins with '" + prefix + "'. See " + SCENARIOS + ".");

@@ -38,6 +38,10 @@ public record Scenario(String name, Content content) {
     @JsonProperty Map<String, JsonNode> clients = Map.of();
     @JsonProperty List<ObjectNode> steps = List.of();
 
+    boolean needsShards() {
+      return steps.stream().anyMatch(step -> step.path("do").asText().equals("shards"));
+    }
+
     public boolean needsOwnCluster() {
       return cluster != ClusterType.SHARED;
     }

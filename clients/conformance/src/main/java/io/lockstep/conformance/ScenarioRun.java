@@ -42,6 +42,7 @@ final class ScenarioRun implements AutoCloseable {
       place = "after the last step";
       Hold.checkNoOverlap(clients.values().stream().flatMap(c -> c.holds().stream()).toList());
       clients.values().forEach(DrivenClient::checkDeadlines);
+      ShardHold.checkOrder(shards().holds());
       return Optional.empty();
     } catch (IOException | RuntimeException | AssertionError e) {
       StringBuilder report = new StringBuilder(place + ": " + e.getMessage());
@@ -73,6 +74,8 @@ final class ScenarioRun implements AutoCloseable {
       case "issue_token" -> new CredentialSteps(cluster, step).issueToken();
       case "replace_certificate" -> new CredentialSteps(cluster, step).replaceCertificate();
       case "await_free" -> awaitFree(step);
+      case "await_balance" -> shards().awaitBalance();
+      case "revoke_workers" -> shards().revokeWorkers();
       case "sleep" -> Thread.sleep(step.required("ms").asLong());
       case "result" -> Expectation.check(step, await(startedCommand(step)));
       default -> perform(step, client(step.path("client").asText("a")));
@@ -91,6 +94,7 @@ final class ScenarioRun implements AutoCloseable {
       case "signal" -> client.driver.signal(step.required("name").asText());
       case "next_event" -> Expectation.check(step, client.nextEvent(handle));
       case "await_event" -> client.awaitEvent(handle, step.required("event").asText());
+      case "await_tasks" -> ShardSteps.awaitTasks(client, step);
       case "await_renewal" -> client.awaitRenewal(handle);
       case "await_deadline" -> client.awaitDeadline(handle);
       default -> {
@@ -103,6 +107,10 @@ final class ScenarioRun implements AutoCloseable {
         }
       }
     }
+  }
+
+  private ShardSteps shards() {
+    return new ShardSteps(new ServerRecord(cluster), scenario.name(), clients.values());
   }
 
   private void awaitFree(JsonNode step) throws IOException, InterruptedException {

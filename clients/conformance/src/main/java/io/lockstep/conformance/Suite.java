@@ -10,12 +10,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 
 /**
  * Runs scenarios against drivers, concurrently. The timed ones run last, because the others and the
  * starts of nodes would take the processors from their short leases. The random programs follow.
  */
 public final class Suite {
+  private static final int CONCURRENT_GROUPS_MAX = 24;
+
   /**
    * One client under test.
    *
@@ -34,6 +37,7 @@ public final class Suite {
 
   private final Cluster.Starter starter;
   private final Path folder;
+  private final Semaphore groups = new Semaphore(CONCURRENT_GROUPS_MAX);
   private final Map<String, Driver> drivers = new ConcurrentHashMap<>();
   private final Map<String, Cluster> clusters = new ConcurrentHashMap<>();
   private final Map<String, Optional<String>> failures = new ConcurrentHashMap<>();
@@ -79,6 +83,21 @@ public final class Suite {
 
   private void perform(Scenario scenario) throws InterruptedException {
     Driver driver = Objects.requireNonNull(drivers.get(scenario.name()));
+    if (!scenario.content().needsShards()) {
+      perform(scenario, driver);
+    } else if (driver.process.ping().path("shards").asBoolean()) {
+      groups.acquire();
+      try {
+        perform(scenario, driver);
+      } finally {
+        groups.release();
+      }
+    } else {
+      System.out.println("omitted " + scenario.name() + ": the driver has no shards");
+    }
+  }
+
+  private void perform(Scenario scenario, Driver driver) throws InterruptedException {
     Cluster cluster = Objects.requireNonNull(clusters.get(clusterName(scenario)));
     try (ScenarioRun run = new ScenarioRun(scenario, cluster, driver.process, driver.command)) {
       failures.put(scenario.name(), run.run());

@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param callTime the total time of these calls, with their retries
  * @param failedAttempts the attempts that got no response, or one such as 503
  * @param failedCalls the calls that the client gave up after such attempts
- * @param heldGrants the grants that the client renews now
+ * @param heldGrants the grants that the client renews now; all shards of a worker count as one
  * @param lostGrants the grants that the client found lost before the program closed them
  */
 public record ClientStatistics(

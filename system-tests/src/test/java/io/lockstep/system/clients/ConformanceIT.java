@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.lockstep.conformance.ProgramBatch;
 import io.lockstep.conformance.RandomProgram;
 import io.lockstep.conformance.Scenario;
+import io.lockstep.conformance.ShardProgram;
 import io.lockstep.conformance.Suite;
 import io.lockstep.system.clients.python.Python;
 import io.lockstep.system.harness.ClientCluster;
@@ -13,6 +14,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.DynamicTest;
@@ -71,9 +75,13 @@ class ConformanceIT {
     List<Suite.Client> clients =
         all.stream().filter(c -> !c.scenarios().isEmpty() || !c.seeds().isEmpty()).toList();
     Assertions.assertFalse(clients.isEmpty(), "no scenario or program matches");
-    return new Suite(ClientCluster::start, folder)
-        .run(clients).entrySet().stream()
-            .map(r -> dynamicTest(r.getKey(), () -> r.getValue().ifPresent(Assertions::fail)));
+    Map<String, Optional<String>> results =
+        new TreeMap<>(new Suite(ClientCluster::start, folder).run(clients));
+    clients.stream()
+        .flatMap(client -> client.scenarios().stream())
+        .forEach(s -> results.putIfAbsent(s.name(), Optional.of("the suite has omitted it")));
+    return results.entrySet().stream()
+        .map(r -> dynamicTest(r.getKey(), () -> r.getValue().ifPresent(Assertions::fail)));
   }
 
   private static List<Long> seeds(List<Long> usual) {
@@ -87,7 +95,9 @@ class ConformanceIT {
     return new Suite.Client(
         prefix,
         driver,
-        Scenario.readAll(HOME.resolve("clients/conformance/scenarios"), prefix).stream()
+        Stream.concat(
+                Scenario.readAll(HOME.resolve("clients/conformance/scenarios"), prefix).stream(),
+                ShardProgram.of(prefix, seeds).stream())
             .filter(scenario -> !scenario.content().slow || LONG)
             .filter(scenario -> scenario.name().matches(selected))
             .toList(),

@@ -3,6 +3,7 @@ package io.lockstep.system.clients.api;
 import static java.util.stream.Collectors.joining;
 
 import io.lockstep.client.Election;
+import io.lockstep.client.ShardGroup;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -30,7 +31,8 @@ import java.util.stream.Stream;
  */
 final class JavaApi {
   /** A new abstract method in one of these interfaces breaks the classes of users. */
-  private static final Set<Class<?>> IMPLEMENTED_BY_USERS = Set.of(Election.Task.class);
+  private static final Set<Class<?>> IMPLEMENTED_BY_USERS =
+      Set.of(Election.Task.class, ShardGroup.Task.class);
 
   /** Every class has these methods, whether it overrides them or not. */
   private static final Set<String> OBJECT_METHODS = Set.of("equals", "hashCode", "toString");

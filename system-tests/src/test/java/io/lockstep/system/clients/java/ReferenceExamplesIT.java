@@ -28,6 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("clients")
 public class ReferenceExamplesIT {
   private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+
+  /** A worker runs until an interrupt, so such an example is only compiled. */
+  private static final Pattern ENDLESS = Pattern.compile("(?m)^ls\\.shards\\([^;]*\\.run\\(");
+
   private static final String PROGRAM =
       """
       import io.lockstep.client.*;
@@ -36,6 +40,10 @@ public class ReferenceExamplesIT {
       import java.util.concurrent.*;
 
       public class Examples {
+        static String consume(int shard) throws InterruptedException {
+          return "";
+        }
+
         public static void main(String[] args) throws Exception {
           try (Lockstep ls = Lockstep.connect()) {
             EXAMPLES
@@ -111,7 +119,9 @@ public class ReferenceExamplesIT {
       EXAMPLE
           .matcher(Files.readString(page))
           .results()
-          .forEach(example -> blocks.append("{\n").append(example.group(1)).append("}\n"));
+          .map(example -> example.group(1))
+          .map(code -> (ENDLESS.matcher(code).find() ? "if (false) {\n" : "{\n") + code + "}\n")
+          .forEach(blocks::append);
     }
     return blocks.toString();
   }

@@ -1,0 +1,165 @@
+package io.lockstep.client.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.client.Grant;
+import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Shard;
+import io.lockstep.client.ShardGroup;
+import io.lockstep.client.internal.ScriptedNode.Reply;
+import io.lockstep.client.internal.ScriptedNode.Seen;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The responses and moments that a real node does not give on demand. */
+@Timeout(120)
+class ShardWorkerTest {
+  private static final String TIMES =
+      "'ttl_ms':120000,'expires_in_ms':120000,'renew_after_ms':40000";
+  private static final String LEAVE = "DELETE /v1/leases/L";
+
+  private final ScriptedNode node = new ScriptedNode();
+  private final AtomicLong now = new AtomicLong();
+  private final Client client = new Client(node.settings().clock(now::get).build(Map.of()));
+  private final BlockingQueue<Shard> started = new LinkedBlockingQueue<>();
+  private volatile String state = "{'type':'acquired','shards':[0],'token':7}";
+  private volatile String lost = "";
+  private volatile Reply release = Reply.ok("{}");
+
+  @BeforeEach
+  void script() {
+    node.script = this::respond;
+  }
+
+  @AfterEach
+  void close() {
+    client.close();
+    node.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void renewalWithLostGrantsEndsTheLease(boolean inBulk) throws Exception {
+    if (inBulk) {
+      client.leases().grant(Duration.ofMinutes(2));
+    }
+    CompletableFuture<LockstepException> end = start(this::idle);
+    Shard shard = started.take();
+    CountDownLatch renewed = new CountDownLatch(1);
+    CountDownLatch warned = new CountDownLatch(2);
+    shard.onRenewed(renewed::countDown);
+    shard.onDoubt(warned::countDown);
+    shard.onLost(warned::countDown);
+    now.addAndGet(Duration.ofSeconds(41).toNanos());
+    renewed.await();
+    assertEquals(Duration.ofMinutes(2), shard.remaining());
+    assertEquals(inBulk, node.lines().contains("POST /v1/leases:renew"));
+
+    lost = "{'kind':'shard','name':'g/0'}";
+    now.addAndGet(Duration.ofSeconds(41).toNanos());
+
+    assertEquals("grant-lost", end.get().code());
+    warned.await();
+    assertEquals(Optional.of(Shard.StopReason.DOUBT), shard.stopReason());
+    assertEquals(Grant.State.LOST, shard.state());
+    node.awaitRequest(LEAVE);
+  }
+
+  @Test
+  void movingShardsOfInitialStateAreReleasedInBatchesWithoutTask() {
+    List<Integer> all = IntStream.range(0, 2_500).boxed().toList();
+    state =
+        "{'type':'acquired','shards':%s,'token':7},{'type':'moving','shards':%s}"
+            .formatted(all, all);
+
+    CompletableFuture<LockstepException> end = start(this::idle);
+
+    Waits.until(() -> batchSizes().sum() == 2_500);
+    assertTrue(batchSizes().allMatch(size -> size <= 1_000));
+    assertTrue(started.isEmpty());
+    assertFalse(end.isDone());
+  }
+
+  @Test
+  void forbiddenReleaseEndsTheWorker() throws Exception {
+    state = "{'type':'acquired','shards':[0,1],'token':7},{'type':'moving','shards':[1]}";
+    release = Reply.problem(403, "forbidden", "not_applied");
+
+    assertEquals("forbidden", start(this::idle).get().code());
+    node.awaitRequest(LEAVE);
+  }
+
+  @Test
+  void taskThatClosesTheClientDoesNotWaitForItself() throws Exception {
+    assertEquals("closed", start(shard -> client.close()).get().code());
+    node.awaitRequest(LEAVE);
+  }
+
+  @Test
+  void nodeWithoutShardsGivesAdviceToUpgrade() throws Exception {
+    node.script = request -> Reply.problem(404, "no-such-route", "not_applied");
+
+    assertTrue(start(this::idle).get().getMessage().contains("Upgrade"));
+  }
+
+  /** Starts a worker that does not join a second time. */
+  private CompletableFuture<LockstepException> start(ShardGroup.Task task) {
+    ShardGroup group =
+        client
+            .shards("g", 2_500)
+            .onRetry(
+                reason -> {
+                  throw reason;
+                });
+    return CompletableFuture.supplyAsync(
+        () -> assertThrows(LockstepException.class, () -> group.run(task)), Threads.unlimited());
+  }
+
+  private void idle(Shard shard) throws InterruptedException {
+    started.add(shard);
+    new CountDownLatch(1).await();
+  }
+
+  private IntStream batchSizes() {
+    return node.seen.stream()
+        .filter(request -> request.line().endsWith(":release"))
+        .mapToInt(request -> Json.parse(request.body()).list("shards").size());
+  }
+
+  private Reply respond(Seen request) {
+    String renewal = "{%s,'grants_held':0,'lost':[%s]}".formatted(TIMES, lost);
+    if (request.line().startsWith("GET /v1/watch/g")) {
+      String frames =
+          "{'event':'state','items':[{'type':'joined'},"
+              + state
+              + "]}\n{'event':'synced','revision':7}\n";
+      return new Reply(200, frames.replace('\'', '"'), false);
+    }
+    return switch (request.line()) {
+      case "POST /v1/shards/g:join" ->
+          Reply.ok("{'lease':'L','worker':'w','count':2500," + TIMES + "}");
+      case "POST /v1/shards/g:release" -> release;
+      case "POST /v1/leases/L:renew" -> Reply.ok(renewal);
+      case "POST /v1/leases:renew" -> Reply.ok("{'results':[" + renewal + "," + renewal + "]}");
+      default -> Reply.granted("other");
+    };
+  }
+}
