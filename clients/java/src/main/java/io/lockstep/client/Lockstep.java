@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a Lockstep cluster. It is thread-safe: create one and share it.
@@ -142,6 +143,7 @@ public interface Lockstep extends AutoCloseable {
   final class Builder {
     private final Settings.Builder settings = Settings.builder();
     private boolean logging = true;
+    private System.@Nullable Logger logger;
     private Map<String, String> environment = System.getenv();
 
     private Builder() {}
@@ -233,7 +235,16 @@ public interface Lockstep extends AutoCloseable {
       return this;
     }
 
-    /** Keeps the client from writing to the logger {@code io.lockstep.client}. */
+    /**
+     * Sends the client's messages to this logger, in place of {@code io.lockstep.client}. Use it in
+     * a plug-in, which cannot configure the logging of its JVM.
+     */
+    public Builder logger(System.Logger logger) {
+      this.logger = Objects.requireNonNull(logger, "logger");
+      return this;
+    }
+
+    /** Keeps the client from writing to any logger. */
     public Builder withoutLogging() {
       logging = false;
       return this;
@@ -241,7 +252,10 @@ public interface Lockstep extends AutoCloseable {
 
     /** Checks the settings and reads the token file, but creates no client. */
     public ClientSettings settings() {
-      return (logging ? settings.logging() : settings.withoutLogging()).build(environment);
+      if (!logging) {
+        return settings.withoutLogging().build(environment);
+      }
+      return (logger == null ? settings.logging() : settings.logging(logger)).build(environment);
     }
 
     /** Creates the client. */

@@ -197,7 +197,8 @@ public record Settings(
       return this;
     }
 
-    Builder logging(System.Logger logger) {
+    /** Lets the client log to this logger. */
+    public Builder logging(System.Logger logger) {
       this.logger = logger;
       return this;
     }

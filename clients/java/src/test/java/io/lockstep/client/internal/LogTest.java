@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.Grant;
+import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.internal.ScriptedNode.Reply;
 import java.util.List;
@@ -36,6 +37,17 @@ class LogTest {
 
   private void acquireAndForget() {
     hold("forgotten");
+  }
+
+  @Test
+  void loggerOfTheBuilderGetsTheMessages() {
+    node.script = _ -> Reply.granted("l");
+    Lockstep.Builder builder = Lockstep.builder().environment(Map.of()).logger(log);
+    try (Lockstep own = builder.endpoints(client.http().settings().endpoints()).build()) {
+      assertTrue(own.lock("left").tryAcquire().isPresent());
+    }
+
+    log.await("WARNING The lock 'left' was lost");
   }
 
   @Test
