@@ -5,9 +5,13 @@
 # waits for them: start.bash, which becomes the command, and the JVM, which holds the grant. One process
 # cannot do both jobs, because a trap that interrupts `wait` can lose an exit status or another signal.
 #
+# If `for_shards` is set, the parent starts a command each time the JVM writes a number N to the start pipe.
+# Each command then has a start pipe of its own, and a subshell that waits for it. Otherwise N is 0.
+#
 # The pipes, and their lines:
 #   signals   from the launcher to the JVM: "signal NUMBER NAME"
-#   exit      from the parent to the JVM: "exit STATUS" of the command
+#   exit      from the parent to the JVM: "exit N STATUS" of the command. Before that, start.bash
+#             writes "ready N PID PARENT DESCRIPTOR" if it is for a shard
 #   start     from the guard to start.bash: the line that lets the command begin
 #   result    to the launcher: "started" and "done" from the JVM, and then the JVM's exit status.
 #             The JVM also writes empty lines, because bash can delay a trap until `read` returns.
@@ -22,13 +26,14 @@ open_pipe() { # open_pipe READER WRITER
 
 # Bash gives a background process /dev/null as its input, and makes it ignore SIGINT and SIGQUIT.
 # `<&0` and `trap -` undo that.
-start_command() { # start_command JVM_COMMAND... -- COMMAND...
+start_command() { # start_command N JVM_COMMAND... -- COMMAND...
+  local number=$1
   while [ "$1" != -- ]; do shift; done
   (
     trap - "${signals[@]}"
-    exec {signals_in}<&- {exit_in}<&- {exit_out}>&- {start_out}>&- {result_out}>&-
+    exec {signals_in}<&- {exit_in}<&- {start_out}>&- {result_out}>&-
     export LC_ALL=C
-    exec setsid "$BASH" -p "${BASH_SOURCE[0]%/*}/start.bash" "$start_in" "${@:2}"
+    exec setsid "$BASH" -p "${BASH_SOURCE[0]%/*}/start.bash" "$start_in" "$exit_out" "$number" "${@:2}"
   ) <&0 &
   command_pid=$!
 }
@@ -43,19 +48,50 @@ start_jvm() { # start_jvm JVM_COMMAND...
   jvm_pid=$!
 }
 
+# Returns the exit status of the JVM.
+run_once() { # run_once JVM_COMMAND... -- COMMAND...
+  start_command 0 "$@"
+  start_jvm "$@"
+  # Bash would report each child that a signal has ended.
+  exec {start_in}<&- {start_out}>&- 2> /dev/null
+  wait "$command_pid"
+  echo "exit 0 $?" >&"$exit_out"
+  wait "$jvm_pid"
+}
+
+run_for_shard() { # run_for_shard N JVM_COMMAND... -- COMMAND...
+  exec < /dev/null 2>&"$errors" {errors}>&- {start_in}<&-
+  open_pipe start_in start_out
+  start_command "$@"
+  # The JVM learns of the parent's death only if no other process keeps the exit pipe open for writing.
+  exec {exit_out}>&- {result_out}>&- &> /dev/null
+  wait "$command_pid"
+  echo "exit $1 $?" > "/proc/self/fd/$exit_in"
+}
+
+# Returns the exit status of the JVM.
+run_for_shards() { # run_for_shards JVM_COMMAND... -- COMMAND...
+  local command_pid=$BASHPID errors number status
+  start_jvm "$@"
+  exec {errors}>&2 || exec {errors}> /dev/null
+  exec {start_out}>&- 2> /dev/null
+  while read -r -u "$start_in" number; do
+    run_for_shard "$number" "$@" &
+    jobs > /dev/null # makes bash forget those that have ended
+  done
+  wait "$jvm_pid"
+  status=$?
+  kill -KILL $(jobs -rp) # closes the start pipes, which ends each start.bash that still waits
+  return "$status"
+}
+
 # The parent and the JVM ignore signals, because systemd and pkill send them copies of the launcher's.
 run_parent() { # run_parent JVM_COMMAND... -- COMMAND...
   trap '' "${signals[@]}"
   exec {signals_out}>&- {result_in}<&-
   open_pipe exit_in exit_out
   open_pipe start_in start_out
-  start_command "$@"
-  start_jvm "$@"
-  # Bash would report each child that a signal has ended.
-  exec {start_in}<&- {start_out}>&- 2> /dev/null
-  wait "$command_pid"
-  echo "exit $?" >&"$exit_out"
-  wait "$jvm_pid"
+  if [ -n "${for_shards:-}" ]; then run_for_shards "$@"; else run_once "$@"; fi
   echo "$?" >&"$result_out"
 }
 

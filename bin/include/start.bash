@@ -1,5 +1,6 @@
-# Waits for the guard, and then becomes the user's command: start.bash DESCRIPTOR COMMAND...
-# The guard writes "TOKEN RUN NAME" to the descriptor. NAME has escapes for printf.
+# Waits for the guard, and then becomes the user's command: start.bash START EXIT NUMBER COMMAND...
+# START and EXIT are the descriptors of two pipes of run.bash. NUMBER is 0 unless the command is for a shard.
+# The guard writes "TOKEN RUN NAME [VARIABLE=NUMBER...]" to START. NAME has escapes for printf.
 
 # Sets `lockstep_changes` to the arguments of env that restore the environment with which the launcher was
 # called. Bash and the launcher have changed some variables. The others stay out of the arguments,
@@ -20,12 +21,14 @@ compare_environments() {
   lockstep_changes=("${removals[@]}" -- "${additions[@]}")
 }
 
-lockstep_pipe=$1
-shift
+lockstep_pipe=$1 lockstep_reports=$2 lockstep_number=$3
+shift 3
 compare_environments
-read -r lockstep_token lockstep_run lockstep_name <&"$lockstep_pipe" || exit 76
+((lockstep_number == 0)) || echo "ready $lockstep_number $$ $PPID $lockstep_pipe" >&"$lockstep_reports"
+exec {lockstep_reports}>&-
+read -r lockstep_token lockstep_run lockstep_name lockstep_variables <&"$lockstep_pipe" || exit 76
 exec {lockstep_pipe}<&-
 printf -v lockstep_name %b "$lockstep_name"
 [[ $1 != *=* ]] || set -- nice -n 0 -- "$@" # env would take this name for a variable
 exec env "${lockstep_changes[@]}" "LOCKSTEP_LOCK_NAME=$lockstep_name" "LOCKSTEP_LOCK_TOKEN=$lockstep_token" \
-  "LOCKSTEP_RUN=${LOCKSTEP_RUN:+$LOCKSTEP_RUN:}$lockstep_run" "$@"
+  "LOCKSTEP_RUN=${LOCKSTEP_RUN:+$LOCKSTEP_RUN:}$lockstep_run" $lockstep_variables "$@"

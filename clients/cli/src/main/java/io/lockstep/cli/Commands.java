@@ -36,6 +36,8 @@ import io.lockstep.cli.data.PutCommand;
 import io.lockstep.cli.data.ReleaseCommand;
 import io.lockstep.cli.data.RevertCommand;
 import io.lockstep.cli.data.SemaphoresCommand;
+import io.lockstep.cli.data.ShardCommands;
+import io.lockstep.cli.data.ShardHistoryCommand;
 import io.lockstep.cli.data.ShowCommand;
 import io.lockstep.cli.data.TxnCommand;
 import io.lockstep.cli.data.UndoCommand;
@@ -45,6 +47,7 @@ import io.lockstep.cli.run.ElectCommand;
 import io.lockstep.cli.run.LockCommand;
 import io.lockstep.cli.run.OnceCommand;
 import io.lockstep.cli.run.SemaphoreCommand;
+import io.lockstep.cli.run.ShardCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +68,7 @@ final class Commands {
           command("elect", ElectCommand.class),
           command("semaphore", SemaphoreCommand.class),
           command("once", OnceCommand.class),
+          command("shard", ShardCommand.class),
 
           // Keys and other objects
           group("kv", "Read and write keys."),
@@ -90,6 +94,12 @@ final class Commands {
           command("semaphores", SemaphoresCommand.class),
           command("semaphores show", ShowCommand.OfSemaphore.class),
           command("semaphores release", ReleaseCommand.OfSemaphore.class),
+          command("shards", ShardCommands.ListOrShow.class),
+          command("shards show", ShardCommands.Show.class),
+          command("shards history", ShardHistoryCommand.class),
+          command("shards resize", ShardCommands.Resize.class),
+          command("shards remove", ShardCommands.Remove.class),
+          command("shards delete", ShardCommands.Delete.class),
           group("lease", "Create, renew and end leases."),
           command("lease grant", LeaseGrantCommand.class),
           command("lease list", LeaseListCommand.class),

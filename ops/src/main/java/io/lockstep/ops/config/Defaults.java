@@ -42,6 +42,8 @@ public final class Defaults implements IDefaultValueProvider {
           "LOCKSTEP_LOCK_NAME",
           "LOCKSTEP_LOCK_TOKEN",
           "LOCKSTEP_RUN",
+          "LOCKSTEP_SHARD",
+          "LOCKSTEP_SHARD_COUNT",
           "LOCKSTEP_TIMEOUT",
           "LOCKSTEP_HEAP",
           "LOCKSTEP_HOME",

@@ -38,7 +38,7 @@ public abstract class AdminCommand extends ClusterCommand {
   }
 
   /** The operations for administrators have no idempotency key, so the caller gives the rule. */
-  final Json post(String target, @Nullable Json body, Retry retry) {
+  protected final Json post(String target, @Nullable Json body, Retry retry) {
     return send(body, ApiRequest.post(target).retry(retry));
   }
 
@@ -66,7 +66,7 @@ public abstract class AdminCommand extends ClusterCommand {
   }
 
   /** The path of one object of a collection. */
-  static String path(String collection, String name) {
+  protected static String path(String collection, String name) {
     return collection + "/" + ApiRequest.escape(required(name));
   }
 

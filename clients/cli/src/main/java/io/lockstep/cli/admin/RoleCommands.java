@@ -86,7 +86,7 @@ public final class RoleCommands {
         paramLabel = "KIND:VERBS[:NAME]",
         description =
             "A permission; repeatable. KIND is key, lock, semaphore, election,"
-                + " sequence, worker, fence, latch, once, lease, cluster, backup or"
+                + " sequence, worker, fence, latch, once, shard, lease, cluster, backup or"
                 + " user. VERBS are read, write and admin, separated by commas. A NAME"
                 + " that ends with * is a prefix. Default: all names.")
     List<String> allowed = new ArrayList<>();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lists past changes of keys, the newest first. */
+/** Lists past changes, the newest first. */
 abstract class ChangeListCommand extends ClusterCommand {
   @Option(
       names = "--since",
@@ -29,7 +29,7 @@ abstract class ChangeListCommand extends ClusterCommand {
 
   @Mixin final StaleOption consistency = new StaleOption();
 
-  /** The request that selects the keys. */
+  /** The request that selects the keys or the group. */
   abstract ApiRequest request();
 
   /** The table for the changes in a response. */

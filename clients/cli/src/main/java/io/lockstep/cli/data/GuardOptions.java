@@ -1,5 +1,6 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.CommandException;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Condition;
 import java.util.ArrayList;
@@ -42,6 +43,13 @@ final class GuardOptions {
       description = "Write only if this claim of 'lockstep once' is held under this token.")
   List<NamedToken> claims = new ArrayList<>();
 
+  @Option(
+      names = "--if-shard",
+      paramLabel = "NAME:TOKEN",
+      converter = Converter.class,
+      description = "Write only if this shard, such as orders/7, is owned under this token.")
+  List<NamedToken> shards = new ArrayList<>();
+
   record NamedToken(String name, long token) {}
 
   /** Reads {@code NAME:TOKEN}. The name can have colons of its own. */
@@ -69,9 +77,23 @@ final class GuardOptions {
     elections.forEach(guard -> all.add(Condition.ifLeader(guard.name(), guard.token())));
     semaphores.forEach(guard -> all.add(Condition.ifPermit(guard.name(), guard.token())));
     claims.forEach(guard -> all.add(Condition.ifClaim(guard.name(), guard.token())));
+    shards.forEach(guard -> all.add(ifShard(guard)));
     if (revision != null) {
       all.add(Condition.ifRevision(revision));
     }
     return all.toArray(new Condition[0]);
+  }
+
+  private static Condition ifShard(NamedToken guard) {
+    int slash = guard.name().lastIndexOf('/');
+    String number = guard.name().substring(slash + 1);
+    if (slash < 1 || !number.matches("[0-9]{1,9}")) {
+      throw CommandException.usage(
+          "--if-shard has the name '"
+              + guard.name()
+              + "': give GROUP/NUMBER:TOKEN, as in orders/7:47");
+    }
+    return Condition.ifShard(
+        guard.name().substring(0, slash), Integer.parseInt(number), guard.token());
   }
 }

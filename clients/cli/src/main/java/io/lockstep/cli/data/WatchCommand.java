@@ -37,6 +37,7 @@ public final class WatchCommand extends ClusterCommand {
     FENCE,
     SEQUENCE,
     ONCE,
+    SHARD,
     MEMBER
   }
 
@@ -50,7 +51,8 @@ public final class WatchCommand extends ClusterCommand {
       names = "--kind",
       paramLabel = "KIND",
       description =
-          "key (default), lock, election, semaphore, lease, fence, sequence, once or member.")
+          "key (default), lock, election, semaphore, lease, fence, sequence, once, shard or"
+              + " member.")
   Kind kind = Kind.KEY;
 
   @Option(names = "--initial", description = "Begin with the present state, as events.")

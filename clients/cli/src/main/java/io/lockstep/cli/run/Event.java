@@ -1,5 +1,6 @@
 package io.lockstep.cli.run;
 
+import java.nio.file.Path;
 import java.util.Set;
 
 /** Something that happens while a command runs. One thread handles all events in order. */
@@ -28,20 +29,35 @@ sealed interface Event {
   /** The grant has ended without a release. */
   record Lost() implements Event {}
 
+  /** An event of one of the commands that share a guard. */
+  sealed interface OfCommand extends Event {
+    /** The number of the command. */
+    long command();
+  }
+
+  /** The worker wants the command to run for a shard. */
+  record Requested(ShardRun run) implements Event {}
+
+  /** A process waits on this pipe for the guard, and then becomes the command. */
+  record Ready(long command, long pid, long parentPid, Path startPipe) implements OfCommand {}
+
+  /** The worker wants the command to end. */
+  record Cancelled(long command) implements OfCommand {}
+
   /** The first process of the command has exited. */
-  record Exited(int status) implements Event {}
+  record Exited(long command, int status) implements OfCommand {}
 
   /** A deadline has passed, so the guard has signalled the command or has not let it begin. */
-  record Expired() implements Event {}
+  record Expired(long command) implements OfCommand {}
 
   /** Processes have outlived the command by a second. */
-  record Waiting(String processes) implements Event {}
+  record Waiting(long command, String processes) implements OfCommand {}
 
   /** The processes have had their time to exit after SIGTERM. */
-  record GraceOver() implements Event {}
+  record GraceOver(long command) implements OfCommand {}
 
   /** No process of the command is left. */
-  record Empty() implements Event {}
+  record Empty(long command) implements OfCommand {}
 
   /** The guard has exited although processes may be left. */
   record GuardDied() implements Event {}

@@ -14,14 +14,22 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The process that ends a command before its grant ends. It has a session of its own, so it acts
+ * The process that ends commands before their lease ends. It has a session of its own, so it acts
  * also if this process is stopped or killed. {@code guard.bash} describes the messages.
  */
 final class Guard implements AutoCloseable {
+  /** The number of a command that has the guard to itself. */
+  static final long ONLY_COMMAND = 0;
+
+  /** The time between SIGTERM and SIGKILL for processes that outlive an interrupted command. */
+  private static final int GRACE_SECONDS = 5;
+
   /** The time between SIGKILL and the end of the grant. */
   private static final long KILL_MARGIN_MILLIS = 500;
 
@@ -76,34 +84,35 @@ final class Guard implements AutoCloseable {
             + " bash, awk, grep, cat and sleep on the PATH");
   }
 
-  /** Starts another guard for the same command. */
+  /** Starts another guard for the same commands. */
   Guard replace() throws IOException {
     return start(id, launcher);
   }
 
-  /** Passes on the reports of the guard. The last one is {@code Empty} or {@code GuardDied}. */
+  /** Passes on the reports of the guard, and its death. */
   void listen(Consumer<Event> listener) {
-    Thread thread = new Thread(() -> listener.accept(relay(listener)), "lockstep-guard");
+    Thread thread = new Thread(() -> relay(listener), "lockstep-guard");
     thread.setDaemon(true);
     thread.start();
   }
 
-  private Event relay(Consumer<Event> listener) {
+  private void relay(Consumer<Event> listener) {
     try (reports) {
       for (String line = reports.readLine(); line != null; line = reports.readLine()) {
-        String[] words = line.split(" ", 2);
+        String[] words = line.split(" ", 3);
         switch (words[0]) {
-          case "expired" -> listener.accept(new Event.Expired());
-          case "waiting" -> listener.accept(new Event.Waiting(words[1]));
-          case "empty" -> {
-            return new Event.Empty();
+          case "expired" -> listener.accept(new Event.Expired(Long.parseLong(words[1])));
+          case "waiting" -> listener.accept(new Event.Waiting(Long.parseLong(words[1]), words[2]));
+          case "empty" -> listener.accept(new Event.Empty(Long.parseLong(words[1])));
+          case "done" -> {
+            return;
           }
           default -> throw new IOException("unknown report of the guard: " + line);
         }
       }
-      return new Event.GuardDied();
+      listener.accept(new Event.GuardDied());
     } catch (IOException e) {
-      return new Event.GuardDied();
+      listener.accept(new Event.GuardDied());
     }
   }
 
@@ -120,34 +129,61 @@ final class Guard implements AutoCloseable {
     return Long.parseLong(text.substring(0, text.indexOf(' ')).replace(".", "")) * 10;
   }
 
+  /** Adopts the {@link #ONLY_COMMAND}. The guard exits after its end. */
   void adoptCommand() {
-    send("adopt " + launcher.commandPid());
+    adopt(ONLY_COMMAND, launcher.commandPid());
+    send("last");
   }
 
-  /** Lets the command begin, unless the grant is in doubt. */
+  void adopt(long command, long pid) {
+    send("adopt " + command + " " + pid);
+  }
+
+  /** Lets the {@link #ONLY_COMMAND} begin, unless the grant is in doubt. */
   void startCommand(String name, long token) {
+    startCommand(ONLY_COMMAND, launcher.startPipe(), name, token, "");
+  }
+
+  /**
+   * Lets a command begin, unless the grant is in doubt.
+   *
+   * @param variables further variables as {@code NAME=NUMBER}, separated by spaces
+   */
+  void startCommand(long command, Path pipe, String name, long token, String variables) {
     String escapedName = HexFormat.of().withPrefix("\\x").formatHex(name.getBytes(UTF_8));
-    send("start " + launcher.startPipe() + " " + token + " " + id + " " + escapedName);
+    String text = token + " " + id + "." + command + " " + escapedName + " " + variables;
+    send("start " + command + " " + pipe + " " + text);
   }
 
   /** Sends a signal only to the first process of the command. */
-  void notifyCommand(String signal) {
-    send("notify " + signal);
+  void notifyCommand(long command, String signal) {
+    send("notify " + command + " " + signal);
   }
 
   /** Sends a signal to the process group of the command. */
-  void forward(String signal) {
-    send("forward " + signal);
+  void forward(long command, String signal) {
+    send("forward " + command + " " + signal);
   }
 
-  /** Sends SIGTERM to all processes of the command. */
-  void terminate() {
-    send("terminate");
+  /** Sends SIGTERM to all processes of the command. The listener later gets {@code GraceOver}. */
+  void terminate(long command, Consumer<Event> listener) {
+    send("terminate " + command);
+    CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS)
+        .execute(() -> listener.accept(new Event.GraceOver(command)));
   }
 
-  /** Makes the guard report when no process is left. */
-  void drain() {
-    send("drain");
+  /** Sends SIGTERM to all processes of the command, in place of the one at the deadline. */
+  void cancel(long command) {
+    send("cancel " + command);
+  }
+
+  void killCommand(long command) {
+    send("kill " + command);
+  }
+
+  /** Tells the guard that the first process of the command has exited. */
+  void drain(long command) {
+    send("drain " + command);
   }
 
   long pid() {
@@ -170,6 +206,15 @@ final class Guard implements AutoCloseable {
     } catch (IOException ignored) {
       // The guard has exited.
     }
+  }
+
+  /** Kills the processes that are left. Returns false if the guard has died before their end. */
+  boolean killAndWait() throws IOException, InterruptedException {
+    kill();
+    while (!process.waitFor(100, TimeUnit.MILLISECONDS)) {
+      Processes.continueIfStopped(pid());
+    }
+    return process.exitValue() == 0;
   }
 
   /** Kills the processes that are left and waits for their end, so that a release is safe. */

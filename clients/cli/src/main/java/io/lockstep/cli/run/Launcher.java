@@ -22,7 +22,8 @@ import java.util.function.Consumer;
  *
  * @param parentPid the subshell that waits for the command
  * @param resultPipe a descriptor of the parent, which this process has inherited
- * @param commandPid the process that waits for the guard and then becomes the command
+ * @param commandPid the process that waits for the guard and then becomes the command; for shards,
+ *     the parent
  */
 record Launcher(
     long pid,
@@ -92,12 +93,7 @@ record Launcher(
   private static void relay(InputStream pipe, Consumer<Event> listener) {
     try (BufferedReader reports = new BufferedReader(new InputStreamReader(pipe, US_ASCII))) {
       for (String line = reports.readLine(); line != null; line = reports.readLine()) {
-        String[] words = line.split(" ", -1);
-        int number = Integer.parseInt(words[1]);
-        listener.accept(
-            words[0].equals("exit")
-                ? new Event.Exited(number)
-                : new Event.Signal(words[2], number));
+        listener.accept(parseReport(line));
       }
       listener.accept(new Event.LauncherDied());
     } catch (ClosedChannelException ignored) {
@@ -105,6 +101,26 @@ record Launcher(
     } catch (IOException e) {
       listener.accept(new Event.LauncherDied());
     }
+  }
+
+  private static Event parseReport(String line) {
+    String[] words = line.split(" ", -1);
+    long number = Long.parseLong(words[1]);
+    return switch (words[0]) {
+      case "exit" -> new Event.Exited(number, Integer.parseInt(words[2]));
+      case "ready" ->
+          new Event.Ready(
+              number,
+              Long.parseLong(words[2]),
+              Long.parseLong(words[3]),
+              Path.of("/proc", words[2], "fd", words[4]));
+      default -> new Event.Signal(words[2], (int) number);
+    };
+  }
+
+  /** Asks the parent for the process of a shard's command. A {@code Ready} event follows. */
+  void requestProcess(long command) {
+    write(startPipe, Long.toString(command));
   }
 
   /** From now on, the launcher takes the death of this process for a loss of the grant. */
@@ -118,9 +134,12 @@ record Launcher(
   }
 
   private void report(String line) {
+    write(Path.of("/proc/self/fd").resolve(resultPipe.getFileName()), line);
+  }
+
+  private static void write(Path pipe, String line) {
     try {
-      Path inherited = Path.of("/proc/self/fd").resolve(resultPipe.getFileName());
-      Files.writeString(inherited, line + "\n", US_ASCII, StandardOpenOption.WRITE);
+      Files.writeString(pipe, line + "\n", US_ASCII, StandardOpenOption.WRITE);
     } catch (IOException ignored) {
       // The launcher has died, and the listener learns that.
     }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Finds and continues stopped processes. */
+/** Inspects and signals processes without the guard. */
 final class Processes {
   private Processes() {}
 
@@ -14,6 +14,15 @@ final class Processes {
     if (isStopped(pid)) {
       new ProcessBuilder("bash", "-p", "-c", "kill -CONT " + pid).start();
     }
+  }
+
+  static void killTree(long pid) {
+    ProcessHandle.of(pid)
+        .ifPresent(
+            process -> {
+              process.descendants().forEach(ProcessHandle::destroyForcibly);
+              process.destroyForcibly();
+            });
   }
 
   /** Whether a signal has stopped the process. One that has exited is not stopped. */

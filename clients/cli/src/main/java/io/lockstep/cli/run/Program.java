@@ -20,6 +20,11 @@ final class Program {
     this.environment = environment;
   }
 
+  /** Whether a shell gives this exit status for a program that it cannot start. */
+  static boolean isStartFailure(int status) {
+    return status == NOT_EXECUTABLE || status == NOT_FOUND;
+  }
+
   /** Fails as a shell would if the program cannot run, so that it need not wait for a grant. */
   void requireExecutable() {
     String name = words.get(0);

@@ -1,54 +1,24 @@
 package io.lockstep.cli.run;
 
-import io.lockstep.cli.common.CallerBytes;
-import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
-import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.client.Grant;
 import io.lockstep.client.LockstepException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.UUID;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /**
  * Acquires a grant, lets the user's command begin, and releases the grant when all processes of the
  * command have ended.
  */
-abstract class RunCommand<G extends Grant> extends ClusterCommand {
+abstract class RunCommand<G extends Grant> extends GuardedCommand {
   static final String STOPPING =
       "If renewals fail, the command and its children get SIGTERM when a quarter of the ttl is"
           + " left, and SIGKILL half a second before its end. The exit status is then 76, and"
           + " otherwise that of the command. The command gets LOCKSTEP_LOCK_NAME and"
           + " LOCKSTEP_LOCK_TOKEN in its environment.";
-
-  /** With less, the guard would stop the command when one renewal is slightly late. */
-  private static final Duration TTL_MIN = Duration.ofSeconds(2);
-
-  private static final Duration TTL_MAX = Duration.ofHours(24);
-
-  @Parameters(index = "0", paramLabel = "NAME", description = "The name that all hosts use.")
-  String name = "";
-
-  @Parameters(
-      index = "1..*",
-      arity = "1..*",
-      paramLabel = "COMMAND",
-      description = "The program and its arguments, after --. No shell interprets them.",
-      converter = CallerBytes.Any.class)
-  List<String> words = new ArrayList<>();
-
-  @Option(
-      names = "--ttl",
-      paramLabel = "DURATION",
-      description =
-          "The time after which the grant ends without a renewal: 2s to 24h (default 15s).")
-  Duration ttl = Duration.ofSeconds(15);
 
   @Option(
       names = {"-E", "--conflict-exit-code"},
@@ -71,10 +41,7 @@ abstract class RunCommand<G extends Grant> extends ClusterCommand {
   @Override
   @SuppressWarnings("try") // the reports are passed on for the time of the block
   protected final int run() throws IOException, InterruptedException {
-    validate();
-    new Program(words, invocation().environment()).requireExecutable();
-    Launcher launcher = Launcher.ofProcess();
-    setOwner(launcher.owner());
+    Launcher launcher = prepare();
     Waiter waiter = new Waiter(output(), subject());
     try (Closeable reports = launcher.listen(waiter::receive);
         Guard guard = Guard.start(UUID.randomUUID().toString(), launcher)) {
@@ -109,16 +76,9 @@ abstract class RunCommand<G extends Grant> extends ClusterCommand {
     return runAndRelease(supervisor, grant);
   }
 
-  /** Checks the arguments before anything starts. */
+  @Override
   void validate() {
-    int separator = arguments().indexOf("--");
-    if (separator < 0 || arguments().size() - separator - 1 != words.size()) {
-      throw CommandException.usage(
-          "give one name and the options, then --, then the command: NAME [OPTIONS] -- COMMAND");
-    }
-    if (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0) {
-      throw CommandException.usage("--ttl is " + Durations.format(ttl) + ": give 2s to 24h");
-    }
+    super.validate();
     if (conflictStatus < 0 || conflictStatus > 255) {
       throw CommandException.usage("--conflict-exit-code is " + conflictStatus + ": give 0 to 255");
     }

@@ -7,15 +7,11 @@ import io.lockstep.client.Grant;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a running command, its guard and its grant until no process of the command is left. */
 final class Supervisor {
-  /** The time between SIGTERM and SIGKILL for processes that outlive an interrupted command. */
-  private static final int GRACE_SECONDS = 5;
-
   /** The time between two checks for stopped processes. */
   private static final int CHECK_MILLIS = 200;
 
@@ -100,7 +96,7 @@ final class Supervisor {
       empty = true;
     } else if (event instanceof Event.Exited exited) {
       exit = exited;
-      guard.drain();
+      guard.drain(Guard.ONLY_COMMAND);
     } else if (event instanceof Event.Waiting waiting) {
       handleLeftovers(waiting.processes());
     } else if (event instanceof Event.GraceOver) {
@@ -143,9 +139,9 @@ final class Supervisor {
     } else if (signal.isInterruption() && exit != null) {
       terminateLeftovers();
     } else if (signal.isInterruption() || signal.name().equals("WINCH")) {
-      guard.forward(signal.name());
+      guard.forward(Guard.ONLY_COMMAND, signal.name());
     } else if (exit == null) {
-      guard.notifyCommand(signal.name());
+      guard.notifyCommand(Guard.ONLY_COMMAND, signal.name());
     }
   }
 
@@ -162,9 +158,7 @@ final class Supervisor {
   private void terminateLeftovers() {
     if (!terminating) {
       terminating = true;
-      guard.terminate();
-      CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS)
-          .execute(() -> events.add(new Event.GraceOver()));
+      guard.terminate(Guard.ONLY_COMMAND, events::add);
     }
   }
 
@@ -172,19 +166,14 @@ final class Supervisor {
     try {
       guard = guard.replace();
     } catch (IOException | CommandException e) {
-      ProcessHandle.of(launcher.commandPid())
-          .filter(command -> exit == null)
-          .ifPresent(Supervisor::killTree);
+      if (exit == null) {
+        Processes.killTree(launcher.commandPid());
+      }
       throw e;
     }
     guard.adoptCommand();
     guard.listen(events::add);
     guard.kill();
-  }
-
-  private static void killTree(ProcessHandle command) {
-    command.descendants().forEach(ProcessHandle::destroyForcibly);
-    command.destroyForcibly();
   }
 
   private void fail(String format) {

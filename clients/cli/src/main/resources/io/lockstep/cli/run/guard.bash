@@ -1,32 +1,47 @@
-# Ends a command and its descendants before their grant ends, also if the client is stopped or killed.
+# Ends commands and their descendants before their lease ends, also if the client is stopped or killed.
+# Each command has a number N. All commands share the deadlines and the scans of /proc.
 #
-# $1 is a random id that is in the environment of the command and its descendants.
+# $1 is a random id. "ID.N" is in the environment of a command and its descendants.
 # $2 is a pipe of the launcher. The guard keeps it open, so that the launcher can wait for its end.
 # Times are hundredths of a second in /proc/uptime, which also counts a suspension of the machine.
 #
 # The client writes these lines to stdin, each after an empty line:
 #   deadline TERM KILL   the times at which to send SIGTERM and SIGKILL
-#   adopt PID            the command is the leader of this session
-#   start PIPE TEXT      let the command begin, by writing the text to this pipe
-#   forward SIGNAL       send the signal to the process group of the command
-#   notify SIGNAL        send the signal only to the first process of the command
-#   terminate            send SIGTERM to all processes
-#   drain                exit when no process is left
-# The end of stdin means: kill all processes now.
+#   adopt N PID          the command is the leader of this session
+#   last                 no further command follows, so exit when no process is left
+#   start N PIPE TEXT    let the command begin, by writing the text to this pipe
+#   forward N SIGNAL     send the signal to the process group of the command
+#   notify N SIGNAL      send the signal only to the first process of the command
+#   terminate N          send SIGTERM to all its processes
+#   cancel N             the same, in place of the SIGTERM at the deadline
+#   kill N               kill all its processes
+#   drain N              its first process has exited, so look for the end of the others
+# The end of stdin means: kill all processes now, and exit.
 #
 # The guard writes these lines to stdout:
 #   ready                it has all that it needs
-#   expired              a deadline has passed, so it has signalled the command or has not let it begin
-#   waiting PID...       these processes are left a second after "drain"
-#   empty                no process is left; the guard exits
+#   expired N            a deadline has passed, so it has signalled the command or has not let it begin
+#   waiting N PID...     these processes are left a second after "drain"
+#   empty N              no process of the command is left
+#   done                 no command is left; the guard exits
 
 trap '' HUP INT QUIT TERM PIPE # and it inherits that the JVM ignores the other signals
 id=$1
-leader=   # the process id of the command
-sessions= # the sessions that the command and its descendants have created
-found=    # the processes of the last scan
-targets=  # the same as arguments of kill: whole groups where possible, which includes new children
-term_at= kill_at= terminated= drain_at= scan_at=0 reported=
+term_at= kill_at= last_adopted= closed=
+scan_at=0 # 0 means at once
+
+# The index of these arrays is the number of a command.
+leader=()      # the process id of the command
+sessions=()    # the sessions that the command and its descendants have created
+found=()       # the processes of the last scan
+targets=()     # the same as arguments of kill: whole groups where possible, which includes new children
+empty_scans=() # the number of scans in a row that found no process
+ending_at=()   # the time of the last reason to expect its end
+drain_at=()    # the time of "drain", until "waiting" is reported
+term_due=()    # set if SIGTERM follows the next scan
+cancelled=()   # set if the deadline needs no further SIGTERM
+kill_rounds=() # the number of SIGKILLs so far; set if one follows each scan
+expiry=()      # "due" or "reported", after a deadline
 
 # Linux gives out process ids in a cycle. So a scan reads only the processes that the last scan found,
 # and the ids that were given out since then, however many processes the host has.
@@ -34,12 +49,22 @@ first_id= # the id at which the next scan begins; empty for a scan of all proces
 last_id=  # the newest id at the last scan
 forks=    # the number of processes that the host had created at the last scan
 
-# Reads the names of the environ files that contain the id, and the stat files. Prints
-# "SESSIONS:PROCESSES:TARGETS" for the processes that have the id, are in a known session, or descend from
-# such a process. A session without processes is dropped, because Linux can reuse its number.
+# Reads the ids in the environ files, and the stat files. `commands` has "N SESSION...," for each command.
+# Prints "N:SESSIONS:PROCESSES:TARGETS:" for each, with the processes that have its id, are in one of its
+# sessions, or descend from such a process. A session without processes is dropped, because Linux can
+# reuse its number.
 select_processes='
-  BEGIN { split(sessions, list, " "); for (i in list) known[list[i]] = ours[list[i]] = 1 }
-  /^\/proc\// { split($0, path, "/"); ours[path[3]] = 1; next }
+  BEGIN {
+    for (i = split(commands, list, ",") - 1; i > 0; i--) {
+      for (j = split(list[i], words, " "); j > 1; j--) known[words[j]] = ours[words[j]] = words[1]
+      processes[words[1]] = ""
+    }
+  }
+  /^\/proc\/[0-9]+\/environ:/ {
+    split($0, path, "[/.]")
+    if (path[5] in processes) ours[path[3]] = path[5]
+    next
+  }
   {
     pid = $1
     sub(/.*\) /, "")
@@ -56,19 +81,24 @@ select_processes='
     do {
       more = 0
       for (pid in parent) {
-        if (pid in taken || !(pid in ours || parent[pid] in taken || session[pid] in known)) continue
-        taken[pid] = more = 1
-        processes = processes " " pid
-        if (session[pid] == pid || pid in known) known[pid] = used[pid] = 1
+        if (pid in taken) continue
+        if (session[pid] in known) n = known[session[pid]]
+        else if (pid in ours) n = ours[pid]
+        else if (parent[pid] in taken) n = taken[parent[pid]]
+        else continue
+        taken[pid] = n
+        more = 1
+        processes[n] = processes[n] " " pid
+        if (session[pid] == pid || pid in known) known[pid] = used[pid] = n
       }
     } while (more)
     for (pid in taken) {
-      if (session[pid] in known) used[session[pid]] = targets["-" group[pid]] = 1
-      else targets[pid] = 1
+      if (session[pid] in known) used[session[pid]] = aimed["-" group[pid]] = taken[pid]
+      else aimed[pid] = taken[pid]
     }
-    for (number in used) printf "%s ", number
-    printf ":%s:", processes
-    for (number in targets) printf " %s", number
+    for (number in used) sessions[used[number]] = sessions[used[number]] " " number
+    for (number in aimed) targets[aimed[number]] = targets[aimed[number]] " " number
+    for (n in processes) printf "%s:%s:%s:%s:", n, sessions[n], processes[n], targets[n]
     print ""
   }'
 
@@ -82,12 +112,12 @@ count_forks() {
   while read -r name forks _ && [[ $name != processes ]]; do :; done < /proc/stat
 }
 
-# Sets `folders` to those in /proc that can belong to the command. The id of the calling subshell is the newest.
+# Sets `folders` to those in /proc that can belong to a command. The id of the calling subshell is the newest.
 list_candidates() {
   local pid last=$BASHPID
   [[ $first_id ]] || { folders=(/proc/[0-9]*); return; }
   ((last > first_id)) || last=$((last + pid_max))
-  for pid in $$ $leader $found; do folders[pid]=/proc/$pid; done
+  for pid in $$ ${leader[*]} ${found[*]}; do folders[pid]=/proc/$pid; done
   for ((pid = first_id; pid < last; pid++)); do
     [[ ! -e /proc/$((pid % pid_max)) ]] || folders[pid % pid_max]=/proc/$((pid % pid_max))
   done
@@ -96,19 +126,26 @@ list_candidates() {
 # scan TIME: sets `sessions`, `found` and `targets`, or fails after TIME. A process that hangs in the kernel
 # can block the readers of its environ file.
 scan() {
-  local time=$(($1 > 0 ? $1 : 1)) seconds result former_forks=$forks
+  local time=$(($1 > 0 ? $1 : 1)) seconds result commands= n i former_forks=$forks
   printf -v seconds '%d.%02d' $((time / 100)) $((time % 100))
   count_forks
   ((forks - former_forks < pid_max / 4)) || first_id= # the ids may have gone through a whole cycle
-  read -r -t "$seconds" result < <(
+  for n in "${!leader[@]}"; do commands+="$n ${sessions[n]},"; done
+  IFS=: read -r -t "$seconds" -a result < <(
     exec 4>&-
     list_candidates
-    { grep -lF "$id" "${folders[@]/%//environ}"; cat "${folders[@]/%//stat}"; } | awk -v "sessions=$sessions" "$select_processes"
+    { grep -aoHE "$id\.[0-9]+" "${folders[@]/%//environ}"; cat "${folders[@]/%//stat}"; } |
+      awk -v "commands=$commands" "$select_processes"
   ) || { forks=$former_forks; return 1; }
   # Each id is read by two scans, because a process that is just starting can be invisible.
   first_id=$last_id last_id=$!
-  sessions=${result%%:*} targets=${result##*:} found=${result#*:}
-  found=${found%:*}
+  for ((i = 0; i < ${#result[@]}; i += 4)); do
+    kill_if_due
+    n=${result[i]}
+    # A command that still works may be starting a daemon that leaves the guard on purpose.
+    [[ ! ${ending_at[n]} ]] || sessions[n]=${result[i + 1]}
+    found[n]=${result[i + 2]} targets[n]=${result[i + 3]}
+  done
 }
 
 # Makes the next scan begin with the processes that start after this call.
@@ -118,94 +155,159 @@ skip_older_processes() {
   first_id=$last_id
 }
 
-# Scans twice, because one scan misses a child whose parent forks and exits during that scan.
-is_empty() {
-  scan "$1" && [[ ! $found ]] && scan "$1" && [[ ! $found ]]
-}
-
-signal_groups() {
+signal_groups() { # signal_groups N SIGNAL
   local group
-  for group in $sessions; do kill "-$1" -- "-$group"; done
+  for group in ${sessions[$1]}; do kill "-$2" -- "-$group"; done
 }
 
-# Scans first, because the death of a parent can hide its children. Fails if no process is left.
-terminate() {
-  if scan $(((kill_at - now) / 2)); then
-    [[ $found ]] || return
-    kill -TERM -- $targets
-  else
-    signal_groups TERM
-  fi
-  return 0
+signal_all() { # signal_all N SIGNAL
+  signal_groups "$1" "$2"
+  [[ ! ${found[$1]} ]] || kill "-$2" -- ${targets[$1]}
 }
 
-finish() {
-  echo empty
-  exit 0
+expect_end() { # expect_end N
+  ending_at[$1]=$now scan_at=0
+}
+
+# The signal follows a scan, because the death of a parent can hide its children.
+terminate() { # terminate N
+  term_due[$1]=1
+  expect_end "$1"
+}
+
+cancel() { # cancel N
+  [[ ${cancelled[$1]} ]] || terminate "$1"
+  cancelled[$1]=1
 }
 
 # SIGSTOP ends the work at once, and keeps parents alive until the scan has found their children.
-stop_work() {
-  signal_groups STOP
-  [[ ! $found ]] || kill -STOP -- $targets
+kill_command() { # kill_command N
+  [[ ! ${kill_rounds[$1]} ]] || return
+  signal_all "$1" STOP
+  kill_rounds[$1]=0
+  expect_end "$1"
 }
 
-kill_all() {
-  local round=0
-  [[ $leader ]] || finish
-  stop_work
-  while :; do
-    is_empty 1000 && finish
-    signal_groups KILL
-    [[ ! $found ]] || kill -KILL -- $targets
-    ((++round < 20)) || sleep 0.5 # a process of another user, or one that hangs in the kernel
-  done
+finish() { # finish N
+  unset {leader,sessions,found,targets,empty_scans,ending_at,drain_at,term_due,cancelled,kill_rounds,expiry}"[$1]"
+  echo "empty $1"
+}
+
+start() { # start N PIPE TEXT...
+  ((${#leader[@]} > 1)) || skip_older_processes
+  read_clock
+  if ((now < term_at)); then
+    echo "${*:3}" > "$2"
+    ((${#leader[@]} > 1 || ${#ending_at[@]} > 0)) || scan_at=$((now + 50))
+  else
+    expiry[$1]=reported
+    echo "expired $1"
+    kill_command "$1"
+  fi
 }
 
 obey() {
   case $1 in
+    '') ;;
     deadline) term_at=$2 kill_at=$3 ;;
-    adopt) leader=$2 sessions=$2 first_id= last_id= ;;
-    start)
-      skip_older_processes
-      read_clock
-      ((now < term_at)) || { echo expired; kill_all; }
-      echo "${*:3}" > "$2"
-      scan_at=$((now + 50))
+    adopt)
+      ((${#leader[@]} > 0)) || first_id= last_id= scan_at=$((now + 50))
+      leader[$2]=$3 sessions[$2]=$3
       ;;
-    forward) [[ " $sessions " != *" $leader "* ]] || kill "-$2" -- "-$leader" || kill "-$2" "$leader" ;;
-    notify) [[ " $sessions " != *" $leader "* ]] || kill "-$2" "$leader" ;;
-    terminate) terminate ;;
-    drain) drain_at=$now scan_at=0 ;;
+    last) last_adopted=1 ;;
+    *) [[ ! ${leader[$2]} ]] || obey_for_command "$@" ;;
   esac
 }
 
-check_deadlines() {
-  if ((now >= kill_at)); then
-    stop_work
-    [[ $terminated ]] || is_empty 1000 || echo expired
-    kill_all
-  elif ((now >= term_at)) && [[ ! $terminated ]]; then
-    terminated=1 scan_at=0
-    terminate || finish
-    echo expired
+obey_for_command() {
+  local pid=${leader[$2]}
+  case $1 in
+    start) start "${@:2}" ;;
+    forward) [[ " ${sessions[$2]} " != *" $pid "* ]] || kill "-$3" -- "-$pid" || kill "-$3" "$pid" ;;
+    notify) [[ " ${sessions[$2]} " != *" $pid "* ]] || kill "-$3" "$pid" ;;
+    terminate) terminate "$2" ;;
+    cancel) cancel "$2" ;;
+    kill) kill_command "$2" ;;
+    drain) drain_at[$2]=$now; expect_end "$2" ;;
+  esac
+}
+
+# One call stops the work of all commands, because a loop over many of them takes too long.
+kill_all() {
+  local n
+  kill -STOP -- ${targets[*]}
+  for n in "${!leader[@]}"; do kill_command "$n"; done
+}
+
+mark_expired() {
+  local n
+  for n in "${!leader[@]}"; do
+    cancel "$n"
+    expiry[n]=${expiry[n]:-due}
+  done
+}
+
+# Reads the clock, and succeeds if it has begun to kill the commands. Each long loop calls it.
+kill_if_due() {
+  read_clock
+  [[ $kill_at ]] && ((now >= kill_at && ${#kill_rounds[@]} < ${#leader[@]})) || return
+  kill_all
+  mark_expired
+}
+
+# Scans for no longer than the next signal can wait.
+scan_in_time() {
+  if ((${#kill_rounds[@]} == ${#leader[@]})); then
+    scan 1000
+  elif ((now >= term_at)); then
+    scan $(((kill_at - now) / (${#term_due[@]} > 0 ? 2 : 1)))
+  else
+    scan $((${#ending_at[@]} > 0 || term_at - now < 500 ? term_at - now : 500))
   fi
 }
 
-# Keeps `found` and `targets` fresh, so that little is left to do at a deadline. It does not keep the
-# sessions, because the command may be starting a daemon that leaves the guard on purpose.
-track_processes() {
-  local sessions=$sessions
-  if scan $((term_at - now < 500 ? term_at - now : 500)); then scan_at=$((now + 100)); else scan_at=$((now + 1000)); fi
+scan_by() { # scan_by TIME
+  ((scan_at <= $1)) || scan_at=$1
 }
 
+# Sends the signals and reports that are due for a command whose end is expected.
+advance() { # advance N SCANNED
+  local n=$1
+  if [[ ${kill_rounds[n]} ]]; then
+    signal_all "$n" KILL
+    # Many rounds mean a process of another user, or one that hangs in the kernel.
+    ((++kill_rounds[n] >= 20)) || scan_at=0
+  elif [[ ${term_due[n]} && $2 ]]; then
+    kill -TERM -- ${targets[n]}
+  elif [[ ${term_due[n]} ]]; then
+    signal_groups "$n" TERM
+  fi
+  unset "term_due[n]"
+  [[ ${expiry[n]} != due ]] || { expiry[n]=reported; echo "expired $n"; }
+  if [[ ${drain_at[n]} && ${found[n]} ]] && ((now - drain_at[n] >= 100)); then
+    unset "drain_at[n]"
+    echo "waiting $n${found[n]}"
+  fi
+  scan_by $((now - ending_at[n] < 100 ? now + 5 : now + 50))
+}
+
+# Also keeps `found` and `targets` fresh, so that little is left to do at a deadline.
 check_processes() {
-  is_empty $((kill_at - now)) && finish
-  scan_at=$((now - drain_at < 100 ? now : now + 50))
-  if [[ $drain_at && $found && ! $reported ]] && ((now - drain_at >= 100)); then
-    reported=1
-    echo "waiting$found"
-  fi
+  local n scanned= killed=${#kill_rounds[@]}
+  scan_in_time && scanned=1
+  ((${#kill_rounds[@]} == killed)) || return # SIGKILL needs a scan that began after SIGSTOP
+  read_clock
+  scan_at=$((now + (scanned ? 100 : 1000)))
+  for n in "${!leader[@]}"; do
+    kill_if_due && return
+    if [[ $scanned && ! ${found[n]} ]]; then
+      # One scan misses a child whose parent forks and exits during that scan.
+      if ((++empty_scans[n] < 2)); then scan_at=0; else finish "$n"; fi
+    else
+      empty_scans[n]=0
+      [[ ! ${ending_at[n]} ]] || advance "$n" "$scanned"
+    fi
+  done
 }
 
 read -r pid_max < /proc/sys/kernel/pid_max || pid_max=4194304
@@ -213,19 +315,21 @@ skip_older_processes
 exec 4> "$2" && hash grep sleep && scan 6000 || exit 1
 echo ready
 
-while :; do
-  read_clock
-  if read -t 0; then
-    read -r message || kill_all
-    obey $message
+until [[ $last_adopted ]] && ((${#leader[@]} == 0)); do
+  kill_if_due
+  if [[ ! $closed ]] && read -t 0; then
+    if read -r message; then obey $message; else closed=1 last_adopted=1; kill_all; fi
     continue
   fi
-  if [[ $leader ]]; then
-    [[ ! $kill_at ]] || check_deadlines
-    if [[ $kill_at ]] && ((now >= scan_at)); then
-      if [[ $drain_at$terminated ]]; then check_processes; else track_processes; fi
+  if [[ $kill_at$closed || ${#ending_at[@]} != 0 ]] && ((${#leader[@]} > 0)); then
+    [[ $closed ]] || ((now < term_at || ${#expiry[@]} == ${#leader[@]})) || mark_expired
+    if ((now >= scan_at)); then
+      check_processes
+      continue
     fi
   fi
   # A read that times out can lose input, so this one only takes the empty line before a message.
-  read -r -t 0.05 _
+  if [[ $closed ]]; then sleep 0.05; else read -r -t 0.05 _; fi
 done
+echo done
+exit 0

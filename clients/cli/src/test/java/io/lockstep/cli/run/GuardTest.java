@@ -27,13 +27,13 @@ class GuardTest {
 
   @Test
   void commandBeginsWhileTheGrantIsHeld() throws Exception {
-    assertEquals(new Event.Empty(), firstReport(TTL));
+    assertEquals(new Event.Empty(Guard.ONLY_COMMAND), firstReport(TTL));
     assertTrue(Files.exists(folder.resolve("began")));
   }
 
   @Test
   void commandDoesNotBeginInDoubt() throws Exception {
-    assertEquals(new Event.Expired(), firstReport(TTL.dividedBy(5)));
+    assertEquals(new Event.Expired(Guard.ONLY_COMMAND), firstReport(TTL.dividedBy(5)));
     assertFalse(Files.exists(folder.resolve("began")));
   }
 
@@ -54,7 +54,7 @@ class GuardTest {
       guard.adoptCommand();
       guard.setDeadline(() -> remaining, TTL);
       guard.startCommand("name", 1);
-      guard.drain();
+      guard.drain(Guard.ONLY_COMMAND);
       Event event = events.take();
       return event instanceof Event.Waiting ? events.take() : event;
     } finally {

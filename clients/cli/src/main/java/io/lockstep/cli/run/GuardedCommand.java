@@ -1,0 +1,59 @@
+package io.lockstep.cli.run;
+
+import io.lockstep.cli.common.CallerBytes;
+import io.lockstep.cli.common.ClusterCommand;
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.Durations;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The arguments and checks of the commands that run the user's command under a {@link Guard}. */
+abstract class GuardedCommand extends ClusterCommand {
+  /** With less, the guard would stop the command when one renewal is slightly late. */
+  private static final Duration TTL_MIN = Duration.ofSeconds(2);
+
+  private static final Duration TTL_MAX = Duration.ofHours(24);
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The name that all hosts use.")
+  String name = "";
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "COMMAND",
+      description = "The program and its arguments, after --. No shell interprets them.",
+      converter = CallerBytes.Any.class)
+  List<String> words = new ArrayList<>();
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "DURATION",
+      description =
+          "The time after which the grant ends without a renewal: 2s to 24h (default 15s).")
+  Duration ttl = Duration.ofSeconds(15);
+
+  /** Checks the arguments before anything starts. */
+  void validate() {
+    int separator = arguments().indexOf("--");
+    if (separator < 0 || arguments().size() - separator - 1 != words.size()) {
+      throw CommandException.usage(
+          "give one name and the options, then --, then the command: NAME [OPTIONS] -- COMMAND");
+    }
+    if (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TTL_MAX) > 0) {
+      throw CommandException.usage("--ttl is " + Durations.format(ttl) + ": give 2s to 24h");
+    }
+  }
+
+  /** Checks the arguments and the program, and makes the launcher the owner of all grants. */
+  final Launcher prepare() throws IOException {
+    validate();
+    new Program(words, invocation().environment()).requireExecutable();
+    Launcher launcher = Launcher.ofProcess();
+    setOwner(launcher.owner());
+    return launcher;
+  }
+}

@@ -1,0 +1,103 @@
+package io.lockstep.cli.run;
+
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.ShardGroup;
+import java.io.IOException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code lockstep shard}. */
+@Command(
+    customSynopsis = "lockstep shard NAME --count N [OPTIONS] -- COMMAND...",
+    description = {
+      "Join a group of workers, and run a command for each shard that this worker owns.",
+      "Each command gets LOCKSTEP_SHARD (from 0), LOCKSTEP_SHARD_COUNT (at its start),"
+          + " LOCKSTEP_LOCK_NAME (such as orders/7) and LOCKSTEP_LOCK_TOKEN, and no standard input."
+          + " A command that exits starts again after 0.1 to 10 seconds. The statuses 126 and 127"
+          + " mean that it cannot be started, and end the worker.",
+      "When a shard must move, its command and all children get SIGTERM, and the shard moves"
+          + " after they have ended. If renewals fail, all commands get SIGTERM when a quarter of"
+          + " the ttl is left, and SIGKILL half a second before its end. The worker continues when"
+          + " the cluster responds again.",
+      "On SIGTERM, SIGINT, SIGHUP or SIGQUIT the worker sends SIGTERM to the commands, waits for"
+          + " them, leaves the group, and exits with 128 plus the number of the signal."
+    },
+    footer = "Example: lockstep shard orders --count 64 -- ./consume")
+public final class ShardCommand extends GuardedCommand {
+  /** The guard must signal all commands within its margin, and its reports must fit in a pipe. */
+  private static final int COMMANDS_MAX = 1_000;
+
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      required = true,
+      description =
+          "The number of shards: 1 to 10000. It must be that of the group, if the group exists.")
+  int count;
+
+  @Option(
+      names = "--worker",
+      paramLabel = "NAME",
+      description = "The name of this worker (default: process id, host and a random suffix).")
+  @Nullable String worker;
+
+  @Option(
+      names = "--weight",
+      paramLabel = "N",
+      description = "Workers get shards in proportion to their weights: 1 to 1000 (default 1).")
+  int weight = 1;
+
+  @Option(
+      names = "--max",
+      paramLabel = "N",
+      description = "The most shards that this worker takes: 1 to 1000 (default 1000).")
+  int max = COMMANDS_MAX;
+
+  @Option(
+      names = "--grace",
+      paramLabel = "DURATION",
+      description =
+          "How long the shards stay reserved for a restart of this worker: up to 1h (default 0s)."
+              + " It needs --worker.")
+  Duration grace = Duration.ZERO;
+
+  @Override
+  void validate() {
+    super.validate();
+    if (max < 1 || max > COMMANDS_MAX) {
+      throw CommandException.usage("--max is " + max + ": give 1 to " + COMMANDS_MAX);
+    }
+    if (!grace.isZero() && worker == null) {
+      throw CommandException.usage(
+          "--grace reserves shards for a name: add --worker with a name that a restart keeps");
+    }
+  }
+
+  @Override
+  protected int run() throws IOException, InterruptedException {
+    Launcher launcher = prepare();
+    ShardGroup group = lockstep().shards(name, count).ttl(ttl).weight(weight).max(max);
+    if (worker != null) {
+      group = group.worker(worker).grace(grace);
+    }
+    try {
+      return new ShardSupervisor(group.onRetry(this::warnOfRetry), output(), launcher).run();
+    } finally {
+      launcher.reportDone();
+    }
+  }
+
+  private void warnOfRetry(LockstepException cause) {
+    output()
+        .warn(
+            switch (cause.code()) {
+              case "worker-exists" ->
+                  "the group has a worker of this name: waiting until its lease ends";
+              case "grant-lost" -> "the worker's lease has expired or was revoked: joining again";
+              default -> "cannot join the group yet, and keeps trying: " + cause.getMessage();
+            });
+  }
+}

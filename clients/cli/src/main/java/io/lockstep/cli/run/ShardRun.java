@@ -1,0 +1,107 @@
+package io.lockstep.cli.run;
+
+import io.lockstep.cli.common.Output;
+import io.lockstep.client.Shard;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of the user's command for a shard, until all its processes have ended. Only the thread of
+ * the {@link ShardSupervisor} changes it.
+ */
+final class ShardRun {
+  final long number;
+  final Shard shard;
+
+  /** Its completion lets the worker release the shard, or run the command again. */
+  final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  private final Output output;
+  private final Consumer<Event> events;
+  private Event.@Nullable Ready process;
+  private @Nullable Integer status;
+  private boolean cancelled;
+  private boolean hasLeftovers;
+  private boolean terminating;
+  private boolean empty;
+
+  ShardRun(long number, Shard shard, Output output, Consumer<Event> events) {
+    this.number = number;
+    this.shard = shard;
+    this.output = output;
+    this.events = events;
+  }
+
+  void handle(Event.OfCommand event, Guard guard) {
+    if (event instanceof Event.Ready ready) {
+      process = ready;
+      guard.adopt(number, ready.pid());
+      String variables =
+          "LOCKSTEP_SHARD=" + shard.number() + " LOCKSTEP_SHARD_COUNT=" + shard.count();
+      guard.startCommand(number, ready.startPipe(), shard.name(), shard.token(), variables);
+    } else if (event instanceof Event.Exited exit) {
+      status = exit.status();
+      guard.drain(number);
+    } else if (event instanceof Event.Cancelled || event instanceof Event.Expired) {
+      cancelled = true;
+      guard.cancel(number);
+    } else if (event instanceof Event.Waiting waiting) {
+      noteLeftovers(waiting.processes());
+    } else if (event instanceof Event.GraceOver) {
+      guard.killCommand(number);
+    } else if (event instanceof Event.Empty) {
+      empty = true;
+    }
+    if (cancelled && hasLeftovers && !terminating) {
+      terminating = true;
+      guard.terminate(number, events);
+    }
+  }
+
+  private void noteLeftovers(String processes) {
+    hasLeftovers = true;
+    if (!cancelled) {
+      output.note(subject() + " has exited; waiting until its processes end: " + processes);
+    }
+  }
+
+  /** Names the command in messages. */
+  String subject() {
+    return "the command for the shard '" + shard.name() + "'";
+  }
+
+  /** Whether no process works or will begin to work, and no report is missing. */
+  boolean isOver() {
+    return (process == null || empty) && (cancelled || status != null);
+  }
+
+  /** The exit status, unless the command was asked to end. */
+  @Nullable Integer unexpectedStatus() {
+    return cancelled ? null : status;
+  }
+
+  /** The subshell that waits for the command reports no status if it is stopped or killed. */
+  void checkParent() throws IOException {
+    if (empty && process != null) {
+      Processes.continueIfStopped(process.parentPid());
+      if (ProcessHandle.of(process.parentPid()).isEmpty()) {
+        events.accept(new Event.Cancelled(number));
+      }
+    }
+  }
+
+  /** Makes the command known to a guard that replaces a dead one. */
+  void passTo(Guard guard) {
+    if (process != null && !empty) {
+      guard.adopt(number, process.pid());
+    }
+  }
+
+  void killWithoutGuard() {
+    if (process != null && !empty && status == null) {
+      Processes.killTree(process.pid());
+    }
+  }
+}
