@@ -5,7 +5,6 @@ import io.lockstep.kv.apply.EntryApplier.Step;
 import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AppliedResult;
-import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.Input;
@@ -61,7 +60,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     if (state.overdueMillis() > 0 || step <= state.clusterTimeMillis()) {
       return Input.Applied.OVERDUE;
     }
-    return Math.min(state.nextDueMillis(), step == ShardGroup.NEVER ? step : step - 1);
+    return state.nextChangeMillis();
   }
 
   @Override

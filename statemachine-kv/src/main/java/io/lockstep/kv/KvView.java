@@ -384,7 +384,7 @@ public final class KvView {
         state.requests().size(),
         revision() - compactedRevision(),
         state.log().weightBytes(),
-        state.nextDueMillis(),
+        state.nextChangeMillis(),
         state.expiryLagMillis());
   }
 

@@ -13,6 +13,7 @@ import io.lockstep.kv.primitive.LatchOnceTable;
 import io.lockstep.kv.primitive.RequestTable;
 import io.lockstep.kv.primitive.SequenceFenceTable;
 import io.lockstep.kv.primitive.WorkerTable;
+import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.Revision;
@@ -135,6 +136,15 @@ public record State(
     long confirmation = tickets.firstConfirmationDeadlineMillis();
     long waits = Math.min(Math.min(tickets.firstDueMillis(), confirmation), silenceEnd);
     return Math.min(Math.min(leaseEnd, key), Math.min(waits, locks.firstDelayEndMillis()));
+  }
+
+  /**
+   * The cluster time after which the state changes without a command: something expires, or a group
+   * needs a step, for example at the end of a grace time.
+   */
+  public long nextChangeMillis() {
+    long step = shards.nextStepMillis();
+    return Math.min(nextDueMillis(), step == ShardGroup.NEVER ? step : step - 1);
   }
 
   /** How long ago a deadline has passed that {@link Expiry} has not reached yet; 0 if none has. */
