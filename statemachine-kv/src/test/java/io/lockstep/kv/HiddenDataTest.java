@@ -2,6 +2,7 @@ package io.lockstep.kv;
 
 import static io.lockstep.kv.TestMachine.b;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.apply.Authorization;
@@ -21,6 +22,7 @@ import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Role;
+import io.lockstep.kv.command.WorkerOptions;
 import io.lockstep.kv.random.CommandGenerator;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.kv.watch.Event;
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.Test;
 class HiddenDataTest {
   private static final String GUEST = "guest";
   private static final int SEEDS = 40;
+  private static final int SEEDS_WITH_SHARDS = 8;
   private static final int STEPS = 500;
 
   private final TestMachine one = TestMachine.newest();
@@ -48,10 +51,11 @@ class HiddenDataTest {
 
   @Test
   void clientSeesNoDifferenceInDataThatItMayNotRead() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = 1; seed <= SEEDS + SEEDS_WITH_SHARDS; seed++) {
       HiddenDataTest run = new HiddenDataTest();
+      Profile profile = seed <= SEEDS ? Profile.CLIENTS : Profile.CLIENTS.withShards();
       try {
-        run.play(new CommandGenerator(seed, Profile.CLIENTS).withAllGuards().withUndo());
+        run.play(new CommandGenerator(seed, profile).withAllGuards().withUndo());
       } catch (AssertionError e) {
         throw new AssertionError("seed " + seed, e);
       }
@@ -61,6 +65,8 @@ class HiddenDataTest {
 
   private void play(CommandGenerator requests) {
     permit();
+    joinHiddenGroup(one, 1);
+    joinHiddenGroup(other, 9);
     for (int i = 0; i < STEPS; i++) {
       long pause = random.nextInt(500);
       one.after(pause);
@@ -73,6 +79,7 @@ class HiddenDataTest {
       AppliedResult applied = apply(one, request);
       assertEquals(applied, apply(other, request), request::toString);
       requests.learn(applied);
+      requests.observe(one.view().shards());
       allowed += applied.result() instanceof Forbidden ? 0 : 1;
       assertEquals(visible(one), visible(other), request::toString);
     }
@@ -86,7 +93,10 @@ class HiddenDataTest {
     return apply(cluster, new Request(Principal.NODES, null, command)).result();
   }
 
-  /** The client may read and write a/b/, write keys that start with c, and use two locks. */
+  /**
+   * The client may read and write a/b/, write keys that start with c, and use two locks and a
+   * group.
+   */
   private void permit() {
     List<Permission> permissions =
         List.of(
@@ -94,6 +104,7 @@ class HiddenDataTest {
             new Permission(ObjectKind.KEY, KeyRange.prefix(b("c")), false, true, false),
             new Permission(ObjectKind.LOCK, KeyRange.of(b("lock-0")), true, true, false),
             new Permission(ObjectKind.LOCK, KeyRange.of(b("lock-1")), true, true, false),
+            new Permission(ObjectKind.SHARD, KeyRange.of(b("a/1")), true, true, true),
             new Permission(ObjectKind.LEASE, Permission.ALL_NAMES, true, true, false));
     for (TestMachine cluster : List.of(one, other)) {
       change(cluster, new AccessChange.PutRole(new Role("r", permissions)));
@@ -104,6 +115,13 @@ class HiddenDataTest {
 
   private static void change(TestMachine cluster, AccessChange change) {
     assertTrue(applyAsNode(cluster, new ChangeAccess(0, change)) instanceof Result.AccessChanged);
+  }
+
+  /** The shard a/1 of this group has the same name as the client's group. */
+  private static void joinHiddenGroup(TestMachine cluster, int count) {
+    Command join =
+        new Command.JoinGroup(b("a"), count, "w" + count, WorkerOptions.DEFAULT, 3_600_000, 1);
+    assertInstanceOf(Result.GroupJoined.class, applyAsNode(cluster, join));
   }
 
   /** Writes different keys, different values of one key, or takes different locks. */

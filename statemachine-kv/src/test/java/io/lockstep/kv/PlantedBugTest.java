@@ -1,13 +1,17 @@
 package io.lockstep.kv;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.random.PlantedKvRules;
 import io.lockstep.kv.random.Profile;
+import io.lockstep.kv.random.SmallShardSteps;
 import io.lockstep.raft.Invariant;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -49,6 +53,13 @@ class PlantedBugTest {
       }
     }
     fail(bug.getClass().getSimpleName() + " was not found in " + SEEDS + " seeds");
+  }
+
+  @Test
+  void randomRunFindsAShardThatIsGrantedBeforeItsRelease() {
+    Profile profile = Profile.CLIENTS.withShards();
+    assertTrue(findsBug(1, new PlantedKvRules.ShardGrantedBeforeRelease(), profile));
+    assertFalse(findsBug(1, new SmallShardSteps(), profile));
   }
 
   private static boolean findsBug(long seed, SafetyRules bug, Profile profile) {

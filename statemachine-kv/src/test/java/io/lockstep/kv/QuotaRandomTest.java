@@ -64,8 +64,9 @@ class QuotaRandomTest {
   @Test
   void quotasRefuseExactlyTheRequestsThatGrowAboveALimit() throws IOException {
     for (long seed = 1; seed <= 8; seed++) {
-      new Run(seed).play();
+      new Run(seed, Profile.CLIENTS).play();
     }
+    new Run(1, Profile.CLIENTS.withShards()).play();
     for (QuotaLimit limit :
         List.of(QuotaLimit.KEYS, QuotaLimit.BYTES, QuotaLimit.LEASES, QuotaLimit.LOCKS)) {
       assertTrue(refusals.getOrDefault(limit, 0) >= 20, refusals::toString);
@@ -81,10 +82,10 @@ class QuotaRandomTest {
     private State state = State.EMPTY;
     private long now;
 
-    Run(long seed) {
+    Run(long seed, Profile profile) {
       this.seed = seed;
       random = new SplittableRandom(~seed);
-      generator = new CommandGenerator(seed, Profile.CLIENTS).withAllGuards();
+      generator = new CommandGenerator(seed, profile).withAllGuards();
     }
 
     void play() throws IOException {
@@ -152,9 +153,10 @@ class QuotaRandomTest {
 
     private void check(Request request) {
       Entry entry = entryOf(request);
+      // A malformed command lets leases expire, but unlike an empty entry it assigns no shards.
       State idle =
           APPLIER
-              .apply(state, new Entry(entry.index(), 1, now, EntryKind.EMPTY, Bytes.EMPTY))
+              .apply(state, new Entry(entry.index(), 1, now, EntryKind.COMMAND, Bytes.EMPTY))
               .state();
       EntryApplier.Step free = APPLIER.apply(withoutQuotas(state), entry);
       EntryApplier.Step step = APPLIER.apply(state, entry);
@@ -170,6 +172,7 @@ class QuotaRandomTest {
       }
       state = step.state();
       generator.learn(step.applied());
+      generator.observe(step.state().shards());
       ticketUsers.keySet().removeIf(ticket -> state.tickets().lockOf(ticket) == null);
     }
 
@@ -228,6 +231,7 @@ class QuotaRandomTest {
         state.tickets().digest(),
         state.workers().digest(),
         state.latchesAndPeriods().digest(),
+        state.shards().groups().digest(),
         state.access().digest());
   }
 }

@@ -6,18 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.random.CommandGenerator;
+import io.lockstep.kv.shard.ShardGroup;
+import io.lockstep.kv.shard.ShardWorker;
 import io.lockstep.kv.snapshot.Chunks;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.kv.snapshot.NewEpoch;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.List;
 
 /** Checks what must hold after the restore of any state, and that the restored cluster works. */
 final class RandomRestore {
@@ -37,6 +41,7 @@ final class RandomRestore {
     RandomRestore restore = new RandomRestore(before, NewEpoch.begin(before, above));
     restore.checkNumbers(above);
     restore.checkContents();
+    restore.checkGroups();
     restore.applyMoreEntries(generator);
   }
 
@@ -86,12 +91,29 @@ final class RandomRestore {
       Lease restored = after.leases().get(lease.id());
       if (restored == null) {
         assertTrue(
-            lease.isForOneGrant() && lease.keys().isEmpty(),
-            "only a lease that was made for a lock ends");
+            (lease.isForOneGrant() || lease.isForWorker()) && lease.keys().isEmpty(),
+            "only a lease that was made for a lock or a worker ends");
       } else {
         assertEquals(after.clusterTimeMillis() + lease.ttlMillis(), restored.deadlineMillis());
         assertEquals(lease.keys().digest(), restored.keys().digest());
-        assertFalse(restored.isForOneGrant());
+        assertFalse(restored.isForOneGrant() || restored.isForWorker());
+      }
+    }
+  }
+
+  private void checkGroups() {
+    assertEquals(before.shards().groups().size(), after.shards().groups().size());
+    assertTrue(after.shards().leases().isEmpty());
+    var groups = before.shards().groups().cursor();
+    for (ShardGroup group = groups.nextValue(); group != null; group = groups.nextValue()) {
+      ShardGroup restored = after.shards().groups().require(group.name());
+      assertEquals(List.of(), restored.workerList());
+      assertEquals(group.count(), restored.unowned().size());
+      for (ShardWorker worker : group.workerList()) {
+        Lease lease = worker.ownedCount() == 0 ? null : after.leases().get(worker.requireLease());
+        assertTrue(
+            lease == null || lease.lost().grants().getLast().kind() == ObjectKind.SHARD,
+            "a lease that survives reports its lost shards");
       }
     }
   }
@@ -113,6 +135,7 @@ final class RandomRestore {
       Entry entry = new Entry(++index, 1, now, EntryKind.COMMAND, payload);
       AppliedResult applied = first.apply(entry);
       assertEquals(applied, second.apply(entry));
+      generator.observe(((KvSnapshot) first.snapshot()).state().shards());
       if (applied.result() instanceof Result.LockGranted granted && !applied.replayed()) {
         assertTrue(granted.token() > after.revision(), "the token is of the new epoch");
       }

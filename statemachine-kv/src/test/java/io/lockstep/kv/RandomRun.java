@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.apply.SafetyRules;
+import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.RaiseLevel;
@@ -20,6 +21,7 @@ import io.lockstep.kv.random.AccessGenerator;
 import io.lockstep.kv.random.CommandGenerator;
 import io.lockstep.kv.random.MemberGenerator;
 import io.lockstep.kv.random.Profile;
+import io.lockstep.kv.random.SmallShardSteps;
 import io.lockstep.kv.snapshot.Chunks;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.kv.watch.Event;
@@ -29,6 +31,7 @@ import io.lockstep.kv.watch.WatchCursor;
 import io.lockstep.kv.watch.WatchStep;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
+import io.lockstep.raft.Input;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.codec.MembershipCodec;
@@ -71,6 +74,9 @@ final class RandomRun {
   /** The level at which the run ends. */
   private final int lastLevel;
 
+  /** The rules of the run without a planted bug. */
+  private final SafetyRules correctRules;
+
   long index;
   long now;
 
@@ -79,9 +85,17 @@ final class RandomRun {
     machine = new KvStateMachine(() -> {}, rules);
     replica = new KvStateMachine(() -> {}, rules);
     random = new SplittableRandom(~seed);
-    raiseLevelAt = 1 + seed % LEVEL_STARTS * ENTRIES / LEVEL_STARTS;
-    entriesAtSecondLevel = seed % 2 * ENTRIES / 3;
-    lastLevel = seed / 2 % 2 == 0 ? Level.NEWEST : Level.THIRD;
+    if (rules instanceof SmallShardSteps) {
+      correctRules = new SmallShardSteps();
+      model.shards.stepSize = SmallShardSteps.SHARDS;
+    } else {
+      correctRules = new SafetyRules();
+    }
+    // Shards need the last level, so their runs reach it early.
+    int upgradeEntries = profile.shards() ? ENTRIES / 10 : ENTRIES;
+    raiseLevelAt = 1 + seed % LEVEL_STARTS * upgradeEntries / LEVEL_STARTS;
+    entriesAtSecondLevel = seed % 2 * upgradeEntries / 3;
+    lastLevel = profile.shards() || seed / 2 % 2 == 0 ? Level.NEWEST : Level.THIRD;
     generator = new CommandGenerator(seed, profile);
     if (profile.equals(Profile.CLIENTS)) {
       generator.withUndo();
@@ -89,6 +103,9 @@ final class RandomRun {
     this.resultCounts = resultCounts;
     members = new MemberGenerator(new SplittableRandom(seed));
     access = new AccessGenerator(new SplittableRandom(seed));
+    if (profile.shards()) {
+      access.addShards();
+    }
     this.profile = profile;
   }
 
@@ -100,7 +117,7 @@ final class RandomRun {
     }
     machine.publish();
     new ModelComparison(model, machine.view()).compareEvents(0);
-    KvStateMachine replayed = new KvStateMachine(() -> {});
+    KvStateMachine replayed = new KvStateMachine(() -> {}, correctRules);
     log.forEach(replayed::apply);
     replayed.publish();
     assertEquals(machine.view().stateHash(), replayed.view().stateHash(), "replay from index 1");
@@ -127,7 +144,7 @@ final class RandomRun {
       return entryOfNode(new Command.RaiseRevision(model.revision() + random.nextInt(-19, 21)));
     }
     int kind = random.nextInt(50);
-    if (kind == 0) {
+    if (kind == 0 || model.shards.nextStepMillis() <= now && random.nextInt(3) == 0) {
       lastRequest = "an empty entry";
       return new Entry(index, term(), now, EntryKind.EMPTY, Bytes.EMPTY);
     }
@@ -178,6 +195,9 @@ final class RandomRun {
     AppliedResult applied = machine.apply(entry);
     assertEquals(expected, applied, "result");
     generator.learn(applied);
+    if (profile.shards()) {
+      checkShards(before);
+    }
     count(applied.result());
     if (lastRequest.contains("command=ConfirmWaiter")) {
       resultCounts.merge(
@@ -196,6 +216,26 @@ final class RandomRun {
     }
     if (random.nextInt(150) == 0) {
       restoreReplica();
+    }
+  }
+
+  private void checkShards(long revisionBefore) {
+    State state = ((KvSnapshot) machine.snapshot()).state();
+    generator.observe(state.shards());
+    long due = model.nextDueMillis();
+    assertEquals(
+        model.level >= Level.FOURTH && due < now ? Input.Applied.OVERDUE : due,
+        machine.nextDueMillis(),
+        "next entry");
+    for (long revision = revisionBefore + 1; revision <= model.revision(); revision++) {
+      for (Event event : model.history.at(revision).events()) {
+        if (event instanceof Event.OfShard change) {
+          resultCounts.merge(change.change().name(), 1, Integer::sum);
+        }
+      }
+    }
+    if (index % 10 == 0) {
+      ShardConvergence.check(state, correctRules);
     }
   }
 
@@ -228,7 +268,7 @@ final class RandomRun {
   private void restoreReplica() {
     List<Bytes> chunks = Chunks.of(machine);
     assertEquals(chunks, Chunks.of(replica), "snapshots of both");
-    replica = Chunks.restored(chunks);
+    replica = Chunks.restored(chunks, correctRules);
     assertEquals(chunks, Chunks.of(replica), "the snapshot of the restored replica");
     compareAll();
     ModelComparison comparison = new ModelComparison(model, replica.view());

@@ -6,6 +6,8 @@ import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.random.Profile;
+import io.lockstep.kv.random.SmallShardSteps;
+import io.lockstep.kv.watch.Event.ShardChange;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +28,8 @@ class RandomRunTest {
 
   /** Fewer seeds are enough, because {@link Profile#EVERYTHING} includes these requests. */
   private static final long SEEDS_OF_OTHER_PROFILES = (SEEDS + 4) / 5;
+
+  private static final long SEEDS_OF_SHARDS = (SEEDS + 11) / 12;
 
   private static final int LEAST_SEEDS_FOR_COVERAGE = 70;
   private static final int LEAST_OF_EACH_RESULT = 10;
@@ -63,6 +67,26 @@ class RandomRunTest {
     run(Profile.LOCKS, SEEDS_OF_OTHER_PROFILES);
   }
 
+  @Test
+  void shardsMatchTheModel() {
+    run(Profile.EVERYTHING.withShards(), SEEDS_OF_SHARDS);
+  }
+
+  @Test
+  void shardsMatchTheModelInSmallSteps() {
+    SortedMap<String, Integer> counts =
+        run(Profile.EVERYTHING.withShards(), SEEDS_OF_SHARDS, new SmallShardSteps());
+    if (SEEDS >= LEAST_SEEDS_FOR_COVERAGE) {
+      checkCoverage(Result.OfGroup.class, counts);
+      checkCoverage(Failure.OfShards.class, counts);
+      for (ShardChange change : ShardChange.values()) {
+        assertTrue(
+            counts.getOrDefault(change.name(), 0) >= LEAST_OF_EACH_RESULT,
+            () -> change + " was too rare: " + counts);
+      }
+    }
+  }
+
   /**
    * Checks that each result type occurred often enough, because a run tests only the results that
    * it gets. No run is long enough to reach the limits on users, roles or tokens.
@@ -74,6 +98,12 @@ class RandomRunTest {
       }
       if (subtype == Failure.TooMuchWork.class || subtype == Failure.ExpiryBacklog.class) {
         continue; // They need a large state: see ContractWorkTest and ContractBacklogTest.
+      }
+      if (subtype == Result.OfGroup.class || subtype == Failure.OfShards.class) {
+        continue; // Only the runs with shards have them.
+      }
+      if (subtype == Failure.TooManyGroups.class || subtype == Failure.TooManyWorkers.class) {
+        continue; // They need a thousand joins or more.
       }
       if (subtype.isSealed()) {
         checkCoverage(subtype, resultCounts);
@@ -89,9 +119,13 @@ class RandomRunTest {
   }
 
   private static SortedMap<String, Integer> run(Profile profile, long seeds) {
+    return run(profile, seeds, new SafetyRules());
+  }
+
+  private static SortedMap<String, Integer> run(Profile profile, long seeds, SafetyRules rules) {
     SortedMap<String, Integer> resultCounts = new TreeMap<>();
     for (long seed = FIRST_SEED; seed < FIRST_SEED + seeds; seed++) {
-      RandomRun run = new RandomRun(seed, profile, new SafetyRules(), resultCounts);
+      RandomRun run = new RandomRun(seed, profile, rules, resultCounts);
       try {
         run.play();
       } catch (AssertionError | RuntimeException e) {

@@ -56,7 +56,12 @@ class ReleasedBytesTest {
             "SetLeaderZone",
             "Revert",
             "Undo",
-            "SetQuota"),
+            "SetQuota",
+            "JoinGroup",
+            "ReleaseShards",
+            "ResizeGroup",
+            "RemoveWorker",
+            "DeleteGroup"),
         typesOfLaterReleases("requests.txt", Command.class));
   }
 
@@ -88,7 +93,17 @@ class ReleasedBytesTest {
             "TooManyAccessNames",
             "TooManyQuotas",
             "TooMuchWork",
-            "ExpiryBacklog"),
+            "ExpiryBacklog",
+            "GroupJoined",
+            "ShardsReleased",
+            "WorkerRemoved",
+            "GroupNotFound",
+            "WorkerNotFound",
+            "CountDiffers",
+            "WorkerExists",
+            "TooManyWorkers",
+            "TooManyGroups",
+            "ShardNotMoving"),
         typesOfLaterReleases("results.txt", Result.class));
   }
 

@@ -36,16 +36,21 @@ class OverdueDependenciesRandomTest {
 
   private static final Pattern REVISION = Pattern.compile("\\b777000\\d{6}\\b");
 
-  private final EntryApplier endsNone = applier(0);
-  private final EntryApplier endsAll = applier(Long.MAX_VALUE);
+  private final EntryApplier endsNone = applier(0, Integer.MAX_VALUE);
+  private final EntryApplier endsAll = applier(Long.MAX_VALUE, Integer.MAX_VALUE);
   private int requestsWithOverdueLeases;
 
-  private static EntryApplier applier(long step) {
+  private static EntryApplier applier(long step, int shardStep) {
     return new EntryApplier(
         new SafetyRules() {
           @Override
           protected long expiryStep() {
             return step;
+          }
+
+          @Override
+          protected int shardStep() {
+            return shardStep;
           }
         });
   }
@@ -55,6 +60,9 @@ class OverdueDependenciesRandomTest {
     for (int seed = 0; seed < SEEDS; seed++) {
       for (Profile profile : List.of(Profile.CLIENTS, Profile.LOCKS)) {
         run(seed, profile);
+      }
+      if (seed % 2 == 0) {
+        run(seed, Profile.CLIENTS.withShards());
       }
     }
     assertTrue(requestsWithOverdueLeases > SEEDS * REQUESTS, requestsWithOverdueLeases + " only");
@@ -70,9 +78,9 @@ class OverdueDependenciesRandomTest {
     for (int i = 0; i < REQUESTS; i++) {
       long now = state.clusterTimeMillis() + generator.pauseMillis();
       Request request = generator.next();
-      State allEnded = tick(endsAll, state, now);
+      State allEnded = tick(Long.MAX_VALUE, state, now);
       String expected = text(apply(endsAll, allEnded, request), state);
-      Step step = apply(endsNone, tick(endsNone, state, now), request);
+      Step step = apply(endsNone, tick(0, state, now), request);
       String actual = text(step, state);
       // Only one of the two states may have reached a revision that the request names.
       boolean comparable =
@@ -82,6 +90,7 @@ class OverdueDependenciesRandomTest {
         requestsWithOverdueLeases += step.state().overdueMillis() > 0 ? 1 : 0;
       }
       generator.learn(step.applied());
+      generator.observe(step.state().shards());
       state = step.state();
     }
   }
@@ -110,9 +119,10 @@ class OverdueDependenciesRandomTest {
     return false;
   }
 
-  private static State tick(EntryApplier applier, State state, long now) {
+  /** Assigns no shards, because a request does not wait for the rebalance after an expiry. */
+  private static State tick(long expiryStep, State state, long now) {
     Entry empty = new Entry(state.appliedIndex() + 1, 1, now, EntryKind.EMPTY, Bytes.EMPTY);
-    return applier.apply(state, empty).state();
+    return applier(expiryStep, 0).apply(state, empty).state();
   }
 
   private static Step apply(EntryApplier applier, State state, Request request) {

@@ -47,7 +47,8 @@ class WorkMeterRandomTest {
   @Test
   void membersCountTheSameWorkAndARefusalChangesNothing() {
     for (int seed = 0; seed < SEEDS; seed++) {
-      for (Profile profile : List.of(Profile.EVERYTHING, Profile.LOCKS)) {
+      for (Profile profile :
+          List.of(Profile.EVERYTHING, Profile.LOCKS, Profile.LOCKS.withShards())) {
         run(
             new CommandGenerator(seed, profile).withAllGuards().withUndo(),
             "seed " + seed + " of " + profile);
@@ -72,9 +73,12 @@ class WorkMeterRandomTest {
         assertEquals(state.revision(), step.state().revision(), name);
         assertEquals(state.leases().digest(), step.state().leases().digest(), name);
         assertEquals(state.tickets().digest(), step.state().tickets().digest(), name);
+        assertEquals(
+            state.shards().groups().digest(), step.state().shards().groups().digest(), name);
       }
       assertNoWaiterIsForgotten(step.state(), name);
       generator.learn(step.applied());
+      generator.observe(step.state().shards());
       state = step.state();
       other = ofOther.state();
     }

@@ -3,6 +3,7 @@ package io.lockstep.kv.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.random.AccessGenerator;
 import io.lockstep.kv.random.CommandGenerator;
 import io.lockstep.kv.random.MemberGenerator;
 import io.lockstep.kv.random.Profile;
@@ -21,13 +22,18 @@ class CommandTraitsTest {
   private static List<Command> commands() {
     List<Command> commands = new ArrayList<>();
     CommandGenerator generator =
-        new CommandGenerator(1, Profile.EVERYTHING).withAllGuards().withUndo();
-    for (int i = 0; i < 20_000; i++) {
+        new CommandGenerator(1, Profile.EVERYTHING.withShards()).withAllGuards().withUndo();
+    for (int i = 0; i < 40_000; i++) {
       commands.add(generator.next().command());
     }
     MemberGenerator members = new MemberGenerator(new SplittableRandom(1));
     for (int i = 0; i < 20; i++) {
       commands.add(members.announcement());
+    }
+    AccessGenerator access = new AccessGenerator(new SplittableRandom(1));
+    access.addShards();
+    for (int i = 0; i < 100; i++) {
+      commands.add(access.next().command());
     }
     commands.add(new Command.ChangeAccess(0, new AccessChange.SetMode(AuthMode.OFF)));
     commands.add(new Command.FinishOnce(Bytes.utf8("job"), 1));

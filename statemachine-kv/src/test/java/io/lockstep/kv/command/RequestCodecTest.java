@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 
 /** Each request has one encoding, and no other bytes decode to it. */
 class RequestCodecTest {
-  private static final int REQUESTS = 5_000;
+  private static final int REQUESTS = 10_000;
 
   @Test
   void decodedRequestEqualsTheOriginal() {
     CommandGenerator generator =
-        new CommandGenerator(3, Profile.EVERYTHING).withAllGuards().withUndo();
+        new CommandGenerator(3, Profile.EVERYTHING.withShards()).withAllGuards().withUndo();
     for (int i = 0; i < REQUESTS; i++) {
       Request request = generator.next();
       assertEquals(request, RequestCodec.decode(RequestCodec.encode(request)));
@@ -33,8 +33,9 @@ class RequestCodecTest {
 
   @Test
   void requestOfAWrongLengthIsMalformed() {
-    CommandGenerator generator = new CommandGenerator(4, Profile.EVERYTHING).withAllGuards();
-    for (int i = 0; i < 300; i++) {
+    CommandGenerator generator =
+        new CommandGenerator(4, Profile.EVERYTHING.withShards()).withAllGuards();
+    for (int i = 0; i < 600; i++) {
       byte[] whole = RequestCodec.encode(generator.next()).toArray();
       for (int length = 0; length < whole.length; length++) {
         Bytes cut = Bytes.wrap(Arrays.copyOf(whole, length));
@@ -48,7 +49,8 @@ class RequestCodecTest {
   /** Damaged bytes are refused, or they are the encoding of another request. */
   @Test
   void damagedRequestIsRefusedOrCanonical() {
-    CommandGenerator generator = new CommandGenerator(5, Profile.EVERYTHING).withAllGuards();
+    CommandGenerator generator =
+        new CommandGenerator(5, Profile.EVERYTHING.withShards()).withAllGuards();
     SplittableRandom random = new SplittableRandom(5);
     int refused = 0;
     for (int i = 0; i < REQUESTS; i++) {

@@ -76,6 +76,7 @@ public final class KvModel {
   public final ModelIds ids = new ModelIds(this);
   public final ModelWorkers workers = new ModelWorkers(this);
   public final ModelLatchesAndPeriods latchesAndPeriods = new ModelLatchesAndPeriods(this);
+  public final ModelShards shards = new ModelShards(this);
   public final ModelMembers members = new ModelMembers(this);
   private final ModelElections elections = new ModelElections(this);
   public final ModelAnswers answers = new ModelAnswers(this);
@@ -103,6 +104,9 @@ public final class KvModel {
     leases.expire();
     locks.endDelays();
     members.removeOldKeys();
+    if (entry.kind() == EntryKind.EMPTY) {
+      shards.runDueSteps();
+    }
     if (entry.kind() == EntryKind.MEMBERSHIP) {
       members.changeMembership(entry.payload());
     }
@@ -131,11 +135,13 @@ public final class KvModel {
   }
 
   private Result execute(Command command) {
+    if (level < 4 && ModelShards.namesShards(command)) {
+      return new LevelTooLow(4);
+    }
     if (level < 3 && hasBounds(command) || guards.isLevelTooLow(command)) {
       return new LevelTooLow(3);
     }
     return switch (command) {
-      case Command.OfShards _ -> throw new UnsupportedOperationException("the model has no shards");
       case Put put -> keys.put(put);
       case Delete delete -> keys.delete(delete);
       case DeletePrefix delete -> keys.deletePrefix(delete);
@@ -157,6 +163,7 @@ public final class KvModel {
       case LockForce force -> locks.force(force);
       case OfIds ofIds -> ids.execute(ofIds);
       case OfLatchesAndPeriods ofGates -> latchesAndPeriods.execute(ofGates);
+      case Command.OfShards ofShards -> shards.execute(ofShards);
       case AnnounceAddress announce -> members.announce(announce);
       case PublishKey publish -> members.publish(publish);
       case Command.SetLeaderZone set ->
@@ -243,6 +250,7 @@ public final class KvModel {
         + ids.weight()
         + workers.weight()
         + latchesAndPeriods.weight()
+        + shards.weight()
         + access.weight();
   }
 
@@ -263,6 +271,9 @@ public final class KvModel {
 
   public long nextDueMillis() {
     long due = Math.min(leases.firstDeadline(), waiters.firstDue());
+    if (shards.nextStepMillis() < Long.MAX_VALUE) {
+      due = Math.min(due, shards.nextStepMillis() - 1);
+    }
     return Math.min(Math.min(due, locks.firstDelayEnd()), members.firstKeyEnd());
   }
 }

@@ -268,6 +268,7 @@ public final class ModelAnswers {
       case Command.AnnounceAddress _, Command.PublishKey _, Command.FirstQuota _ -> true;
       case Command.RaiseLevel _, Command.RaiseRevision _, Command.EtcdCompact _ -> true;
       case Command.SetQuota _ -> true;
+      case Command.ReleaseShards _, Command.RemoveWorker _, Command.DeleteGroup _ -> true;
       case Command.ServerGone _, Command.SetLeaderZone _ -> true;
       default -> false;
     };
@@ -363,7 +364,7 @@ public final class ModelAnswers {
       case NotHolder(HolderInfo holder) -> new NotHolder(holder == null ? null : updated(holder));
       case GrantForgotten(HolderInfo holder) ->
           new GrantForgotten(holder == null ? null : updated(holder));
-      default -> first;
+      default -> model.shards.replayed(first);
     };
   }
 

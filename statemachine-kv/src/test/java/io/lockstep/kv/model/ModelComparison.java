@@ -44,7 +44,10 @@ public final class ModelComparison {
     this.view = view;
   }
 
-  /** Compares a few numbers that summarize the state. This is fast enough for every entry. */
+  /**
+   * Compares the groups, and a few numbers that summarize the rest. This is fast enough for every
+   * entry.
+   */
   public void compareSummary() {
     assertEquals(model.index, view.appliedIndex(), "applied index");
     assertEquals(model.now, view.clusterTimeMillis(), "cluster time");
@@ -54,6 +57,7 @@ public final class ModelComparison {
     assertEquals(model.level, view.level(), "level");
     assertEquals(model.limits, view.limits(), "limits");
     assertEquals(model.nextDueMillis(), view.metrics().nextDueMillis(), "next due");
+    ShardComparison.compare(model, view);
   }
 
   /** Compares the whole present state. */

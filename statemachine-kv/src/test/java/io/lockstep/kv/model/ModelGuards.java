@@ -43,8 +43,8 @@ final class ModelGuards {
       case LOCK -> holders(LockName.lock(guard.name()));
       case ELECTION -> holders(LockName.election(guard.name()));
       case SEMAPHORE -> holders(LockName.semaphore(guard.name()));
-      case SHARD -> throw new IllegalArgumentException("the model has no shards");
       case ONCE -> model.latchesAndPeriods.claims(guard.name());
+      case SHARD -> model.shards.holders(guard.name());
     };
   }
 
@@ -62,7 +62,7 @@ final class ModelGuards {
             .anyMatch(guard -> guard.kind() != GuardKind.LOCK || guard.lease() != null);
   }
 
-  private static List<LockGuard> guardsOf(Command command) {
+  static List<LockGuard> guardsOf(Command command) {
     return switch (command) {
       case Command.Put put -> put.guards();
       case Command.Delete delete -> delete.guards();

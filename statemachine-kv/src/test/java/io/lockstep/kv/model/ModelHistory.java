@@ -16,6 +16,7 @@ import io.lockstep.kv.watch.Event.LockChange;
 import io.lockstep.kv.watch.Event.MemberChange;
 import io.lockstep.kv.watch.Event.NumberKind;
 import io.lockstep.kv.watch.Event.OnceChange;
+import io.lockstep.kv.watch.Event.ShardChange;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -186,6 +187,26 @@ public final class ModelHistory {
 
   void once(OnceChange change, Bytes name, Bytes period, long token) {
     openEvents.add(new Event.OfOnce(next(), openEvents.size(), change, name, period, token));
+  }
+
+  void shards(
+      ShardChange change,
+      ModelGroup group,
+      String worker,
+      @Nullable LeaseId lease,
+      List<Integer> shards) {
+    long token = change == ShardChange.ACQUIRED ? next() : 0;
+    openEvents.add(
+        new Event.OfShard(
+            next(),
+            openEvents.size(),
+            change,
+            group.name,
+            group.count,
+            worker,
+            lease,
+            shards,
+            token));
   }
 
   /** Completes a revision with the pending events, if there are any. */

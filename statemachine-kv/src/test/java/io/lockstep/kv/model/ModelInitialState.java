@@ -16,6 +16,7 @@ import io.lockstep.kv.watch.Event.NumberKind;
 import io.lockstep.kv.watch.Event.OnceChange;
 import io.lockstep.kv.watch.InitialStateCursor;
 import io.lockstep.kv.watch.InitialStateItem;
+import io.lockstep.kv.watch.Selection;
 import io.lockstep.kv.watch.Topic;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
@@ -44,6 +45,8 @@ public final class ModelInitialState {
   /** The claims of unfinished periods, by token. */
   private final TreeMap<Long, Event.OfOnce> claims = new TreeMap<>();
 
+  private final ModelShardWatch shards = new ModelShardWatch();
+
   private long lastRevision = 1;
 
   /** Selects the topic to compare name by name. Doing that for all topics would be too slow. */
@@ -67,6 +70,15 @@ public final class ModelInitialState {
       assertEquals(sorted(expected), sorted(actual), () -> "initial state of " + topic);
       if (topic == topicOfNames) {
         compareNames(view, topic, actual);
+      }
+    }
+    for (Bytes group : model.shards.groups.keySet()) {
+      for (LeaseId lease : model.leases.running.keySet()) {
+        Selection.OfWorker worker = new Selection.OfWorker(group, lease);
+        assertEquals(
+            sorted(shards.initialState(model.revision(), worker)),
+            sorted(readAll(view.initialStateOf(worker))),
+            "initial state of a worker");
       }
     }
   }
@@ -132,13 +144,13 @@ public final class ModelInitialState {
               e);
       case Event.OfNumber e ->
           numbers.computeIfAbsent(e.kind(), kind -> new TreeMap<>()).put(e.name(), e.value());
-      case Event.OfShard e -> throw new IllegalArgumentException("the model has no shards");
       case Event.OfOnce e -> {
         switch (e.change()) {
           case CLAIMED -> claims.put(e.token(), e);
           case DONE, FREED -> claims.remove(e.token());
         }
       }
+      case Event.OfShard e -> shards.apply(e);
       case Event.OfKey e -> {}
       case Event.OfLease e -> {}
       case Event.OfMember e -> {}
@@ -170,7 +182,7 @@ public final class ModelInitialState {
               (id, lease) -> {
                 LeaseView shown = view.lease(id, 1);
                 long held = shown.keyCount() + shown.locks().size() + shown.waitingFor().size();
-                if (held > 0 || model.latchesAndPeriods.isClaim(id)) {
+                if (held > 0 || model.latchesAndPeriods.isClaim(id) || model.shards.isWorker(id)) {
                   all.add(new InitialStateItem.LiveLease(id));
                 }
               });
@@ -178,6 +190,9 @@ public final class ModelInitialState {
       case SEQUENCE -> addNumbers(all, NumberKind.SEQUENCE);
       case ONCE -> claims.values().forEach(e -> addClaim(all, e.name(), e.period(), e.token()));
       case MEMBER -> addMembers(all);
+      case SHARD ->
+          all.addAll(
+              shards.initialState(model.revision(), new Selection.Prefix(topic, Bytes.EMPTY)));
     }
     return all;
   }

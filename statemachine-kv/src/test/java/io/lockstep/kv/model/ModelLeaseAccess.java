@@ -46,7 +46,7 @@ final class ModelLeaseAccess {
       }
       return reads || model.level < 3 ? null : firstMissing(needs);
     }
-    if (owner != null && !(reads && forKeyOrLock)) {
+    if (owner != null && !(reads && (forKeyOrLock || model.shards.isWorker(lease.id)))) {
       return need;
     }
     if (needs.isEmpty() && (model.level >= 3 || !user.equals("anonymous"))) {
@@ -93,7 +93,7 @@ final class ModelLeaseAccess {
     return needs;
   }
 
-  /** The write permission for the worker id or the claim of a lease, if it has one. */
+  /** The write permission for the worker id, the group or the claim of a lease, if it has one. */
   private List<Need> purpose(LeaseId lease) {
     List<Need> needs = new ArrayList<>();
     model.workers.pools.forEach(
@@ -106,6 +106,10 @@ final class ModelLeaseAccess {
         .latchesAndPeriods
         .nameClaimedBy(lease)
         .ifPresent(name -> needs.add(new Need.OnName(ObjectKind.ONCE, Verb.WRITE, name)));
+    model
+        .shards
+        .groupOf(lease)
+        .ifPresent(group -> needs.add(new Need.OnName(ObjectKind.SHARD, Verb.WRITE, group.name)));
     return needs;
   }
 

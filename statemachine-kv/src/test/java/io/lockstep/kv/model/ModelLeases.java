@@ -221,7 +221,9 @@ public final class ModelLeases {
   GrantReport report(LeaseId id) {
     Lease lease = running.get(id);
     long held =
-        model.locks.locksHeldBy(id).size() + (model.latchesAndPeriods.isClaim(id) ? 1L : 0L);
+        model.locks.locksHeldBy(id).size()
+            + (model.latchesAndPeriods.isClaim(id) ? 1L : 0L)
+            + model.shards.ownedBy(id);
     boolean incomplete = lease.firstLevel < 3 || lease.lost.size() > 32;
     return new GrantReport(held, new LostGrants(lease.latestLost(), incomplete));
   }
@@ -236,7 +238,8 @@ public final class ModelLeases {
   private RenewalResult renewRunning(LeaseId id) {
     Lease lease = running.get(id);
     model.workers.recordClock(id, lease.ttl);
-    lease.deadline = lease.releasing ? lease.deadline : model.now + lease.ttl;
+    boolean isFixed = lease.releasing || model.shards.isRemoved(id);
+    lease.deadline = isFixed ? lease.deadline : model.now + lease.ttl;
     return new Alive(id, lease.ttl, expiresIn(id));
   }
 
@@ -345,7 +348,8 @@ public final class ModelLeases {
         !model.keys.keysOn(id).isEmpty()
             || !model.locks.locksHeldBy(id).isEmpty()
             || !model.waiters.locksAwaitedBy(id).isEmpty()
-            || model.latchesAndPeriods.isClaim(id);
+            || model.latchesAndPeriods.isClaim(id)
+            || model.shards.isWorker(id);
     GrantEnd end =
         cause == LeaseEnd.EXPIRED
             ? GrantEnd.EXPIRED
@@ -381,6 +385,7 @@ public final class ModelLeases {
       model.keys.remove(key, cause == LeaseEnd.EXPIRED ? KeyChange.EXPIRE : KeyChange.DELETE);
     }
     model.latchesAndPeriods.leaseEnded(id, cause);
+    model.shards.leaseEnded(id, cause);
     for (LockName name : held) {
       ModelLocks.Lock lock = model.locks.byName.get(name);
       model.locks.removeGrant(lock, lock.find(grant -> grant.lease().equals(id)), end, reason);

@@ -10,6 +10,7 @@ import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.Role;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -17,11 +18,19 @@ import java.util.SplittableRandom;
 public final class AccessGenerator {
   private static final List<String> USERS = List.of("anonymous", "lockstep", "somebody");
   private static final List<String> ROLES = List.of("a", "b", "root");
+  private static final List<ObjectKind> KINDS =
+      List.copyOf(EnumSet.range(ObjectKind.KEY, ObjectKind.USER));
 
   private final SplittableRandom random;
+  private boolean shards;
 
   public AccessGenerator(SplittableRandom random) {
     this.random = random;
+  }
+
+  /** Also generates permissions for shards, which need the fourth level. */
+  public void addShards() {
+    shards = true;
   }
 
   public Request next() {
@@ -71,7 +80,7 @@ public final class AccessGenerator {
     List<Permission> permissions = new ArrayList<>();
     int count = random.nextInt(1, 12);
     for (int i = 0; i < count; i++) {
-      ObjectKind kind = any(List.of(ObjectKind.values()));
+      ObjectKind kind = shards && random.nextInt(3) == 0 ? ObjectKind.SHARD : any(KINDS);
       boolean all = !kind.isNamed() || random.nextInt(3) > 0;
       KeyRange names = all ? Permission.ALL_NAMES : KeyRange.prefix(Bytes.utf8(prefix()));
       permissions.add(

@@ -41,6 +41,7 @@ import io.lockstep.kv.command.Result.PeriodClaimed;
 import io.lockstep.kv.command.Result.TtlKeyPut;
 import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.kv.command.Server;
+import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -64,6 +65,7 @@ public final class CommandGenerator {
   private final TxnGenerator txns;
   private final IdGenerator ids;
   private final LockGenerator locks;
+  private final ShardGenerator shards;
   private final GuardGenerator guardsOfAllKinds;
   private boolean allGuards;
   private boolean undoes;
@@ -77,6 +79,7 @@ public final class CommandGenerator {
     revisions = new Remembered<>(random);
     keyedRequests = new Remembered<>(random);
     locks = new LockGenerator(random, profile, new LockNames());
+    shards = new ShardGenerator(random, new LockNames());
     txns = new TxnGenerator(random, new Names());
     guardsOfAllKinds = new GuardGenerator(new SplittableRandom(~seed));
     revisions.add(1L);
@@ -124,6 +127,11 @@ public final class CommandGenerator {
         : "request-" + (requestCount % 1_009);
   }
 
+  /** Remembers the grants of shards, which no result contains. */
+  public void observe(ShardTable table) {
+    shards.observe(table);
+  }
+
   /** Remembers the leases, tokens and other values in a result, for use in later requests. */
   public void learn(AppliedResult applied) {
     learn(applied.result());
@@ -137,6 +145,7 @@ public final class CommandGenerator {
 
   private void learn(Result result) {
     switch (result) {
+      case Result.GroupJoined joined -> leases.add(joined.lease());
       case LeaseGranted granted -> leases.add(granted.lease());
       case WorkerLeased worker -> leases.add(worker.lease());
       case PeriodClaimed claimed -> leases.add(claimed.lease());
@@ -169,7 +178,15 @@ public final class CommandGenerator {
     return kind < 1_999 ? random.nextInt(0, 8_000) : random.nextInt(0, 40_000_000);
   }
 
+  private boolean choosesShards() {
+    return profile.shards() && random.nextBoolean();
+  }
+
   private Command command() {
+    return choosesShards() ? shards.next() : otherCommand();
+  }
+
+  private Command otherCommand() {
     int kind = random.nextInt(profile.administration() ? 104 : 100);
     if (kind < 16) {
       return put();
@@ -356,6 +373,9 @@ public final class CommandGenerator {
     if (allGuards && (grant == null || !guards.isEmpty()) && guardsOfAllKinds.oneIn(3)) {
       guards.addFirst(guardsOfAllKinds.next());
     }
+    if (choosesShards()) {
+      guards.add(shards.guard());
+    }
     return guards;
   }
 
@@ -436,6 +456,9 @@ public final class CommandGenerator {
 
     @Override
     public LockGuard guard() {
+      if (choosesShards()) {
+        return shards.guard();
+      }
       if (allGuards && guardsOfAllKinds.oneIn(2)) {
         return guardsOfAllKinds.next();
       }
@@ -446,7 +469,7 @@ public final class CommandGenerator {
     }
   }
 
-  /** Lets lock requests use the same names and values as other requests. */
+  /** Lets requests for locks and shards use the same names and values as other requests. */
   private final class LockNames implements LockGenerator.Names {
     @Override
     public boolean invalid() {

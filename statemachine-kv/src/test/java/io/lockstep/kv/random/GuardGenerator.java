@@ -7,10 +7,17 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.LockGranted;
 import io.lockstep.kv.command.Result.PeriodClaimed;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.SplittableRandom;
 
-/** Generates guards of every kind, with and without a lease. Most name a recent grant or claim. */
+/**
+ * Generates guards of the third level, with and without a lease. Most name a recent grant or claim.
+ */
 final class GuardGenerator {
+  private static final List<GuardKind> KINDS =
+      List.copyOf(EnumSet.range(GuardKind.LOCK, GuardKind.ONCE));
+
   private final SplittableRandom random;
   private final Remembered<LockGuard> granted;
 
@@ -38,9 +45,8 @@ final class GuardGenerator {
 
   LockGuard next() {
     LockGuard guard = granted.recent();
-    GuardKind[] kinds = GuardKind.values();
     return new LockGuard(
-        oneIn(10) ? kinds[random.nextInt(kinds.length)] : guard.kind(),
+        oneIn(10) ? KINDS.get(random.nextInt(KINDS.size())) : guard.kind(),
         guard.name(),
         oneIn(10) ? granted.any().token() : guard.token(),
         oneIn(2) ? null : oneIn(5) ? granted.any().lease() : guard.lease());

@@ -127,6 +127,14 @@ public final class PlantedKvRules {
     }
   }
 
+  /** A moving shard is granted to the next worker before its owner has released it. */
+  public static final class ShardGrantedBeforeRelease extends SmallShardSteps {
+    @Override
+    protected boolean awaitsRelease() {
+      return false;
+    }
+  }
+
   /** A fence accepts smaller tokens. */
   public static final class FenceGoesBack extends SafetyRules {
     @Override

@@ -13,17 +13,29 @@ import java.util.SplittableRandom;
  * @param invalidPercent the share of deliberately invalid commands: wrong lengths, unknown ids,
  *     times out of range
  * @param administration whether commands change limits and compact the history
+ * @param shards whether half of the commands and guards are for shards, which need the fourth level
  */
 public record Profile(
-    int keys, int locks, int nodes, int keyedPercent, int invalidPercent, boolean administration) {
+    int keys,
+    int locks,
+    int nodes,
+    int keyedPercent,
+    int invalidPercent,
+    boolean administration,
+    boolean shards) {
   /** All commands, with few names, so that commands affect each other. */
-  public static final Profile EVERYTHING = new Profile(12, 4, 3, 25, 5, true);
+  public static final Profile EVERYTHING = new Profile(12, 4, 3, 25, 5, true, false);
 
   /** The requests of clients, with the default limits. */
-  public static final Profile CLIENTS = new Profile(40, 6, 3, 30, 1, false);
+  public static final Profile CLIENTS = new Profile(40, 6, 3, 30, 1, false, false);
 
   /** Mostly locks and leases, with few keys. */
-  public static final Profile LOCKS = new Profile(3, 3, 3, 20, 1, false);
+  public static final Profile LOCKS = new Profile(3, 3, 3, 20, 1, false, false);
+
+  /** Returns this profile with shards. No released program can read its requests. */
+  public Profile withShards() {
+    return new Profile(keys, locks, nodes, keyedPercent, invalidPercent, administration, true);
+  }
 
   /** Returns limits that are so low that commands often reach them. */
   static Limits narrow(SplittableRandom random) {

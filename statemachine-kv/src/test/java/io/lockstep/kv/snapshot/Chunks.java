@@ -1,6 +1,7 @@
 package io.lockstep.kv.snapshot;
 
 import io.lockstep.kv.KvStateMachine;
+import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.ChunkSource;
 import io.lockstep.raft.spi.StateSnapshot;
@@ -36,7 +37,11 @@ public final class Chunks {
 
   /** A new state machine that is restored from these chunks, and published. */
   public static KvStateMachine restored(List<Bytes> chunks) {
-    KvStateMachine machine = new KvStateMachine(() -> {});
+    return restored(chunks, new SafetyRules());
+  }
+
+  public static KvStateMachine restored(List<Bytes> chunks, SafetyRules rules) {
+    KvStateMachine machine = new KvStateMachine(() -> {}, rules);
     try {
       machine.restore(source(chunks));
     } catch (IOException e) {

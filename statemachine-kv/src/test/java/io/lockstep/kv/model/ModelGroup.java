@@ -1,0 +1,123 @@
+package io.lockstep.kv.model;
+
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.WorkerOptions;
+import io.lockstep.kv.watch.Event.ShardChange;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** A group in the model: one table of shards, which is scanned for every question. */
+final class ModelGroup {
+  enum Status {
+    KEPT,
+    MOVING,
+    RESERVED
+  }
+
+  /** A shard that is granted to a worker, or reserved for it. */
+  record Assignment(Worker worker, Status status, long token, long since, long releaseBy) {}
+
+  static final class Worker {
+    final String name;
+    WorkerOptions options = WorkerOptions.DEFAULT;
+
+    /** Null while the worker is away. */
+    @Nullable LeaseId lease;
+
+    boolean removed;
+    long graceEnd;
+
+    Worker(String name) {
+      this.name = name;
+    }
+
+    int max() {
+      return options.max() == 0 ? Integer.MAX_VALUE : options.max();
+    }
+  }
+
+  final Bytes name;
+  final TreeMap<String, Worker> workers = new TreeMap<>();
+  final TreeMap<Integer, Assignment> shards = new TreeMap<>();
+  int count;
+
+  /** The time from which an empty entry runs a step. */
+  long nextStep = Long.MAX_VALUE;
+
+  private final ModelHistory history;
+
+  ModelGroup(Bytes name, int count, ModelHistory history) {
+    this.name = name;
+    this.count = count;
+    this.history = history;
+  }
+
+  List<Integer> shardsOf(Worker worker, Status... statuses) {
+    return shards.keySet().stream()
+        .filter(shard -> shards.get(shard).worker() == worker)
+        .filter(shard -> List.of(statuses).contains(shards.get(shard).status()))
+        .toList();
+  }
+
+  List<Integer> ownedBy(Worker worker) {
+    return shardsOf(worker, Status.KEPT, Status.MOVING);
+  }
+
+  /** The number of shards that the worker can keep or get back without a move. */
+  int assignedTo(Worker worker) {
+    return (int)
+        shardsOf(worker, Status.KEPT, Status.RESERVED).stream()
+            .filter(shard -> shard < count)
+            .count();
+  }
+
+  List<Integer> unowned() {
+    return IntStream.range(0, count).filter(shard -> !shards.containsKey(shard)).boxed().toList();
+  }
+
+  @Nullable Worker workerOf(LeaseId lease) {
+    return workers.values().stream()
+        .filter(worker -> lease.equals(worker.lease))
+        .findAny()
+        .orElse(null);
+  }
+
+  /** Ends grants or reservations. */
+  void unassign(ShardChange change, Worker worker, List<Integer> numbers) {
+    numbers.forEach(shards::remove);
+    report(change, worker, numbers);
+  }
+
+  void removeWorker(Worker worker) {
+    unassign(ShardChange.FREED, worker, shardsOf(worker, Status.RESERVED));
+    workers.remove(worker.name);
+    report(ShardChange.LEFT, worker);
+  }
+
+  void report(ShardChange change) {
+    history.shards(change, this, "", null, List.of());
+  }
+
+  void report(ShardChange change, Worker worker) {
+    history.shards(change, this, worker.name, worker.lease, List.of());
+  }
+
+  /** Adds an event, unless it would list no shards. */
+  void report(ShardChange change, Worker worker, List<Integer> numbers) {
+    if (!numbers.isEmpty()) {
+      history.shards(change, this, worker.name, worker.lease, numbers);
+    }
+  }
+
+  /** The bytes that the group would take with this count. */
+  long weight(int withCount) {
+    long surplus =
+        shards.tailMap(withCount).values().stream()
+            .filter(shard -> shard.status() != Status.RESERVED)
+            .count();
+    return 800 + 128 * (withCount + surplus) + 4_096L * workers.size();
+  }
+}

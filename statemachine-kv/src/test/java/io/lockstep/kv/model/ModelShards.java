@@ -1,0 +1,266 @@
+package io.lockstep.kv.model;
+
+import io.lockstep.kv.command.AccessChange;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.GuardKind;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Role;
+import io.lockstep.kv.command.ShardToken;
+import io.lockstep.kv.model.ModelGroup.Assignment;
+import io.lockstep.kv.model.ModelGroup.Status;
+import io.lockstep.kv.model.ModelGroup.Worker;
+import io.lockstep.kv.watch.Event.LeaseEnd;
+import io.lockstep.kv.watch.Event.ShardChange;
+import io.lockstep.raft.bytes.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Contract (Shards): the commands. No random run reaches the limits on groups and workers. */
+public final class ModelShards {
+  /** The most shards that one step grants or begins to move. */
+  public int stepSize = 1_000;
+
+  final TreeMap<Bytes, ModelGroup> groups = new TreeMap<>();
+  private final KvModel model;
+
+  ModelShards(KvModel model) {
+    this.model = model;
+  }
+
+  /** Whether a command needs the level that has shards. */
+  static boolean namesShards(Command command) {
+    return command instanceof Command.OfShards
+        || ModelGuards.guardsOf(command).stream().anyMatch(guard -> guard.kind() == GuardKind.SHARD)
+        || command instanceof Command.ChangeAccess(_, AccessChange.PutRole(Role role))
+            && role.permissions().stream().anyMatch(one -> one.on() == ObjectKind.SHARD);
+  }
+
+  Result execute(Command.OfShards command) {
+    if (command.group().isEmpty() || command.group().length() > 255) {
+      return new Failure.KeyLengthInvalid(255);
+    }
+    int newCount = command instanceof Command.JoinGroup join ? join.count() : 0;
+    ModelGroup group =
+        groups.getOrDefault(
+            command.group(), new ModelGroup(command.group(), newCount, model.history));
+    if (group.count == 0) {
+      return new Failure.GroupNotFound();
+    }
+    Result result =
+        switch (command) {
+          case Command.JoinGroup join -> join(group, join);
+          case Command.ReleaseShards release -> release(group, release);
+          case Command.ResizeGroup resize -> resize(group, resize.count());
+          case Command.RemoveWorker remove -> remove(group, group.workers.get(remove.worker()));
+          case Command.DeleteGroup _ -> delete(group);
+        };
+    boolean hasChanged = model.history.latestRevision() > model.revision();
+    if (hasChanged && groups.containsKey(group.name)) {
+      step(group);
+    }
+    return result;
+  }
+
+  private Result join(ModelGroup group, Command.JoinGroup join) {
+    if (join.count() != 0 && join.count() != group.count) {
+      return new Failure.CountDiffers(join.count(), group.count);
+    }
+    Worker worker = group.workers.getOrDefault(join.worker(), new Worker(join.worker()));
+    if (worker.lease != null) {
+      return new Failure.WorkerExists(worker.lease, model.leases.expiresIn(worker.lease));
+    }
+    if (!model.leases.ttlAllowed(join.ttlMillis())) {
+      return model.leases.ttlFailure();
+    }
+    long groupBytes = groups.containsKey(group.name) ? 0 : group.weight(group.count);
+    long workerBytes = group.workers.containsKey(worker.name) ? 0 : 4_096;
+    Failure refusal = model.quotaRefusal(400 + groupBytes + workerBytes);
+    if (refusal != null) {
+      return refusal;
+    }
+    if (groups.put(group.name, group) == null) {
+      group.report(ShardChange.RESIZED);
+    }
+    group.workers.put(worker.name, worker);
+    worker.options = join.options();
+    worker.graceEnd = 0;
+    worker.lease = new LeaseId(model.index, join.nonce());
+    model.leases.start(worker.lease, join.ttlMillis());
+    group.report(ShardChange.JOINED, worker);
+    return new Result.GroupJoined(group.count, worker.lease, join.ttlMillis(), join.ttlMillis());
+  }
+
+  private Result release(ModelGroup group, Command.ReleaseShards release) {
+    Worker worker = group.workerOf(release.lease());
+    if (worker == null) {
+      return model.leases.get(release.lease()) == null
+          ? model.leases.missingLeaseFailure(release.lease())
+          : new Failure.WorkerNotFound();
+    }
+    List<Integer> held =
+        release.shards().stream()
+            .filter(named -> group.ownedBy(worker).contains(named.shard()))
+            .filter(named -> group.shards.get(named.shard()).token() == named.token())
+            .map(ShardToken::shard)
+            .distinct()
+            .toList();
+    for (int shard : held) {
+      if (group.shards.get(shard).status() != Status.MOVING) {
+        return new Failure.ShardNotMoving(shard);
+      }
+    }
+    group.unassign(ShardChange.RELEASED, worker, held.stream().sorted().toList());
+    return new Result.ShardsReleased(held.size());
+  }
+
+  private Result resize(ModelGroup group, int count) {
+    Failure refusal =
+        count > group.count
+            ? model.quotaRefusal(group.weight(count) - group.weight(group.count))
+            : null;
+    if (refusal != null) {
+      return refusal;
+    }
+    if (count != group.count) {
+      group.count = count;
+      group.report(ShardChange.RESIZED);
+    }
+    return new Result.Done();
+  }
+
+  private Result remove(ModelGroup group, @Nullable Worker worker) {
+    if (worker == null) {
+      return new Failure.WorkerNotFound();
+    }
+    if (worker.lease == null) {
+      group.removeWorker(worker);
+    } else if (!worker.removed) {
+      worker.removed = true;
+      group.report(ShardChange.REMOVED, worker);
+    }
+    return new Result.WorkerRemoved(worker.lease, timeLeft(worker.lease));
+  }
+
+  private Result delete(ModelGroup group) {
+    long leases = group.workers.values().stream().filter(worker -> worker.lease != null).count();
+    if (leases > 0) {
+      return new Failure.NameInUse(leases, 0);
+    }
+    groups.remove(group.name);
+    group.report(ShardChange.DELETED);
+    return new Result.Done();
+  }
+
+  void leaseEnded(LeaseId lease, LeaseEnd cause) {
+    groupOf(lease).ifPresent(group -> endGrants(group, group.workerOf(lease), cause));
+  }
+
+  private void endGrants(ModelGroup group, Worker worker, LeaseEnd cause) {
+    List<Integer> toReserve = group.shardsOf(worker, Status.KEPT, Status.RESERVED);
+    ShardChange change = cause == LeaseEnd.EXPIRED ? ShardChange.EXPIRED : ShardChange.RELEASED;
+    group.unassign(change, worker, group.ownedBy(worker));
+    if (worker.options.graceMillis() > 0 && !worker.removed) {
+      toReserve.forEach(
+          shard -> group.shards.put(shard, new Assignment(worker, Status.RESERVED, 0, 0, 0)));
+      model.history.shards(ShardChange.AWAY, group, worker.name, worker.lease, toReserve);
+      worker.lease = null;
+      worker.graceEnd = model.now + worker.options.graceMillis();
+    } else {
+      group.removeWorker(worker);
+    }
+    group.nextStep = Math.min(group.nextStep, model.now);
+    if (cause != LeaseEnd.EXPIRED) {
+      step(group);
+    }
+  }
+
+  /** Returns the number of shards that the step has changed. */
+  private int step(ModelGroup group) {
+    return new ModelRebalance(model, group).run();
+  }
+
+  /** An empty entry runs the steps that have waited longest, until it has done enough work. */
+  void runDueSteps() {
+    List<ModelGroup> order = new ArrayList<>(groups.values());
+    order.sort(Comparator.comparingLong(group -> group.nextStep));
+    int work = 0;
+    for (ModelGroup group : order) {
+      if (group.nextStep <= model.now && work < stepSize) {
+        work += 1 + group.workers.size();
+        work += step(group);
+        model.history.close();
+      }
+    }
+  }
+
+  /** The time from which some group needs a step. */
+  public long nextStepMillis() {
+    return groups.values().stream().mapToLong(group -> group.nextStep).min().orElse(Long.MAX_VALUE);
+  }
+
+  /** The answer to a retry. Results of other commands stay as they are. */
+  Result replayed(Result first) {
+    return switch (first) {
+      case Result.GroupJoined(int count, LeaseId lease, long ttl, _) ->
+          model.leases.get(lease) == null
+              ? model.leases.missingLeaseFailure(lease)
+              : new Result.GroupJoined(count, lease, ttl, timeLeft(lease));
+      case Result.WorkerRemoved(LeaseId lease, _) ->
+          new Result.WorkerRemoved(lease, timeLeft(lease));
+      case Failure.WorkerExists(LeaseId lease, _) ->
+          new Failure.WorkerExists(lease, timeLeft(lease));
+      default -> first;
+    };
+  }
+
+  private long timeLeft(@Nullable LeaseId lease) {
+    return lease == null || model.leases.get(lease) == null ? 0 : model.leases.expiresIn(lease);
+  }
+
+  /** Compares a guard's name with the name of every granted shard. */
+  List<ModelGuards.Holder> holders(Bytes name) {
+    List<ModelGuards.Holder> holders = new ArrayList<>();
+    for (ModelGroup group : groups.values()) {
+      group.shards.forEach(
+          (number, shard) -> {
+            if (shard.status() != Status.RESERVED
+                && text(name).equals(text(group.name) + "/" + number)) {
+              holders.add(new ModelGuards.Holder(shard.token(), shard.worker().lease));
+            }
+          });
+    }
+    return holders;
+  }
+
+  private static String text(Bytes name) {
+    return new String(name.toArray(), StandardCharsets.ISO_8859_1);
+  }
+
+  Optional<ModelGroup> groupOf(LeaseId lease) {
+    return groups.values().stream().filter(group -> group.workerOf(lease) != null).findAny();
+  }
+
+  boolean isWorker(LeaseId lease) {
+    return groupOf(lease).isPresent();
+  }
+
+  boolean isRemoved(LeaseId lease) {
+    return groupOf(lease).map(group -> group.workerOf(lease).removed).orElse(false);
+  }
+
+  int ownedBy(LeaseId lease) {
+    return groupOf(lease).map(group -> group.ownedBy(group.workerOf(lease)).size()).orElse(0);
+  }
+
+  long weight() {
+    return groups.values().stream().mapToLong(group -> group.weight(group.count)).sum();
+  }
+}
