@@ -5,6 +5,7 @@ import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.random.PlantedKvRules;
+import io.lockstep.kv.random.SmallShardSteps;
 import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
@@ -95,6 +96,7 @@ enum SystemBug implements PlantedBug {
   GRANTED_UNCONFIRMED(4, "no disconnected waiter gets a lock"),
   /** Requests for a single lock always overtake a request for several locks. */
   TOGETHER_STARVES(18, "the first waiter gets its locks when all are free"),
+  SHARD_GRANTED_BEFORE_RELEASE(6, ShardTasks.ONE_WORKER),
   DELAY_IGNORED(9, "nobody is granted a lock in its delay"),
   /**
    * Voters that learn that the leader is gone elect a new one, while the old leader can still serve
@@ -127,7 +129,8 @@ enum SystemBug implements PlantedBug {
   /** Returns the rules of a state machine, with the bug if it affects them. */
   static SafetyRules rules(@Nullable SystemBug bug) {
     return switch (bug) {
-      case null -> new SafetyRules();
+      case null -> new SmallShardSteps();
+      case SHARD_GRANTED_BEFORE_RELEASE -> new PlantedKvRules.ShardGrantedBeforeRelease();
       case LEASE_DUE_EARLY -> new PlantedKvRules.LeaseDueEarly();
       case RETRY_EXECUTED -> new PlantedKvRules.RetryExecuted();
       case GUARD_IGNORED -> new PlantedKvRules.GuardIgnored();

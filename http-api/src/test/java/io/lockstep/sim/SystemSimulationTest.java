@@ -3,9 +3,11 @@ package io.lockstep.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.watch.Event.ShardChange;
 import io.lockstep.raft.sim.Fault;
 import io.lockstep.raft.sim.RunReport;
 import io.lockstep.raft.sim.SimSuite;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +38,9 @@ class SystemSimulationTest {
     }
     assertTrue(scenario.tally().reverts.sum() > 0, "never applied: a revert");
     assertTrue(scenario.tally().quotaRefusals.sum() > 0, "never refused by a quota");
+    assertTrue(scenario.tally().shardTasks.sum() > SEEDS, "tasks on shards: " + scenario.tally());
+    assertEquals(
+        EnumSet.complementOf(EnumSet.of(ShardChange.DELETED)), scenario.tally().shardChanges);
     assertTrue(scenario.tally().leaseReads() > SEEDS, "reads by lease: " + scenario.tally());
     for (long seed = 1; seed <= Math.min(REPEATED_SEEDS, SEEDS); seed++) {
       RunReport again = scenario.run(seed);

@@ -1,15 +1,23 @@
 package io.lockstep.sim;
 
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.watch.Event.ShardChange;
 import io.lockstep.raft.sim.SimCluster;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts events in many runs, which may be concurrent. */
 final class SystemTally {
   final LongAdder reverts = new LongAdder();
   final LongAdder quotaRefusals = new LongAdder();
+  final LongAdder shardTasks = new LongAdder();
+
+  /** The kinds of change in the groups that ended balanced. */
+  final Set<ShardChange> shardChanges = ConcurrentHashMap.newKeySet();
+
   private final Map<Offer, LongAdder> uses = new EnumMap<>(Offer.class);
   private final LongAdder leaseReads = new LongAdder();
 
@@ -44,6 +52,6 @@ final class SystemTally {
 
   @Override
   public String toString() {
-    return uses + "; " + leaseReads + " reads by lease";
+    return uses + "; " + leaseReads + " reads by lease; " + shardTasks + " tasks on shards";
   }
 }

@@ -1,8 +1,6 @@
 package io.lockstep.sim;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Selection;
@@ -30,7 +28,6 @@ final class SystemWatcher implements WatchConnection.Client {
   private static final long TURN_NANOS = 15 * MILLI;
   private static final long PARKED_NANOS = 300 * MILLI;
   private static final String PROPERTY = "watches are complete and in order";
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final SystemWorkload workload;
   private final Simulation simulation;
@@ -240,12 +237,7 @@ final class SystemWatcher implements WatchConnection.Client {
     if (connection != stream) {
       return;
     }
-    JsonNode line;
-    try {
-      line = JSON.readTree(text);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("not valid JSON: " + text, e);
-    }
+    JsonNode line = WatchConnection.parse(text);
     String event = line.required("event").textValue();
     switch (event) {
       case "change" -> changed(connection, frame(line));

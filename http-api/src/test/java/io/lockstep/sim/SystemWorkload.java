@@ -46,6 +46,7 @@ final class SystemWorkload implements Workload<AppliedResult> {
   private final List<SystemWatcher> watchers = new ArrayList<>();
   private final Guests guests;
   private final SystemTally tally;
+  private @Nullable ShardWorkload shards;
   private boolean stopped;
   private int floods;
 
@@ -136,6 +137,10 @@ final class SystemWorkload implements Workload<AppliedResult> {
     }
     watchers.forEach(SystemWatcher::start);
     guests.start();
+    if (cluster.settings().seed() % 8 == 6) {
+      shards = new ShardWorkload(this);
+      shards.start();
+    }
   }
 
   /**
@@ -173,6 +178,14 @@ final class SystemWorkload implements Workload<AppliedResult> {
   @Override
   public void stop() {
     stopped = true;
+    if (shards != null) {
+      shards.finish();
+    }
+  }
+
+  @Override
+  public long stopNanosMax() {
+    return shards == null ? 0 : ShardWorkload.BALANCE_NANOS;
   }
 
   @Override
@@ -195,7 +208,7 @@ final class SystemWorkload implements Workload<AppliedResult> {
 
   @Override
   public boolean settled() {
-    if (!cluster.membershipSettled()) {
+    if (!cluster.membershipSettled() || shards != null && !shards.isFinished()) {
       return false;
     }
     for (SimNode<AppliedResult> node : cluster.members()) {

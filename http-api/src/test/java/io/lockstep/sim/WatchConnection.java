@@ -1,13 +1,21 @@
 package io.lockstep.sim;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.watch.WatchFormat;
+import io.lockstep.http.watch.WatchInitialState;
 import io.lockstep.http.watch.WatchOutput;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.watch.Selection;
 import io.lockstep.raft.sim.Chance;
 import io.lockstep.raft.sim.Simulation;
+import io.lockstep.service.ReadCallback;
+import io.lockstep.service.RequestRefusal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchConnection implements WatchOutput {
   private static final long WIRE_NANOS = 150_000;
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Simulation simulation;
   private final Chance chance;
@@ -86,6 +95,42 @@ final class WatchConnection implements WatchOutput {
                     service.hub().open(this, WatchFormat.LINES, selection, revision, null);
                   }
                 }));
+  }
+
+  /** Requests the present state of a topic and the later events. The node first confirms a read. */
+  void openWithState(Selection selection, long timeoutNanos) {
+    ReadCallback confirmation =
+        new ReadCallback() {
+          @Override
+          public void current() {
+            service.onThread(coordinator -> sendState(coordinator.view(), selection));
+          }
+
+          @Override
+          public void refused(RequestRefusal refusal) {
+            end();
+          }
+        };
+    simulation.after(
+        chance.delay(WIRE_NANOS),
+        () ->
+            service.onThread(
+                coordinator -> coordinator.read(nanoTime() + timeoutNanos, confirmation)));
+  }
+
+  private void sendState(KvView view, Selection selection) {
+    if (!closed) {
+      WatchInitialState state = WatchInitialState.of(view, selection, (_, _) -> {}, List.of());
+      service.hub().open(this, WatchFormat.LINES, selection, view.revision(), state);
+    }
+  }
+
+  static JsonNode parse(String frame) {
+    try {
+      return JSON.readTree(frame);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("not valid JSON: " + frame, e);
+    }
   }
 
   /** Disconnects the client. The node notices it later. */

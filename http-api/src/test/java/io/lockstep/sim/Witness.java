@@ -6,6 +6,7 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.GrantReference.ByLease;
+import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockGuard;
@@ -18,11 +19,13 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.command.TicketId;
 import io.lockstep.kv.lease.Lease;
+import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Revision;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.sim.check.ExactlyOnce;
 import io.lockstep.raft.sim.check.WatchCompleteness;
 import java.util.ArrayList;
@@ -61,7 +64,7 @@ final class Witness {
   private final List<AppliedResult> results = new ArrayList<>();
   private final Map<LeaseId, Long> deadlines = new TreeMap<>();
   private final Map<LeaseId, Long> expiredAt = new TreeMap<>();
-  private final Set<LeaseId> releasing = new TreeSet<>();
+  private final Set<LeaseId> withFixedDeadline = new TreeSet<>();
   private final Map<String, TicketId> tickets = new TreeMap<>();
   private final Map<String, List<Long>> effects = new TreeMap<>();
   private final List<WatchCompleteness.Frame> changes = new ArrayList<>();
@@ -70,6 +73,7 @@ final class Witness {
       new HolderWitness(deadlines, this::timeToLive, this::trueTime, this::check);
   private final WorkerWitness workers = new WorkerWitness(this::check);
   private final PeriodWitness periods = new PeriodWitness(this::check);
+  private final ShardWitness shards = new ShardWitness();
   private State state = State.EMPTY;
   private long lastTimeMillis;
   private LongSupplier now = () -> 0;
@@ -97,6 +101,15 @@ final class Witness {
 
   HolderWitness holders() {
     return holders;
+  }
+
+  ShardWitness shards() {
+    return shards;
+  }
+
+  /** The group after the last entry that any node has applied; null if it does not exist. */
+  @Nullable ShardGroup group(Bytes name) {
+    return state.shards().groups().get(name);
   }
 
   private long trueTime() {
@@ -177,6 +190,11 @@ final class Witness {
       deadlines.put(granted.lease(), stamp + granted.ttlMillis());
     } else if (applied.result() instanceof Result.PeriodClaimed claimed) {
       deadlines.put(claimed.lease(), stamp + claimed.ttlMillis());
+    } else if (applied.result() instanceof Result.GroupJoined joined) {
+      deadlines.put(joined.lease(), stamp + joined.ttlMillis());
+    } else if (applied.result() instanceof Result.WorkerRemoved(LeaseId lease, _)
+        && lease != null) {
+      withFixedDeadline.add(lease);
     } else if (applied.result() instanceof Result.WorkerLeased worker
         && command instanceof Command.LeaseWorkerId request) {
       deadlines.put(worker.lease(), stamp + worker.ttlMillis());
@@ -192,14 +210,14 @@ final class Witness {
               alive.lease() + " until " + before + " at " + stamp);
           long ttl =
               command instanceof Command.RenewWithTtl renew ? renew.ttlMillis() : alive.ttlMillis();
-          if (!releasing.contains(alive.lease())) {
+          if (!withFixedDeadline.contains(alive.lease())) {
             deadlines.put(alive.lease(), stamp + ttl);
           }
         }
       }
     } else if (applied.result() instanceof Result.LockReleased
         && command instanceof Command.ReleaseAfter(_, ByLease(LeaseId lease), long delayMillis)) {
-      releasing.add(lease);
+      withFixedDeadline.add(lease);
       deadlines.computeIfPresent(lease, (_, before) -> Math.min(before, stamp + delayMillis));
     }
   }
@@ -256,7 +274,7 @@ final class Witness {
         case Event.OfSemaphore semaphore -> holders.semaphore(semaphore, stamp);
         case Event.OfLease lease -> {}
         case Event.OfMember member -> {}
-        case Event.OfShard shard -> {}
+        case Event.OfShard shard -> shards.observe(shard);
         case Event.OfOnce once -> periods.observe(once);
         case Event.OfNumber rise ->
             check(ids.hasRisen(rise), "sequences and fences only rise", rise.toString());
@@ -273,7 +291,9 @@ final class Witness {
         && !applied.replayed()) {
       for (LockGuard guard : put.guards()) {
         check(
-            holders.isHeldUnder(guard.name(), guard.token()),
+            guard.kind() == GuardKind.SHARD
+                ? shards.isHeldUnder(guard.name(), guard.token())
+                : holders.isHeldUnder(guard.name(), guard.token()),
             "a guarded write needs the present token",
             guard.toString());
       }

@@ -118,7 +118,7 @@ public final class SimRun<R> {
   }
 
   private void demandAgreement() {
-    long deadline = simulation.now() + timeLimit();
+    long deadline = simulation.now() + workload.stopNanosMax() + timeLimit();
     runUntil(simulation.now() + 200_000_000);
     while (!workload.settled() && simulation.now() < deadline) {
       if (cluster.invariants().violation() != null) {

@@ -23,6 +23,11 @@ public interface Workload<R> {
   /** Whether all nodes have reached the same state. */
   boolean settled();
 
+  /** The time for which some clients may go on after {@link #stop}. */
+  default long stopNanosMax() {
+    return 0;
+  }
+
   /** Checks the whole history after all nodes have reached the same state. */
   void checkEnd();
 
