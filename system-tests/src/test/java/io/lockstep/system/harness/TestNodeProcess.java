@@ -210,7 +210,14 @@ public final class TestNodeProcess {
       return;
     }
     try {
-      Stalls.assertNone(id, logText());
+      // libfaketime shifts the CPU clocks of threads too, so a jump looks like a turn of an hour.
+      // A real stall is reported after seconds.
+      boolean clockJumps = environment.containsKey("FAKETIME_TIMESTAMP_FILE");
+      Stalls.assertNone(
+          id,
+          clockJumps
+              ? logText().replaceAll("thread stalled for \\d{7,} ms", "clock jump")
+              : logText());
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }
