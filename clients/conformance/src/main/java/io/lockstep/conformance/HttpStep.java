@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -31,8 +33,22 @@ record HttpStep(Cluster cluster, JsonNode step) {
     }
   }
 
-  /** Returns the body of the answer. The code of a problem is its {@code error}. */
+  /** Repeats a request that a busy node has refused without applying it. */
   private JsonNode send(int node) throws IOException, InterruptedException {
+    List<JsonNode> answers = new ArrayList<>();
+    Await.until(
+        "a node that is not overloaded",
+        () -> {
+          JsonNode answer = sendOnce(node);
+          answers.add(answer);
+          return !answer.path("error").asText().equals("overloaded")
+              || !answer.path("outcome").asText().equals("not_applied");
+        });
+    return answers.getLast();
+  }
+
+  /** Returns the body of the answer. The code of a problem is its {@code error}. */
+  private JsonNode sendOnce(int node) throws IOException, InterruptedException {
     String[] request = step.required("request").asText().split(" ", 2);
     JsonNode given = step.path("body");
     String body = given.isObject() ? given.toString() : given.asText();

@@ -51,6 +51,7 @@ public final class ShardProgram {
       add("sleep").put("ms", dice.pick(List.of(0, 10, 100, 300)));
     }
     CLIENTS.forEach(client -> add("heal").put("client", client));
+    CLIENTS.forEach(client -> add("finish_work").put("client", client));
     join(dice.pick(CLIENTS));
     add("await_balance");
     workers.forEach(this::cancel);
@@ -67,7 +68,7 @@ public final class ShardProgram {
   }
 
   private void addRandomStep(String client) {
-    switch (dice.between(0, 11)) {
+    switch (dice.between(0, 12)) {
       case 0, 1, 2 -> join(client);
       case 3 -> cancel(dice.pick(workers));
       case 4 -> remove(dice.pick(workers));
@@ -77,7 +78,7 @@ public final class ShardProgram {
       case 7 -> resetWatch(client);
       case 8, 9 ->
           fault(client, dice.pick(FAULTS), dice.pick(REQUESTS)).put("times", dice.between(1, 6));
-      default -> add(dice.pick(List.of("heal", "disconnect"))).put("client", client);
+      default -> add(dice.pick(List.of("heal", "disconnect", "finish_work"))).put("client", client);
     }
   }
 
@@ -87,6 +88,8 @@ public final class ShardProgram {
     ObjectNode step = add("shards").put("client", client).put("handle", name).put("as", name);
     step.put("name", group).put("count", count).put("worker", name).put("ttl_ms", TTL_MS);
     step.put("stop_ms", dice.pick(List.of(0, 100, 400)));
+    // Held tasks outlast many steps, so an early release shows also on a slow machine.
+    step.put("hold", dice.percent(60));
     add("await_requests").put("client", client).put("match", ":join .*\"" + name + "\"");
   }
 
