@@ -80,7 +80,7 @@ enum SystemBug implements PlantedBug {
   /** A latch opens when one party is still missing. */
   LATCH_OPENS_EARLY(3, "a latch opens only when all have arrived"),
   /** Each leader has its own record of the work that is done. */
-  PERIOD_OF_EACH_LEADER(26, "work of a period is done once|one holder at a time"),
+  PERIOD_OF_EACH_LEADER(155, "work of a period is done once|one holder at a time"),
   WORKER_POOL_OF_EACH_LEADER(34, "one holder at a time|" + WorkerTimes.PROPERTY),
   LOST_WORKER_ID_NOT_RESTED(3, "a lost worker id is not reused at once"),
   /**
@@ -91,7 +91,7 @@ enum SystemBug implements PlantedBug {
   FENCE_OF_EACH_LEADER(9, "a fence never falls"),
   /** Of several requested locks, only the first is granted. */
   TOGETHER_TAKEN_APART(3, "the locks of one request are granted together"),
-  TOGETHER_OVERTAKES(28, "no request overtakes a waiter"),
+  TOGETHER_OVERTAKES(30, "no request overtakes a waiter"),
   /** A waiter is granted a lock although its client is not confirmed to be connected. */
   GRANTED_UNCONFIRMED(4, "no disconnected waiter gets a lock"),
   /** Requests for a single lock always overtake a request for several locks. */
@@ -103,7 +103,7 @@ enum SystemBug implements PlantedBug {
    * lease reads.
    */
   LEASE_READS_DESPITE_HINTS(
-      700,
+      780,
       "histories are linearizable|an id is greater than those of calls that ended before"
           + "|a fence never falls");
 
