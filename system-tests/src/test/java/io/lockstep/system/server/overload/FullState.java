@@ -4,11 +4,13 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.ops.node.Curl;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,10 +69,12 @@ final class FullState {
     values.put("storageId", "0".repeat(32));
     users();
     outsiderToken = one(post("/v1/users/outsider:issue", "{}")).text("token");
+    emptyGroups();
     keys();
     leases();
     locks();
     otherObjects();
+    shards();
     values.put("oldestRevision", Long.toString(updateRevision() - MOST / 2));
   }
 
@@ -172,6 +176,45 @@ final class FullState {
     one(post("/v1/fences/fence:advance", "{\"token\":1}"));
     Http.Answer claim = one(post("/v1/once/job:claim", "{\"period\":\"first\"," + DAY + "}"));
     values.put("onceToken", Long.toString(claim.number("token")));
+  }
+
+  /** The workers of these groups expire, because they would take most of the quota. */
+  private void emptyGroups() throws Exception {
+    String join = "{\"ttl\":\"1s\",\"count\":1,\"worker\":\"w\"}";
+    many(MOST - 2, i -> post("/v1/shards/empty/" + i + ":join", join));
+  }
+
+  private void shards() throws Exception {
+    String join = "{" + DAY + ",\"count\":%d,\"worker\":\"%s\",\"max\":%d}";
+    many(
+        999, i -> post("/v1/shards/spread:join", join.formatted(MOST, longName(i + "-", 256), 10)));
+    // The first worker of this group owns all shards, and must release almost all of them.
+    values.put(
+        "workerLease",
+        one(post("/v1/shards/moving:join", join.formatted(MOST, "first", MOST))).text("lease"));
+    many(
+        999,
+        i -> post("/v1/shards/moving:join", join.formatted(MOST, longName(i + "-", 256), MOST)));
+    JsonNode shards =
+        Http.send(
+                "GET",
+                leader.uri("/v1/shards/moving?worker=first"),
+                "",
+                Duration.ofMillis(ANSWER_MILLIS),
+                "Authorization",
+                "Bearer " + token)
+            .json()
+            .get("shards");
+    values.put(
+        "movingShards",
+        shards
+            .valueStream()
+            .filter(shard -> shard.get("state").asText().equals("moving"))
+            .limit(1_000)
+            .map(
+                shard ->
+                    "{\"shard\":" + shard.get("shard") + ",\"token\":" + shard.get("token") + "}")
+            .collect(joining(",")));
   }
 
   /** Writes values until the quota is used up. */

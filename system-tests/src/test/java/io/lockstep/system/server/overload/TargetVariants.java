@@ -117,7 +117,7 @@ final class TargetVariants {
     int length = schema.path("maxLength").asInt(TEXT_BYTES_MAX);
     String longest = name + ": \"" + "x".repeat(length - 2) + '"';
     variants.add(base.withHeader("longest " + name, false, longest));
-    if (List.of("If-Lock", "If-Leader", "If-Permit", "If-Claim").contains(name)) {
+    if (List.of("If-Lock", "If-Leader", "If-Permit", "If-Claim", "If-Shard").contains(name)) {
       for (int count : List.of(16, 17)) {
         String guards = String.join(", ", Collections.nCopies(count, "readers;token=1"));
         variants.add(base.withHeader(count + " guards", count > 16, name + ": " + guards));
