@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.ops.stall.Stalls;
+import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.hosts.Network;
 import io.lockstep.system.harness.hosts.NetworkHost;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * members" and "Back up and restore" verbatim. The first line of each block names the machine that
  * runs it.
  */
+@LongRun
 class ThreeMachinesIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final String RUN = "run-on-three-machines.md";
