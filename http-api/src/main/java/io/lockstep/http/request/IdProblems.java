@@ -68,9 +68,7 @@ final class IdProblems {
                 ProblemCode.NAME_IN_USE,
                 retryAfterMillis > 0
                     ? count + " numbers are in quarantine after lost leases: retry later"
-                    : count
-                        + " workers, numbers or periods still use this name: finish the work or"
-                        + " revoke the leases, then retry")
+                    : "leases still use this name: finish their work or revoke them, then retry")
             .with("count", count);
     return retryAfterMillis > 0 ? problem.retryAfter(retryAfterMillis) : problem;
   }
