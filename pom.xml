@@ -69,6 +69,7 @@
     <bouncycastle.version>1.84</bouncycastle.version>
     <chronicle.version>2026.4</chronicle.version>
     <errorprone.version>2.48.0</errorprone.version>
+    <flink.version>2.3.0</flink.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <httpcore.version>5.4.4</httpcore.version>
@@ -84,6 +85,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <shedlock.version>7.7.0</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <spark.version>4.3.0</spark.version>
     <!-- The adapters compile against these versions, which fit the server's Micrometer and Logback. The example runs on newer ones. -->
     <spring-boot.version>4.1.3</spring-boot.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
@@ -766,6 +768,16 @@
         </plugins>
       </build>
     </profile>
+    <!-- The adapters for Flink and Spark without the rest of the release, for `make one`. -->
+    <profile>
+      <id>ha</id>
+      <modules>
+        <module>clients/ha</module>
+        <module>clients/ha/parent</module>
+        <module>clients/flink</module>
+        <module>clients/spark</module>
+      </modules>
+    </profile>
     <!-- Builds the parts of dist/: for `make release`, and for the test that installs them. -->
     <profile>
       <id>release</id>
@@ -775,6 +787,10 @@
         </property>
       </activation>
       <modules>
+        <module>clients/ha</module>
+        <module>clients/ha/parent</module>
+        <module>clients/flink</module>
+        <module>clients/spark</module>
         <module>packaging</module>
       </modules>
     </profile>

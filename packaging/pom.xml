@@ -46,6 +46,32 @@
       <type>pom</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-flink</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-spark</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -66,6 +92,24 @@
             <goals>
               <goal>makeBom</goal>
             </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Checks the modules that only a release builds. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>lint</id>
+            <phase>pre-integration-test</phase>
+            <configuration>
+              <arguments combine.children="append">
+                <argument>${project.basedir}/../clients/ha</argument>
+                <argument>${project.basedir}/../clients/flink</argument>
+                <argument>${project.basedir}/../clients/spark</argument>
+              </arguments>
+            </configuration>
           </execution>
         </executions>
       </plugin>

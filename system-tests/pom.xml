@@ -105,6 +105,9 @@
           <argLine>@{jvm.agent} ${jvm.access} -Xmx1500m -ea -XX:TieredStopAtLevel=1</argLine>
           <systemPropertyVariables>
             <lockstep.home>${project.basedir}/..</lockstep.home>
+            <lockstep.version>${project.version}</lockstep.version>
+            <flink.version>${flink.version}</flink.version>
+            <spark.version>${spark.version}</spark.version>
             <lockstep.mavenRepository>${settings.localRepository}</lockstep.mavenRepository>
             <lockstep.mavenHome>${maven.home}</lockstep.mavenHome>
             <lockstep.mavenJavaHome>${java.home}</lockstep.mavenJavaHome>
@@ -279,6 +282,38 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>ha</id>
+      <dependencies>
+        <!-- Only for the order of the modules: FlinkIT and SparkIT need the jars. -->
+        <dependency>
+          <groupId>io.lockstep</groupId>
+          <artifactId>lockstep-flink</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.lockstep</groupId>
+          <artifactId>lockstep-spark</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
     </profile>
     <profile>
       <id>release</id>

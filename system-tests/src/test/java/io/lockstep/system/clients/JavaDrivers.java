@@ -1,9 +1,9 @@
 package io.lockstep.system.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.lockstep.conformance.JavaDriver;
+import io.lockstep.system.harness.Program;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ final class JavaDrivers {
 
   /** Compiles the driver into the folder. Skips the test if Java 17 is missing. */
   static List<String> onJava17(Path folder) throws IOException {
-    Path home = java17();
+    Path home = Program.java17();
     List<String> arguments = new ArrayList<>(List.of("--release", "17", "-proc:none"));
     arguments.addAll(List.of("-cp", CLASS_PATH, "-d", folder.toString()));
     try (Stream<Path> files = Files.list(SOURCES)) {
@@ -40,21 +40,6 @@ final class JavaDrivers {
             .run(null, null, null, arguments.toArray(String[]::new));
     assertEquals(0, status, "the driver does not compile for Java 17");
     return command(home, folder + File.pathSeparator + CLASS_PATH);
-  }
-
-  private static Path java17() throws IOException {
-    Path installed = Path.of("/usr/lib/jvm");
-    try (Stream<Path> homes = Files.isDirectory(installed) ? Files.list(installed) : Stream.of()) {
-      for (Path home : homes.sorted().toList()) {
-        Path release = home.resolve("release");
-        if (Files.exists(release) && Files.readString(release).contains("JAVA_VERSION=\"17")) {
-          return home;
-        }
-      }
-    }
-    // Maven does not print the reason of a skipped test.
-    System.out.println("Skipping the conformance suite on Java 17: install it in " + installed);
-    return abort("Java 17 is missing");
   }
 
   private static List<String> command(Path home, String classPath) {

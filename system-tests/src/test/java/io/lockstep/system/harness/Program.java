@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A child process whose standard output and standard error go to files. */
 public final class Program implements AutoCloseable {
@@ -51,6 +52,22 @@ public final class Program implements AutoCloseable {
       System.out.println("Skipping tests: " + reason);
       abort(reason);
     }
+  }
+
+  /** Returns the home of Java 17. Skips the test if it is missing. */
+  public static Path java17() throws IOException {
+    Path installed = Path.of("/usr/lib/jvm");
+    try (Stream<Path> homes = Files.isDirectory(installed) ? Files.list(installed) : Stream.of()) {
+      for (Path home : homes.sorted().toList()) {
+        Path release = home.resolve("release");
+        if (Files.exists(release) && Files.readString(release).contains("JAVA_VERSION=\"17")) {
+          return home;
+        }
+      }
+    }
+    // Maven does not print the reason of a skipped test.
+    System.out.println("Skipping tests on Java 17: install it in " + installed);
+    return abort("Java 17 is missing");
   }
 
   public static void until(String expectation, Callable<Boolean> condition) {

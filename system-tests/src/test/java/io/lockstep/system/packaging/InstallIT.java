@@ -172,6 +172,8 @@ class InstallIT {
   @CsvSource({
     "lockstep-bom,",
     "lockstep-client, io.lockstep.client",
+    "lockstep-flink, io.lockstep.flink",
+    "lockstep-spark, io.lockstep.spark",
     "lockstep-junit, io.lockstep.junit",
     "lockstep-shedlock, io.lockstep.shedlock",
     "lockstep-spring-integration, io.lockstep.spring.integration",
@@ -193,6 +195,23 @@ class InstallIT {
       assertTrue(hasEntry(base + "-sources.jar", folder + "/package-info.java"));
       assertTrue(hasEntry(base + "-javadoc.jar", folder + "/package-summary.html"));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"flink", "spark"})
+  void adapterJarHasItsLibrariesRelocatedWithTheirNotices(String system) throws Exception {
+    String script =
+        """
+        mkdir jar; cd jar
+        "$JDK/bin/jar" -xf "$DIST/lockstep-$SYSTEM-$VERSION.jar"
+        grep -q Jackson META-INF/NOTICE
+        grep -q HttpComponents META-INF/NOTICE
+        grep -q 'Apache License' META-INF/LICENSE
+        find . -name '*.class' -not -path "./io/lockstep/$SYSTEM/*"
+        sed -n '/<dependency>/p' "$DIST/maven/io/lockstep/lockstep-$SYSTEM/$VERSION"/*.pom
+        """;
+
+    assertEquals("", user.set("JDK", JDK).set("SYSTEM", system).run(script));
   }
 
   @Test
@@ -263,7 +282,7 @@ class InstallIT {
         done
         """;
     String verified = user.set("TOP", TOP).set("JAVA_HOME", JDK).run(script);
-    assertEquals(1 + 1 + 5 * 4, verified.lines().count(), verified);
+    assertEquals(1 + 1 + 7 * 4, verified.lines().count(), verified);
   }
 
   private TestNodeProcess startNode() throws IOException {

@@ -1,0 +1,104 @@
+package io.lockstep.flink;
+
+import io.lockstep.client.GrantLostException;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Subscription;
+import io.lockstep.client.UnavailableException;
+import io.lockstep.ha.Candidacy;
+import io.lockstep.ha.Namespace;
+import io.lockstep.ha.Term;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.flink.runtime.leaderelection.LeaderElectionDriver;
+import org.apache.flink.runtime.leaderelection.LeaderInformation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Campaigns for all components of a JobManager, and publishes their addresses while it leads. */
+final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(ElectionDriver.class);
+
+  private final LeaderAddresses addresses;
+  private final AtomicReference<@Nullable Term> latestTerm;
+  private final LeaderElectionDriver.Listener flink;
+  private final Candidacy candidacy;
+  private final Subscription changes;
+
+  private ElectionDriver(
+      Namespace namespace,
+      LeaderAddresses addresses,
+      AtomicReference<@Nullable Term> latestTerm,
+      LeaderElectionDriver.Listener flink) {
+    this.addresses = addresses;
+    this.latestTerm = latestTerm;
+    this.flink = flink;
+    this.candidacy = new Candidacy(namespace, this);
+    // Flink publishes an address again if someone else has changed or deleted it.
+    this.changes = addresses.subscribe(flink::onLeaderInformationChange, flink::onError);
+  }
+
+  static ElectionDriver start(
+      Namespace namespace,
+      LeaderAddresses addresses,
+      AtomicReference<@Nullable Term> latestTerm,
+      LeaderElectionDriver.Listener flink) {
+    ElectionDriver driver = new ElectionDriver(namespace, addresses, latestTerm, flink);
+    driver.candidacy.start();
+    return driver;
+  }
+
+  @Override
+  public void elected(Term term) {
+    latestTerm.set(term);
+    flink.onGrantLeadership(UUID.randomUUID());
+  }
+
+  @Override
+  public boolean revoked() {
+    flink.onRevokeLeadership();
+    return true;
+  }
+
+  @Override
+  public void failed(Throwable error) {
+    flink.onError(error);
+  }
+
+  @Override
+  public boolean hasLeadership() {
+    Term term = latestTerm.get();
+    return term != null && term.isActive();
+  }
+
+  @Override
+  public void publishLeaderInformation(String component, LeaderInformation leader) {
+    Term term = latestTerm.get();
+    if (term == null || !term.isActive()) {
+      return;
+    }
+    try {
+      addresses.write(term, component, leader);
+    } catch (LockstepException e) {
+      if (leader.isEmpty()) {
+        LOG.warn("The address of {} may stay until the leadership ends.", component, e);
+      } else if (e instanceof UnavailableException || e instanceof GrantLostException) {
+        LOG.warn("Resigning, because the address of {} could not be published.", component, e);
+        term.end();
+      } else {
+        flink.onError(e);
+      }
+    }
+  }
+
+  @Override
+  public void deleteLeaderInformation(String component) {
+    publishLeaderInformation(component, LeaderInformation.empty());
+  }
+
+  @Override
+  public void close() {
+    changes.close();
+    candidacy.close();
+  }
+}

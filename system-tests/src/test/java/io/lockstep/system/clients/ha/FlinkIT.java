@@ -1,0 +1,190 @@
+package io.lockstep.system.clients.ha;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.client.Election;
+import io.lockstep.client.Json;
+import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.LongRun;
+import io.lockstep.system.harness.Program;
+import io.lockstep.system.harness.Tools;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs a session cluster of Flink. The job is CountingJob in the module {@code clients/flink}. */
+@LongRun
+@Tag("clients")
+class FlinkIT {
+  private static final String CONFIGURATION =
+      """
+      high-availability.type: io.lockstep.flink.LockstepHaServicesFactory
+      high-availability.cluster-id: shop
+      high-availability.storageDir: file://HOME/ha
+      high-availability.lockstep.endpoints: ENDPOINTS
+      high-availability.lockstep.certs: HOME/certs
+      high-availability.lockstep.auth-token-file: HOME/token
+      execution.target: remote
+      execution.checkpointing.interval: 500 ms
+      execution.checkpointing.min-pause: 500 ms
+      execution.checkpointing.dir: file://HOME/checkpoints
+      jobmanager.rpc.address: 127.0.0.1
+      jobmanager.bind-host: 127.0.0.1
+      jobmanager.rpc.port: 0
+      rest.address: 127.0.0.1
+      rest.bind-address: 127.0.0.1
+      rest.bind-port: 0
+      web.refresh-interval: 100 ms
+      heartbeat.timeout: 3 min
+      pekko.ask.timeout: 2 min
+      pekko.lookup.timeout: 2 min
+      rest.await-leader-timeout: 2 min
+      taskmanager.host: 127.0.0.1
+      taskmanager.bind-host: 127.0.0.1
+      taskmanager.cpu.cores: 1
+      taskmanager.memory.framework.heap.size: 128m
+      taskmanager.memory.framework.off-heap.size: 128m
+      taskmanager.memory.task.off-heap.size: 0m
+      taskmanager.memory.jvm-metaspace.size: 256m
+      taskmanager.memory.task.heap.size: 128m
+      taskmanager.memory.managed.size: 16m
+      taskmanager.memory.network.min: 16m
+      taskmanager.memory.network.max: 16m
+      taskmanager.memory.jvm-overhead.min: 192m
+      taskmanager.memory.jvm-overhead.max: 192m
+      """;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path home;
+
+  private Installation flink;
+  private String job;
+
+  @BeforeEach
+  void install() throws Exception {
+    flink = new Installation("flink", home);
+    Files.writeString(
+        home.resolve("config.yaml"),
+        CONFIGURATION.replace("ENDPOINTS", flink.endpoints()).replace("HOME", home.toString()));
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    if (flink != null) {
+      flink.close();
+    }
+  }
+
+  @Test
+  void jobCountsExactlyAcrossAKillAPauseAndTheLossOfLockstepsLeader() throws Exception {
+    Program first = startJobManager();
+    start("taskexecutor.TaskManagerRunner");
+    flink.awaitLeader(first);
+    Program second = startJobManager();
+    job =
+        flink
+            .start(List.of(), List.of("io.lockstep.flink.CountingJob", home.toString()))
+            .ok()
+            .strip();
+    first.awaitWhileAlive("checkpoints", () -> count("completed") >= 3);
+
+    // This comes first: a resumed JobManager can disconnect a TaskManager, which restarts the job.
+    killLockstepsLeader(first);
+
+    flink.awaitStandby(second);
+    Program third = startJobManager();
+    failOver(first, "KILL", second);
+    flink.awaitStandby(third);
+    failOver(second, "STOP", third);
+    signal(second, "CONT");
+    flink.awaitStandby(second);
+
+    Files.createFile(home.resolve("finish"));
+    third.awaitWhileAlive("end of the job", () -> page("").text("state", "").equals("FINISHED"));
+    assertEquals("(1000000,500000500000)", Files.readString(home.resolve("result")));
+    third.awaitWhileAlive(
+        "clean-up", () -> flink.keys("").stream().noneMatch(key -> key.contains(job)));
+    second.stop().awaitStatus();
+    flink.admin.kv().put(flink.prefix + "left-over", "");
+    Http.send("DELETE", URI.create(restAddress().orElseThrow() + "/cluster"), "", Program.BOUND);
+    third.awaitStatus();
+    assertEquals(List.of(), flink.keys(""));
+    assertEquals(Optional.empty(), flink.leader());
+  }
+
+  private void failOver(Program leader, String signal, Program standby) throws Exception {
+    long checkpoint = page("/checkpoints").get("latest").get("completed").number("id");
+    long start = System.nanoTime();
+    signal(leader, signal);
+    flink.awaitLeader(standby);
+    flink.printTime("SIG" + signal + ", next JobManager elected", start);
+    standby.awaitWhileAlive("checkpoint", () -> count("completed") > 0);
+    flink.printTime("SIG" + signal + ", next checkpoint", start);
+    assertTrue(page("/checkpoints").get("latest").get("restored").number("id") >= checkpoint);
+  }
+
+  private void killLockstepsLeader(Program jobManager) throws Exception {
+    Election.Leader leader = flink.leader().orElseThrow();
+    long restores = page("/checkpoints").get("counts").number("restored");
+    flink.cluster.kill(flink.cluster.leader());
+    long start = System.nanoTime();
+    long before = page("/checkpoints").get("counts").number("completed");
+    jobManager.awaitWhileAlive("checkpoints", () -> count("completed") >= before + 2);
+    flink.printTime("Lockstep's leader killed, two more checkpoints", start);
+
+    // These take longer than the ttl, so the leadership needs a renewal from the new leader.
+    long enough = before + 2 * Installation.TTL.toSeconds() + 4;
+    jobManager.awaitWhileAlive("checkpoints", () -> count("completed") >= enough);
+    assertEquals(Optional.of(leader), flink.leader());
+    assertEquals(restores, count("restored"), "the job has restarted");
+  }
+
+  /** Returns a number of checkpoints since the present JobManager has started the job. */
+  private long count(String kind) {
+    return page("/checkpoints").get("counts").number(kind, 0);
+  }
+
+  private Json page(String path) {
+    return restAddress()
+        .map(url -> Installation.page(url + "/jobs/" + job + path))
+        .orElse(Json.object());
+  }
+
+  private Optional<String> restAddress() {
+    return flink
+        .admin
+        .kv()
+        .get(flink.prefix + "addresses/rest-server")
+        .map(item -> Json.parse(item.text()).text("address"));
+  }
+
+  private Program startJobManager() throws IOException {
+    return start("entrypoint.StandaloneSessionClusterEntrypoint");
+  }
+
+  private Program start(String main) throws IOException {
+    return flink.start(
+        List.of(),
+        List.of(
+            "-Dorg.slf4j.simpleLogger.showDateTime=true",
+            "-Dpekko.remote.classic.startup-timeout=180s",
+            "-Dpekko.actor.creation-timeout=180s",
+            "org.apache.flink.runtime." + main,
+            "--configDir",
+            home.toString()));
+  }
+
+  private static void signal(Program program, String name) throws Exception {
+    assertEquals(0, Tools.run("sh", "-c", "kill -" + name + " " + program.pid()));
+  }
+}

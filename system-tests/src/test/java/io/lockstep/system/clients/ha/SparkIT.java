@@ -1,0 +1,147 @@
+package io.lockstep.system.clients.ha;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+
+import io.lockstep.client.Json;
+import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.LongRun;
+import io.lockstep.system.harness.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs a standalone cluster of Spark, with SummingApplication of the module {@code clients/spark}.
+ */
+@LongRun
+@Tag("clients")
+class SparkIT {
+  private static final String CONFIGURATION =
+      """
+      spark.deploy.recoveryMode=CUSTOM
+      spark.deploy.recoveryMode.factory=io.lockstep.spark.LockstepRecoveryModeFactory
+      spark.deploy.lockstep.endpoints=ENDPOINTS
+      spark.deploy.lockstep.clusterId=shop
+      spark.deploy.lockstep.certs=HOME/certs
+      spark.deploy.lockstep.authTokenFile=HOME/token
+      spark.master.rest.enabled=false
+      """;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path home;
+
+  private Installation spark;
+
+  private record Master(Program program, int port, int uiPort) {
+    Json state() {
+      return Installation.page("http://127.0.0.1:" + uiPort + "/json/");
+    }
+
+    List<String> list(String kind) {
+      return state().list(kind).stream()
+          .map(item -> item.text("state") + " " + item.text("id"))
+          .toList();
+    }
+  }
+
+  @BeforeEach
+  void install() throws Exception {
+    spark = new Installation("spark", home);
+    Files.writeString(
+        Files.createDirectory(home.resolve("conf")).resolve("spark-defaults.conf"),
+        CONFIGURATION.replace("ENDPOINTS", spark.endpoints()).replace("HOME", home.toString()));
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    if (spark != null) {
+      spark.close();
+    }
+  }
+
+  @Test
+  void applicationKeepsItsExecutorWhileTheStandbyMasterTakesOver() throws Exception {
+    Master first = startMaster();
+    spark.awaitLeader(first.program);
+    Master second = startMaster();
+    String url = "spark://127.0.0.1:" + first.port + ",127.0.0.1:" + second.port;
+    start(
+        "org.apache.spark.deploy.worker.Worker",
+        "--cores",
+        "1",
+        "--memory",
+        "1g",
+        "--webui-port",
+        "0",
+        url);
+    spark.awaitStandby(second.program);
+    first.program.awaitWhileAlive("worker", () -> !first.list("workers").isEmpty());
+    Program application =
+        start(
+            "-Dspark.master=" + url,
+            "-Dspark.ui.enabled=false",
+            "-Dspark.executor.extraClassPath=" + spark.classes,
+            "-Dspark.executor.extraJavaOptions=-XX:TieredStopAtLevel=1",
+            "io.lockstep.spark.SummingApplication");
+    application.awaitWhileAlive("registration", () -> !spark.keys("app_").isEmpty());
+    awaitJobs(application);
+    assertEquals("STANDBY", second.state().text("status"));
+    List<String> workers = first.list("workers");
+    List<String> applications = first.list("activeapps");
+    assertLinesMatch(List.of("ALIVE worker-.*"), workers);
+    assertLinesMatch(List.of("RUNNING app-.*"), applications);
+
+    long start = System.nanoTime();
+    first.program.close();
+    awaitJobs(application);
+    spark.awaitLeader(second.program);
+    spark.printTime("SIGKILL, next master elected", start);
+    second.program.awaitWhileAlive(
+        "recovery", () -> second.state().text("status", "").equals("ALIVE"));
+    spark.printTime("SIGKILL, recovery complete", start);
+
+    assertEquals(workers, second.list("workers"));
+    assertEquals(applications, second.list("activeapps"));
+    awaitJobs(application);
+    Files.createFile(home.resolve("finish"));
+    assertLinesMatch(List.of("6 from \\d+"), application.ok().lines().distinct().toList());
+    second.program.awaitWhileAlive("clean-up", () -> spark.keys("app_").isEmpty());
+  }
+
+  private static void awaitJobs(Program application) throws IOException {
+    long before = application.output().lines().count();
+    application.awaitWhileAlive("jobs", () -> application.output().lines().count() >= before + 2);
+  }
+
+  private Master startMaster() throws IOException {
+    List<Integer> ports = LocalCluster.freePorts(2);
+    Program program =
+        start(
+            "org.apache.spark.deploy.master.Master",
+            "--port",
+            ports.get(0).toString(),
+            "--webui-port",
+            ports.get(1).toString());
+    return new Master(program, ports.get(0), ports.get(1));
+  }
+
+  private Program start(String... arguments) throws IOException {
+    return spark.start(
+        List.of(
+            "SPARK_HOME=" + home,
+            "SPARK_SCALA_VERSION=2.13",
+            "SPARK_LOCAL_IP=127.0.0.1",
+            "SPARK_LOCAL_HOSTNAME=127.0.0.1",
+            "JDK_JAVA_OPTIONS=--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"
+                + " --add-opens=java.base/java.nio=ALL-UNNAMED"),
+        List.of(arguments));
+  }
+}
