@@ -47,9 +47,11 @@ record Groups(LoneNode lone) {
   }
 
   /** The values of those fields that an object has. Commas separate the objects of an array. */
-  static String values(JsonNode json, String... fields) {
+  static String fieldOfEach(JsonNode json, String... fields) {
     if (json.isArray()) {
-      return json.valueStream().map(item -> values(item, fields)).collect(Collectors.joining(", "));
+      return json.valueStream()
+          .map(item -> fieldOfEach(item, fields))
+          .collect(Collectors.joining(", "));
     }
     return Arrays.stream(fields)
         .filter(json::has)

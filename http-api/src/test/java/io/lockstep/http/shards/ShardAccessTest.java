@@ -1,8 +1,8 @@
 package io.lockstep.http.shards;
 
+import static io.lockstep.http.shards.Groups.fieldOfEach;
 import static io.lockstep.http.shards.Groups.ok;
 import static io.lockstep.http.shards.Groups.refused;
-import static io.lockstep.http.shards.Groups.values;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.http.fixture.HttpTestNode;
@@ -59,14 +59,14 @@ class ShardAccessTest {
   void writePermissionOnTheGroupSufficesForAWorker() throws Exception {
     String lease = groups.join("orders", 2, "a", ann);
     groups.join("orders", 2, "b", boss);
-    assertEquals("ann, boss", values(groups.show("orders", ann).get("workers"), "user"));
+    assertEquals("ann, boss", fieldOfEach(groups.show("orders", ann).get("workers"), "user"));
     try (Stream stream =
         new Stream(http.connect(), "/v1/watch/orders?kind=shard&lease=" + lease, ann)) {
       assertEquals(200, stream.head().status());
     }
     ok(http.put("/v1/kv/a", "", ann, "If-Shard: orders/0;token=" + token()));
     assertEquals(
-        "2", values(ok(http.post("/v1/leases/" + lease + ":renew", "", ann)), "grants_held"));
+        "2", fieldOfEach(ok(http.post("/v1/leases/" + lease + ":renew", "", ann)), "grants_held"));
     ok(groups.release("orders", lease, 1, token(), ann));
     refused("forbidden", groups.post("orders:resize", "{'count':3}", ann));
     refused("forbidden", groups.post("orders:remove", "{'worker':'b'}", ann));
@@ -91,11 +91,12 @@ class ShardAccessTest {
     refused("forbidden", http.put("/v1/kv/a", "", ann, "If-Shard: orders/secret/0;token=1"));
     assertEquals(
         "orders, orders, orders",
-        values(ok(http.get("/v1/changes/?kind=shard&prefix", ann)).get("changes"), "shard"));
+        fieldOfEach(ok(http.get("/v1/changes/?kind=shard&prefix", ann)).get("changes"), "shard"));
     String reader =
         users.user(
             "reader", new Permission(ObjectKind.LEASE, Permission.ALL_NAMES, true, false, false));
-    assertEquals("[]", values(ok(http.get("/v1/leases/" + lease, reader)), "preview", "owner"));
+    assertEquals(
+        "[]", fieldOfEach(ok(http.get("/v1/leases/" + lease, reader)), "preview", "owner"));
   }
 
   @Test
@@ -103,7 +104,7 @@ class ShardAccessTest {
     ok(http.put("/v1/quotas/users/ann", "{\"leases\":1}", boss));
     groups.join("orders", 2, "a", ann);
     refused("user-quota-exceeded", groups.post("orders:join", "{'worker':'b'}", ann));
-    assertEquals("1 0", values(groups.show("orders", ann), "worker_count", "moving"));
+    assertEquals("1 0", fieldOfEach(groups.show("orders", ann), "worker_count", "moving"));
   }
 
   @Test
@@ -141,7 +142,7 @@ class ShardAccessTest {
                   "/v1/roles/r",
                   "{\"permissions\":[{\"on\":\"shard\",\"may\":[\"read\"]}]}",
                   root))) {
-        assertEquals("4", values(refused("level-too-low", response), "needed"));
+        assertEquals("4", fieldOfEach(refused("level-too-low", response), "needed"));
       }
     }
   }

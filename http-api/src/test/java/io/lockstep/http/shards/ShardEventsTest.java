@@ -1,8 +1,8 @@
 package io.lockstep.http.shards;
 
+import static io.lockstep.http.shards.Groups.fieldOfEach;
 import static io.lockstep.http.shards.Groups.ok;
 import static io.lockstep.http.shards.Groups.refused;
-import static io.lockstep.http.shards.Groups.values;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -34,7 +34,8 @@ class ShardEventsTest {
     while (!frame.has("events") && !frame.has("items")) {
       frame = stream.nextJson();
     }
-    return values(frame.get(frame.has("items") ? "items" : "events"), "type", "worker", "shards");
+    return fieldOfEach(
+        frame.get(frame.has("items") ? "items" : "events"), "type", "worker", "shards");
   }
 
   @Test
@@ -98,15 +99,15 @@ class ShardEventsTest {
     ok(http.put("/v1/kv/past", "x"));
     JsonNode first = ok(http.get("/v1/changes/past?kind=shard&limit=2"));
     JsonNode rest =
-        ok(http.get("/v1/changes/pa?kind=shard&prefix&after=" + values(first, "next")))
+        ok(http.get("/v1/changes/pa?kind=shard&prefix&after=" + fieldOfEach(first, "next")))
             .get("changes");
-    assertEquals("resized, joined", values(first.get("changes"), "type"));
+    assertEquals("resized, joined", fieldOfEach(first.get("changes"), "type"));
     assertEquals(
         "acquired past 2 [0,1] anonymous",
-        values(rest, "type", "shard", "count", "shards", "author"));
-    assertEquals(values(rest, "revision"), values(rest, "token"));
+        fieldOfEach(rest, "type", "shard", "count", "shards", "author"));
+    assertEquals(fieldOfEach(rest, "revision"), fieldOfEach(rest, "token"));
     assertTrue(rest.get(0).has("time"));
-    assertEquals("put", values(ok(http.get("/v1/changes/past")).get("changes"), "type"));
+    assertEquals("put", fieldOfEach(ok(http.get("/v1/changes/past")).get("changes"), "type"));
     refused("bad-parameter", http.get("/v1/changes/past?kind=lock"));
   }
 }

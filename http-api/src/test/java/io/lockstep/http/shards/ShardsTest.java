@@ -1,8 +1,8 @@
 package io.lockstep.http.shards;
 
+import static io.lockstep.http.shards.Groups.fieldOfEach;
 import static io.lockstep.http.shards.Groups.ok;
 import static io.lockstep.http.shards.Groups.refused;
-import static io.lockstep.http.shards.Groups.values;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,7 +31,7 @@ class ShardsTest {
   }
 
   private String shards(String target) throws IOException {
-    return values(groups.show(target).get("shards"), "shard", "state", "worker");
+    return fieldOfEach(groups.show(target).get("shards"), "shard", "state", "worker");
   }
 
   @Test
@@ -41,21 +41,24 @@ class ShardsTest {
     groups.join("move", 2, "b");
     assertEquals("0 owned a, 1 moving a", shards("move"));
     assertEquals(
-        "2 2 1 false", values(groups.show("move"), "worker_count", "owned", "moving", "balanced"));
+        "2 2 1 false",
+        fieldOfEach(groups.show("move"), "worker_count", "owned", "moving", "balanced"));
     assertEquals(
-        "0", values(refused("shard-not-moving", groups.release("move", lease, 0, token)), "shard"));
+        "0",
+        fieldOfEach(refused("shard-not-moving", groups.release("move", lease, 0, token)), "shard"));
 
-    assertEquals("1", values(ok(groups.release("move", lease, 1, token)), "released"));
-    assertEquals("0", values(ok(groups.release("move", lease, 1, token)), "released"));
+    assertEquals("1", fieldOfEach(ok(groups.release("move", lease, 1, token)), "released"));
+    assertEquals("0", fieldOfEach(ok(groups.release("move", lease, 1, token)), "released"));
 
     assertEquals("0 owned a, 1 owned b", shards("move"));
     assertTrue(groups.token("move", 1) > token);
     assertEquals("1 owned b", shards("move?worker=b"));
     assertEquals(
         "b active 1 1",
-        values(groups.show("move?worker=b").get("workers"), "worker", "state", "target", "owned"));
-    assertEquals("[] []", values(groups.show("move?worker=none"), "workers", "shards"));
-    assertEquals("true", values(groups.show("move?summary"), "balanced", "workers", "shards"));
+        fieldOfEach(
+            groups.show("move?worker=b").get("workers"), "worker", "state", "target", "owned"));
+    assertEquals("[] []", fieldOfEach(groups.show("move?worker=none"), "workers", "shards"));
+    assertEquals("true", fieldOfEach(groups.show("move?summary"), "balanced", "workers", "shards"));
   }
 
   @Test
@@ -84,7 +87,7 @@ class ShardsTest {
     for (String header : guards) {
       assertEquals(
           "team/guard/1",
-          values(refused("stale-token", http.put("/v1/kv/offset", "2", header)), "shard"));
+          fieldOfEach(refused("stale-token", http.put("/v1/kv/offset", "2", header)), "shard"));
     }
     refused("conditions-false", http.post("/v1/txn", txn));
   }
@@ -105,14 +108,15 @@ class ShardsTest {
     String key = "Idempotency-Key: join";
     String lease = groups.join("retry", 2, "a", key);
     String respelled = "{'ttl':'60m', 'worker':'a', 'count':2.0}";
-    assertEquals(lease, values(ok(groups.post("retry:join", respelled, key)), "lease"));
+    assertEquals(lease, fieldOfEach(ok(groups.post("retry:join", respelled, key)), "lease"));
     assertTrue(
         refused("worker-exists", groups.post("retry:join", respelled)).get("expires_in_ms").asLong()
             > 0);
     ok(http.delete("/v1/leases/" + lease));
     assertEquals(
         "applied",
-        values(refused("lease-expired", groups.post("retry:join", respelled, key)), "outcome"));
+        fieldOfEach(
+            refused("lease-expired", groups.post("retry:join", respelled, key)), "outcome"));
   }
 
   @Test
@@ -123,10 +127,10 @@ class ShardsTest {
     ok(groups.release("size", lease, 1, groups.token("size", 1)));
     assertEquals("0 owned a", shards("size"));
     Response old = groups.post("size:join", "{'worker':'b','count':2}");
-    assertEquals("2 1", values(refused("count-differs", old), "given", "count"));
+    assertEquals("2 1", fieldOfEach(refused("count-differs", old), "given", "count"));
     assertEquals(
         "size b 1",
-        values(ok(groups.post("size:join", "{'worker':'b'}")), "name", "worker", "count"));
+        fieldOfEach(ok(groups.post("size:join", "{'worker':'b'}")), "name", "worker", "count"));
   }
 
   @Test
@@ -137,11 +141,11 @@ class ShardsTest {
                 "away:join",
                 "{'worker':'a','count':2,'max':1,'weight':3,'grace':'1h','ttl':'1h'}"));
     refused("name-in-use", http.delete("/v1/shards/away"));
-    ok(http.delete("/v1/leases/" + values(joined, "lease")));
+    ok(http.delete("/v1/leases/" + fieldOfEach(joined, "lease")));
     assertEquals("0 reserved a, 1 unowned", shards("away"));
     assertEquals(
         "away 3 1 3600000 1",
-        values(
+        fieldOfEach(
             groups.show("away").get("workers"),
             "state",
             "lease",
@@ -150,7 +154,8 @@ class ShardsTest {
             "grace_ms",
             "reserved"));
 
-    assertEquals("0", values(ok(groups.post("away:remove", "{'worker':'a'}")), "expires_in_ms"));
+    assertEquals(
+        "0", fieldOfEach(ok(groups.post("away:remove", "{'worker':'a'}")), "expires_in_ms"));
 
     assertEquals("0 unowned, 1 unowned", shards("away"));
     ok(http.delete("/v1/shards/away"));
@@ -166,9 +171,9 @@ class ShardsTest {
 
     JsonNode group = groups.show("late?consistency=stale");
 
-    assertEquals("owned, overdue", values(group.get("shards"), "state"));
-    assertEquals("1 1", values(group, "moving", "overdue"));
-    assertEquals("1, 0", values(group.get("workers"), "overdue"));
+    assertEquals("owned, overdue", fieldOfEach(group.get("shards"), "state"));
+    assertEquals("1 1", fieldOfEach(group, "moving", "overdue"));
+    assertEquals("1, 0", fieldOfEach(group.get("workers"), "overdue"));
   }
 
   @Test
@@ -182,22 +187,23 @@ class ShardsTest {
     JsonNode claims =
         new GrantVerifier(
                 http.get("/.well-known/jwks.json").json(), signed.header("Lockstep-Cluster"))
-            .verify(values(ok(signed), "grant"), 0);
+            .verify(fieldOfEach(ok(signed), "grant"), 0);
     assertEquals(
         "shard sign/0 a " + lease + " " + groups.token("sign", 0),
-        values(claims, "kind", "name", "owner", "lease", "token"));
+        fieldOfEach(claims, "kind", "name", "owner", "lease", "token"));
     for (String body :
         List.of("{'shard':0,'lease':'" + other + "'}", "{'shard':1,'lease':'" + lease + "'}")) {
       assertEquals(
-          "null not-held", values(ok(groups.post("sign:sign", body)), "grant", "grant_missing"));
+          "null not-held",
+          fieldOfEach(ok(groups.post("sign:sign", body)), "grant", "grant_missing"));
     }
   }
 
   @Test
   void leaseOfAWorkerShowsItsGroup() throws Exception {
     JsonNode lease = ok(http.get("/v1/leases/" + groups.join("leased", 3, "a")));
-    assertEquals("shard leased", values(lease.get("preview"), "kind", "name"));
-    assertEquals("a", values(lease, "owner"));
+    assertEquals("shard leased", fieldOfEach(lease.get("preview"), "kind", "name"));
+    assertEquals("a", fieldOfEach(lease, "owner"));
   }
 
   @Test
@@ -205,9 +211,9 @@ class ShardsTest {
     groups.join("list/a", 1, "a");
     groups.join("list/b", 2, "a");
     JsonNode first = ok(http.get("/v1/shards?prefix=list/&limit=1"));
-    JsonNode second = ok(http.get("/v1/shards?prefix=list/&after=" + values(first, "next")));
-    assertEquals("list/a 1", values(first.get("items"), "name", "owned", "shards"));
-    assertEquals("list/b 2", values(second.get("items"), "name", "owned", "shards"));
+    JsonNode second = ok(http.get("/v1/shards?prefix=list/&after=" + fieldOfEach(first, "next")));
+    assertEquals("list/a 1", fieldOfEach(first.get("items"), "name", "owned", "shards"));
+    assertEquals("list/b 2", fieldOfEach(second.get("items"), "name", "owned", "shards"));
   }
 
   @Test
@@ -218,7 +224,8 @@ class ShardsTest {
         () -> groups.show("g".repeat(255) + "?summary").get("balanced").asBoolean());
     Response response = http.get("/v1/shards/" + "g".repeat(255));
     assertEquals("chunked", response.header("Transfer-Encoding"));
-    assertEquals("9999 owned", values(ok(response).get("shards").get(9_999), "shard", "state"));
+    assertEquals(
+        "9999 owned", fieldOfEach(ok(response).get("shards").get(9_999), "shard", "state"));
   }
 
   @Test
@@ -263,7 +270,7 @@ class ShardsTest {
             .replace("T", "'token':" + groups.token("order", 0));
     assertEquals(
         "2",
-        values(
+        fieldOfEach(
             ok(groups.post("order:release", "{'lease':'" + lease + "','shards':" + grants + "}")),
             "released"));
   }
