@@ -40,6 +40,9 @@ final class BodyVariants {
   /** So many of the longest keys fit into a log entry, also if each counts twice. */
   private static final int LONGEST_KEYS_MAX = 100;
 
+  /** A longer array in a base request is generated, so its items are all alike. */
+  private static final int VARIED_ITEMS_MAX = 20;
+
   private final Variant base;
   private final boolean isEtcd;
   private final JsonNode root;
@@ -115,7 +118,7 @@ final class BodyVariants {
     if (node.isEmpty()) {
       return;
     }
-    for (int i = 0; i < node.size(); i++) {
+    for (int i = 0; i < Math.min(node.size(), VARIED_ITEMS_MAX); i++) {
       visit(at.appendIndex(i), field, node.get(i), schema.path("items"));
     }
     int max = itemsMax(schema);
