@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
       "Each command gets LOCKSTEP_SHARD (from 0), LOCKSTEP_SHARD_COUNT (at its start),"
           + " LOCKSTEP_LOCK_NAME (such as orders/7) and LOCKSTEP_LOCK_TOKEN, and no standard input."
           + " A command that exits starts again after 0.1 to 10 seconds. The statuses 126 and 127"
-          + " mean that it cannot be started, and end the worker.",
+          + " mean that it cannot be started, and end the worker if no other command runs.",
       "When a shard must move, its command and all children get SIGTERM, and the shard moves"
           + " after they have ended. If renewals fail, all commands get SIGTERM when a quarter of"
           + " the ttl is left, and SIGKILL half a second before its end. The worker continues when"

@@ -156,7 +156,8 @@ final class ShardSupervisor {
     Integer status = run.unexpectedStatus();
     if (status != null && !worker.isLeaving() && run.shard.isHeld()) {
       String exit = run.subject() + " exited with status " + status;
-      if (Program.isStartFailure(status)) {
+      // Otherwise one bad shard would end each of its owners in turn.
+      if (Program.isStartFailure(status) && runs.size() == 1) {
         failure =
             new CommandException(
                 status, exit + ", so a program cannot be started: check its name and permissions");

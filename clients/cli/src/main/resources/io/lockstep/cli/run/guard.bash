@@ -316,11 +316,12 @@ exec 4> "$2" && hash grep sleep && scan 6000 || exit 1
 echo ready
 
 until [[ $last_adopted ]] && ((${#leader[@]} == 0)); do
-  kill_if_due
+  read_clock
   if [[ ! $closed ]] && read -t 0; then
     if read -r message; then obey $message; else closed=1 last_adopted=1; kill_all; fi
     continue
   fi
+  kill_if_due # only now, because an unread message may have a later deadline
   if [[ $kill_at$closed || ${#ending_at[@]} != 0 ]] && ((${#leader[@]} > 0)); then
     [[ $closed ]] || ((now < term_at || ${#expiry[@]} == ${#leader[@]})) || mark_expired
     if ((now >= scan_at)); then

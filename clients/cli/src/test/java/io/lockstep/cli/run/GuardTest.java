@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +45,31 @@ class GuardTest {
     process.getOutputStream().close();
     process.waitFor();
     assertFalse(Files.exists(folder.resolve("began")));
+  }
+
+  @Test
+  void guardThatWasPausedUsesTheLatestDeadline() throws Exception {
+    BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+    Process process = launch();
+    try (Guard guard = Guard.start(UUID.randomUUID().toString(), launcherOf(process))) {
+      guard.listen(events::add);
+      assertEquals(
+          0, new ProcessBuilder("bash", "-c", "kill -STOP " + guard.pid()).start().waitFor());
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> Processes.isStopped(guard.pid()));
+      guard.adoptCommand();
+      guard.setDeadline(() -> Duration.ZERO, TTL);
+      guard.setDeadline(() -> TTL, TTL);
+      guard.startCommand("name", 1);
+      Processes.continueIfStopped(guard.pid());
+
+      assertEquals(new Event.Empty(Guard.ONLY_COMMAND), events.take());
+      assertTrue(Files.exists(folder.resolve("began")));
+    } finally {
+      process.getOutputStream().close();
+      process.waitFor();
+    }
   }
 
   private Event firstReport(Duration remaining) throws Exception {

@@ -154,6 +154,7 @@ class ShardWorkerIT {
     String script =
         """
         mkdir failed-once 2> /dev/null && exit 3
+        mkdir lacked-a-program 2> /dev/null && exit 127
         mkdir lost-its-parent 2> /dev/null && kill -KILL $PPID && exit
         mkdir stopped-its-parent 2> /dev/null && kill -STOP $PPID && exit 4
         """;
