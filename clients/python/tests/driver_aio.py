@@ -76,9 +76,15 @@ class DrivenClient(ClientBase):
                 with contextlib.suppress(asyncio.CancelledError):
                     await asyncio.Future()
                 self.report_shard(command, "shard_interrupted", shard)
-                if command.get("hold"):
-                    await self.work_finished.wait()
-                await asyncio.sleep(command.get("stop_ms", 0) / 1000)
+                stopping = asyncio.create_task(stop())
+                while not stopping.done():  # Doubt cancels the task again.
+                    with contextlib.suppress(asyncio.CancelledError):
+                        await asyncio.wait([stopping])
+
+        async def stop() -> None:
+            if command.get("hold"):
+                await self.work_finished.wait()
+            await asyncio.sleep(command.get("stop_ms", 0) / 1000)
 
         self.allow_cancel(command)
         await self.shard_group(self.ls, command).run(task)

@@ -8,7 +8,7 @@ import sys
 import threading
 
 from lockstep import Shard
-from support import BOUND, TTL, node_url, wait_until
+from support import BOUND, TTL, node_url, send, wait_until
 from test_aio import AioTestCase, until
 
 WORKER = """
@@ -77,6 +77,25 @@ class AioShardsTest(AioTestCase):
         self.may_return.set()
         await until(lambda: not self.leases())
         self.assertEqual(set(), self.running)
+
+    async def test_lost_lease_cancels_the_clean_up_of_a_moving_shard(self) -> None:
+        async def task(shard: Shard) -> None:
+            try:
+                await self.task(shard)
+            finally:
+                ended.append(shard.number)
+
+        ended: list[int] = []
+        self.addCleanup(self.may_return.set)
+        group = self.aio.shards(self.name, 2, ttl=TTL)
+        run = asyncio.create_task(group.run(task))
+        await until(lambda: len(self.running) == 2)
+        await group.resize(1)
+        await self.stopping.wait()
+        send("DELETE", f"/v1/leases/{next(iter(self.running)).lease_id}")
+        await until(lambda: ended == [1])
+        self.may_return.set()
+        await self.cancel(run)
 
     async def test_cancellation_during_the_start_leaves_nothing(self) -> None:
         self.may_return.set()

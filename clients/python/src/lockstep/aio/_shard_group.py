@@ -10,6 +10,7 @@ from collections.abc import Awaitable, Callable
 from .. import _shard_group
 from .._shard import Shard
 from .._shard_worker import TICK, ShardWorker
+from .._timer import GrantState
 from ._threads import Threads, on_thread
 
 
@@ -59,6 +60,7 @@ class _LoopRunner:
         self._context = contextvars.copy_context()
         self._tasks: dict[Shard, asyncio.Task[None] | None] = {}
         self._cancelled: set[Shard] = set()
+        self._cancelled_in_doubt: set[Shard] = set()
         self._queued = deque[Shard]()
         self._is_scheduled = False
         # The end of asyncio.run cancels every task, and only that reaches the sentinel.
@@ -121,7 +123,14 @@ class _LoopRunner:
         elif task is None or task.done():
             self._worker.task_ended(shard, _failure(task) if task else None)
             self._cancelled.discard(shard)
+            self._cancelled_in_doubt.discard(shard)
             del self._tasks[shard]
+        elif shard.state is not GrantState.HELD and shard not in self._cancelled_in_doubt:
+            # This also ends the clean-up after a move, which must not outlast the lease.
+            shard._stop.set()
+            task.cancel(f"The shard {shard.name!r} is in doubt or lost.")
+            self._cancelled.add(shard)
+            self._cancelled_in_doubt.add(shard)
         elif shard.stop.is_set() and not is_shutdown and shard not in self._cancelled:
             task.cancel(f"The task of the shard {shard.name!r} must stop.")
             self._cancelled.add(shard)
