@@ -8,6 +8,7 @@ import io.lockstep.ha.Candidacy;
 import io.lockstep.ha.Namespace;
 import io.lockstep.ha.Term;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.flink.runtime.leaderelection.LeaderElectionDriver;
 import org.apache.flink.runtime.leaderelection.LeaderInformation;
@@ -24,6 +25,9 @@ final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
   private final LeaderElectionDriver.Listener flink;
   private final Candidacy candidacy;
   private final Subscription changes;
+
+  /** Flink publishes under the lock that a revocation needs, so that call must not wait. */
+  private final ExecutorService writes = LeaderAddresses.newExecutor("lockstep-address-writes");
 
   private ElectionDriver(
       Namespace namespace,
@@ -74,7 +78,13 @@ final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
   @Override
   public void publishLeaderInformation(String component, LeaderInformation leader) {
     Term term = latestTerm.get();
-    if (term == null || !term.isActive()) {
+    if (term != null) {
+      writes.execute(() -> write(term, component, leader));
+    }
+  }
+
+  private void write(Term term, String component, LeaderInformation leader) {
+    if (!term.isActive()) {
       return;
     }
     try {
@@ -85,7 +95,7 @@ final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
       } else if (e instanceof UnavailableException || e instanceof GrantLostException) {
         LOG.warn("Resigning, because the address of {} could not be published.", component, e);
         term.end();
-      } else {
+      } else if (!writes.isShutdown()) {
         flink.onError(e);
       }
     }
@@ -99,6 +109,7 @@ final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
   @Override
   public void close() {
     changes.close();
+    writes.shutdown();
     candidacy.close();
   }
 }

@@ -54,15 +54,7 @@ final class LeaderAddresses implements AutoCloseable {
   private final Thread watcher = new Thread(this::watch, "lockstep-address-watch");
 
   /** Owns the following fields. Flink subscribes under locks that its callbacks take too. */
-  private final ExecutorService events =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          0,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          new ExecutorThreadFactory("lockstep-addresses"),
-          new ThreadPoolExecutor.DiscardPolicy());
+  private final ExecutorService events = newExecutor("lockstep-addresses");
 
   private final List<Subscriber> subscribers = new ArrayList<>();
   private final Map<String, LeaderInformation> known = new HashMap<>();
@@ -72,6 +64,18 @@ final class LeaderAddresses implements AutoCloseable {
     this.namespace = namespace;
     this.prefix = namespace.key("addresses/");
     watcher.setDaemon(true);
+  }
+
+  /** One thread, which discards the tasks that arrive after its shutdown. */
+  static ExecutorService newExecutor(String name) {
+    return new ThreadPoolExecutor(
+        1,
+        1,
+        0,
+        TimeUnit.SECONDS,
+        new LinkedBlockingQueue<>(),
+        new ExecutorThreadFactory(name),
+        new ThreadPoolExecutor.DiscardPolicy());
   }
 
   void write(Term term, String component, LeaderInformation leader) {

@@ -188,6 +188,18 @@ class HaServicesIT {
   }
 
   @Test
+  void publishingAnAddressDoesNotWaitForASilentNetwork() throws Exception {
+    FlinkProcess leader = start();
+    UUID session = leader.grants.take();
+    proxy.silence();
+
+    leader.election.confirmLeadershipAsync(session, "first").get(1, TimeUnit.MINUTES);
+
+    assertTrue(leader.election.hasLeadershipAsync(session).get(1, TimeUnit.MINUTES));
+    assertEquals(List.of(), client.kv().list(prefix));
+  }
+
+  @Test
   void addressIsRepairedAndEndsWithItsLeader() throws Exception {
     FlinkProcess leader = start();
     leader.election.confirmLeadershipAsync(leader.grants.take(), "first").get();
