@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,6 +22,8 @@ import picocli.CommandLine.Option;
         "Measures the time from a join to a balanced group, and the gap of a moved shard, for 64"
             + " and for 10,000 shards.")
 final class ShardsCommand implements Callable<Integer> {
+  private static final int WARMUP_WORKERS = 20;
+
   @Mixin private ClusterOptions options = new ClusterOptions();
 
   @Option(
@@ -34,11 +37,23 @@ final class ShardsCommand implements Callable<Integer> {
     options.begin();
     LockstepCluster cluster = options.lockstep(Cluster.NODES);
     try (RunningCluster running = RunningCluster.start(cluster, options.data())) {
-      running.puts(0, options.warmup());
+      warmUp(cluster.clientPorts());
       measure(running, cluster.clientPorts(), 64, 4);
       measure(running, cluster.clientPorts(), 10_000, 100);
     }
     return 0;
+  }
+
+  /** Puts would leave the code for shards, and all code of the client, to the interpreter. */
+  private void warmUp(List<Integer> ports) throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(options.warmup());
+    for (int round = 0; System.nanoTime() - end < 0; round++) {
+      try (ShardWorkers group = new ShardWorkers(ports, "warm-up-" + round, 400, WARMUP_WORKERS)) {
+        for (int i = 0; i < WARMUP_WORKERS; i++) {
+          group.join(1);
+        }
+      }
+    }
   }
 
   private void measure(RunningCluster running, List<Integer> ports, int shards, int workers)
