@@ -29,7 +29,7 @@ class ShardGroup:
     async def run(self, task: Callable[[Shard], Awaitable[object]]) -> None:
         """Joins the group, and awaits `task` in a new task for each shard that this worker owns.
 
-        The client cancels a task once, when its shard must move or is in doubt. A cancelled `run`
+        The client cancels a task when its shard must move, and again in doubt. A cancelled `run`
         cancels all tasks, waits for them, and leaves the group. After a second cancellation, that
         goes on in the background. The rest is as in `lockstep.ShardGroup`.
         """
