@@ -12,11 +12,12 @@ import io.lockstep.client.internal.RequestOption;
  */
 public interface Condition extends PutOption {
   /**
-   * The cluster still counts this grant as held. Else the code is {@code stale-token}. Grants other
-   * than locks need a cluster at level 3 or higher.
+   * The cluster still counts this grant as held. Else the code is {@code stale-token}, and the
+   * grant is {@link Grant.State#LOST} at once, unless it is a shard. Grants other than locks need a
+   * cluster at level 3 or higher.
    */
   static Condition ifHeld(Grant grant) {
-    return Guard.of(grant).condition();
+    return Guard.conditionOf(grant);
   }
 
   /** The key has this {@link KeyValue#modRevision}. Else the code is {@code revision-mismatch}. */

@@ -64,4 +64,10 @@ public interface Election {
    * @throws InterruptedException if this thread is interrupted; the task has ended by then
    */
   void run(Task task) throws InterruptedException;
+
+  /**
+   * Campaigns on a thread of its own, again after each term, until you close the candidacy. It
+   * keeps trying while the cluster is unreachable.
+   */
+  Candidacy start(Candidacy.Listener listener);
 }

@@ -18,6 +18,13 @@ public interface KeyValues {
   /** Returns a view of the same keys whose reads have this consistency. */
   KeyValues withConsistency(Consistency consistency);
 
+  /**
+   * Returns a view of the same keys whose writes, transactions and touches also have {@link
+   * Condition#ifHeld} for this grant. Its other reads have no guard. A revert cannot have one
+   * either, so {@code previewRevert} of the view throws {@link UnsupportedOperationException}.
+   */
+  KeyValues guardedBy(Grant grant);
+
   /** Reads a key. The result is empty if the key does not exist. */
   Optional<KeyValue> get(Bytes key);
 

@@ -45,6 +45,12 @@ public interface PrefixCache extends AutoCloseable {
    */
   void addListener(Consumer<WatchEvent> listener);
 
+  /**
+   * Calls a listener once when the updates have ended, also if they have ended already. It runs on
+   * a thread of the client, and gets the exception that reads now throw.
+   */
+  void onEnd(Consumer<LockstepException> listener);
+
   /** Stops the updates. */
   @Override
   void close();

@@ -45,5 +45,14 @@ public interface Watch extends AutoCloseable {
      * all writes that begin after this method returns.
      */
     Watch open();
+
+    /**
+     * Returns the watch at once. It connects in the background, and keeps trying while the cluster
+     * is unreachable. {@link Watch#take} reports a refusal.
+     *
+     * @throws IllegalStateException without {@link #initial} or {@link #from}, because the watch
+     *     would miss the changes before its first connection
+     */
+    Watch openInBackground();
   }
 }

@@ -270,6 +270,7 @@ final class Call {
 
   private LockstepException refusal(LockstepException problem) {
     api.routes.responded(route);
+    Guard.reportRefusal(request.guardedGrants, problem);
     boolean stored = request.retry == Retry.KEYED && STORED_REFUSALS.contains(problem.status());
     return stored || problem.outcome() == Outcome.APPLIED
         ? problem

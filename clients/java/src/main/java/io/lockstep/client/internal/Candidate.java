@@ -1,5 +1,6 @@
 package io.lockstep.client.internal;
 
+import io.lockstep.client.Candidacy;
 import io.lockstep.client.Election;
 import io.lockstep.client.Json;
 import io.lockstep.client.LeaderObserver;
@@ -74,6 +75,11 @@ record Candidate(GrantClient grants, WatchClient watches, GrantRequest request)
     }
   }
 
+  @Override
+  public Candidacy start(Candidacy.Listener listener) {
+    return CandidacyThread.start(this, Objects.requireNonNull(listener, "listener"));
+  }
+
   /** Runs the task to its end and resigns. Returns false if the leadership failed first. */
   private static boolean lead(Task task, HeldLeadership leadership) throws InterruptedException {
     GuardedTask<Boolean> run =
@@ -84,14 +90,15 @@ record Candidate(GrantClient grants, WatchClient watches, GrantRequest request)
               task.lead(leadership);
               return true;
             });
-    // A guarded write can fail before a renewal shows the loss. The resignation then shows it.
+    // The task can fail before a renewal shows the loss. The resignation then shows it.
     if (run.wasDoubted() || (run.failure() != null && leadership.timer.wasDoubted())) {
       return false;
     }
     return Objects.requireNonNull(run.result());
   }
 
-  private HeldLeadership awaitElection() throws InterruptedException {
+  /** Campaigns without a limit, also during an outage. */
+  HeldLeadership awaitElection() throws InterruptedException {
     for (boolean logged = false; ; logged = true) {
       try {
         return campaign(GrantClient.FOREVER);

@@ -4,7 +4,10 @@ import io.lockstep.client.Comparison;
 import io.lockstep.client.Condition;
 import io.lockstep.client.Grant;
 import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,14 +24,45 @@ public record Guard(Grant.Kind kind, String name, long token, @Nullable String l
     return new Guard(grant.kind(), grant.name(), grant.token(), lease);
   }
 
+  /** Returns the condition of a grant, whose refusal marks the grant as lost. */
+  public static Condition conditionOf(Grant grant) {
+    // A shard has the timer of its worker, which outlives it.
+    return RequestOption.guard(of(grant), grant instanceof HeldGrant held ? held.timer : null);
+  }
+
+  /** Returns the guard as a condition of a write. */
+  public Condition condition() {
+    return RequestOption.guard(this, null);
+  }
+
   /**
-   * Returns the guard as a header. A node of an older release would ignore If-Leader and write
+   * Returns the value of the header. A node of an older release would ignore If-Leader and write
    * without the guard, but it refuses an If-Lock with a kind.
    */
-  public Condition condition() {
+  String headerValue() {
     String holder = lease == null ? "" : ";lease=" + lease;
     String ofKind = kind == Grant.Kind.LOCK ? "" : ";kind=" + kindName();
-    return RequestOption.header(HEADER, Request.escape(name) + ";token=" + token + holder + ofKind);
+    return Request.escape(name) + ";token=" + token + holder + ofKind;
+  }
+
+  /** Marks the grant that a refusal names as lost. */
+  static void reportRefusal(Map<Guard, LeaseTimer> guards, LockstepException refusal) {
+    if (!refusal.code().equals("stale-token")) {
+      return;
+    }
+    List<LeaseTimer> named =
+        guards.entrySet().stream()
+            .filter(entry -> entry.getKey().isNamedIn(refusal.problem()))
+            .map(Map.Entry::getValue)
+            .toList();
+    // The refusal does not distinguish shared holders with one token. Their renewals do.
+    if (named.size() == 1) {
+      named.get(0).lose("the cluster has refused a write with its token (stale-token).");
+    }
+  }
+
+  private boolean isNamedIn(Json problem) {
+    return name.equals(problem.text(kindName(), "")) && token == problem.number("given", 0);
   }
 
   /** Returns the guard as a condition of a transaction. */

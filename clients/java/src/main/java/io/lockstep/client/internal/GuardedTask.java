@@ -84,7 +84,7 @@ final class GuardedTask<T extends @Nullable Object> {
     }
   }
 
-  private static void release(HeldGrant grant) {
+  static void release(HeldGrant grant) {
     try {
       grant.close();
     } catch (LockstepException ignored) {

@@ -4,6 +4,7 @@ import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Condition;
 import io.lockstep.client.Consistency;
+import io.lockstep.client.Grant;
 import io.lockstep.client.History;
 import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Sends the requests for keys, counters and transactions. */
 final class KeyClient implements KeyValues {
@@ -31,15 +33,22 @@ final class KeyClient implements KeyValues {
 
   private final Api api;
   private final RequestOption consistency;
+  private final Condition[] viewGuards;
 
-  KeyClient(Api api, Consistency consistency) {
+  KeyClient(Api api, Consistency consistency, Condition... viewGuards) {
+    this.viewGuards = viewGuards;
     this.api = api;
     this.consistency = RequestOption.of(consistency);
   }
 
   @Override
   public KeyValues withConsistency(Consistency other) {
-    return new KeyClient(api, other);
+    return new KeyClient(api, other, viewGuards);
+  }
+
+  @Override
+  public KeyValues guardedBy(Grant grant) {
+    return new KeyClient(api, consistency, withViewGuards(Condition.ifHeld(grant)));
   }
 
   @Override
@@ -71,13 +80,13 @@ final class KeyClient implements KeyValues {
   @Override
   public Revert previewRevert(Bytes prefix, long toRevision) {
     RequestOption to = RequestOption.parameter("to_revision", toRevision);
-    return new RevertPreview(api, prefix, to, PREVIEWED_KEYS_MAX);
+    return preview(prefix, to);
   }
 
   @Override
   public Revert previewRevert(Bytes prefix, Instant toTime) {
     RequestOption to = RequestOption.parameter("to_time", toTime.truncatedTo(ChronoUnit.MILLIS));
-    return new RevertPreview(api, prefix, to, PREVIEWED_KEYS_MAX);
+    return preview(prefix, to);
   }
 
   @Override
@@ -102,7 +111,7 @@ final class KeyClient implements KeyValues {
 
   @Override
   public Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> function, Condition... guards) {
-    return KeyUpdate.run(api, key, function, guards);
+    return KeyUpdate.run(api, key, function, withViewGuards(guards));
   }
 
   @Override
@@ -167,6 +176,22 @@ final class KeyClient implements KeyValues {
     return txnOperation(transaction, guards).callAsync(api);
   }
 
+  private Revert preview(Bytes prefix, RequestOption to) {
+    if (viewGuards.length > 0) {
+      throw new UnsupportedOperationException(
+          "A revert cannot have a guard. Call previewRevert without guardedBy.");
+    }
+    return new RevertPreview(api, prefix, to, PREVIEWED_KEYS_MAX);
+  }
+
+  private Condition[] withViewGuards(Condition... guards) {
+    return Stream.concat(Stream.of(viewGuards), Stream.of(guards)).toArray(Condition[]::new);
+  }
+
+  private Request guarded(Request request, PutOption... options) {
+    return RequestOption.addAll(request.conditions(viewGuards), options);
+  }
+
   private CompletableFuture<List<KeyValue>> collect(Operation<KeyPage> read, List<KeyValue> items) {
     return read.callAsync(api)
         .thenCompose(
@@ -188,47 +213,45 @@ final class KeyClient implements KeyValues {
                 : Optional.empty());
   }
 
-  private static Operation<Long> putOperation(Bytes key, Bytes value, PutOption[] options) {
+  private Operation<Long> putOperation(Bytes key, Bytes value, PutOption[] options) {
     Request request = KeyJson.request(Request::put, KEYS, key).body(value.toArray());
     return new Operation<>(
-        RequestOption.addAll(request, options), response -> response.json().number("revision"));
+        guarded(request, options), response -> response.json().number("revision"));
   }
 
-  private static Operation<Boolean> deleteOperation(Bytes key, Condition[] conditions) {
+  private Operation<Boolean> deleteOperation(Bytes key, Condition[] conditions) {
     Request request = KeyJson.request(Request::delete, KEYS, key);
-    return new Operation<>(
-        RequestOption.addAll(request, conditions), NOT_FOUND, KeyClient::isSuccess);
+    return new Operation<>(guarded(request, conditions), NOT_FOUND, KeyClient::isSuccess);
   }
 
-  private static Operation<Long> deletePrefixOperation(Bytes prefix, Condition[] conditions) {
+  private Operation<Long> deletePrefixOperation(Bytes prefix, Condition[] conditions) {
     Request request = KeyJson.request(Request::delete, KEYS, prefix).query("prefix", true);
     return new Operation<>(
-        RequestOption.addAll(request, conditions), response -> response.json().number("deleted"));
+        guarded(request, conditions), response -> response.json().number("deleted"));
   }
 
-  private static Operation<Long> addOperation(String key, long delta, Condition[] conditions) {
+  private Operation<Long> addOperation(String key, long delta, Condition[] conditions) {
     Json body = Json.object().put("delta", Long.toString(delta));
     return new Operation<>(addition(key, body, conditions), KeyClient::sum);
   }
 
-  private static Request addition(String key, Json body, Condition[] conditions) {
+  private Request addition(String key, Json body, Condition[] conditions) {
     Request request = Request.post("/v1/counters/" + Request.escape(key) + ":add").body(body);
-    return RequestOption.addAll(request, conditions);
+    return guarded(request, conditions);
   }
 
   private static long sum(Response response) {
     return Long.parseLong(response.json().text("value"));
   }
 
-  private static Operation<Boolean> touchOperation(Bytes key) {
+  private Operation<Boolean> touchOperation(Bytes key) {
     // The replay of a stored response would not restart the time.
     Request request =
         KeyJson.request(Request::post, "/v1/touch/", key).retry(ApiRequest.Retry.REPEATABLE);
-    return new Operation<>(request, NOT_FOUND, KeyClient::isSuccess);
+    return new Operation<>(guarded(request), NOT_FOUND, KeyClient::isSuccess);
   }
 
-  private static Operation<TransactionResult> txnOperation(
-      Transaction transaction, Condition[] guards) {
+  private Operation<TransactionResult> txnOperation(Transaction transaction, Condition[] guards) {
     Json body =
         Json.object()
             .put("if", TransactionPart.toJson(transaction.comparisons()))
@@ -238,7 +261,7 @@ final class KeyClient implements KeyValues {
       body.put("else", TransactionPart.toJson(transaction.otherwiseSteps()));
     }
     return new Operation<>(
-        RequestOption.addAll(Request.post("/v1/txn").body(body), guards),
+        guarded(Request.post("/v1/txn").body(body), guards),
         "conditions-false",
         response ->
             isSuccess(response)

@@ -6,6 +6,7 @@ import io.lockstep.client.Condition;
 import io.lockstep.client.Json;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -30,6 +31,7 @@ public final class Request implements ApiRequest {
 
   final String method;
   final Map<String, String> headers = new LinkedHashMap<>();
+  final Map<Guard, LeaseTimer> guardedGrants = new HashMap<>();
   private final StringBuilder target;
   byte[] body = new byte[0];
   Retry retry;

@@ -3,7 +3,9 @@ package io.lockstep.client.internal;
 import io.lockstep.client.Condition;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.Json;
+import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A query parameter or header that a user passes as an option, a condition or a consistency. */
 public final class RequestOption implements Condition, Consistency {
@@ -12,8 +14,15 @@ public final class RequestOption implements Condition, Consistency {
   private final boolean header;
   private final String name;
   private final Object value;
+  private final Map<Guard, LeaseTimer> guardedGrants;
 
   private RequestOption(boolean header, String name, Object value) {
+    this(header, name, value, Map.of());
+  }
+
+  private RequestOption(
+      boolean header, String name, Object value, Map<Guard, LeaseTimer> guardedGrants) {
+    this.guardedGrants = guardedGrants;
     this.header = header;
     this.name = name;
     this.value = value;
@@ -27,6 +36,12 @@ public final class RequestOption implements Condition, Consistency {
   /** Returns a header. */
   public static RequestOption header(String name, String value) {
     return new RequestOption(true, name, value);
+  }
+
+  /** Returns a guard. The timer, if there is one, learns of its refusal. */
+  static RequestOption guard(Guard guard, @Nullable LeaseTimer timer) {
+    return new RequestOption(
+        true, Guard.HEADER, guard.headerValue(), timer == null ? Map.of() : Map.of(guard, timer));
   }
 
   /** Returns the media type of a value. */
@@ -60,6 +75,7 @@ public final class RequestOption implements Condition, Consistency {
   }
 
   Request addTo(Request request) {
+    request.guardedGrants.putAll(guardedGrants);
     return header ? request.header(name, value.toString()) : request.query(name, value);
   }
 

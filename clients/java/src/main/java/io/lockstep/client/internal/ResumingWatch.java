@@ -33,6 +33,7 @@ final class ResumingWatch implements ApiWatch {
   private @Nullable String epoch;
   private @Nullable String resetReason;
   private @Nullable Long overQuotaSince;
+  private boolean outageLogged;
   private Json stateItems = Json.array();
 
   private ResumingWatch(Api api, Target target, @Nullable String lease) {
@@ -49,8 +50,8 @@ final class ResumingWatch implements ApiWatch {
     return watch;
   }
 
-  /** Returns a watch of the events of one lease. It connects at its first read. */
-  static ResumingWatch ofLease(Api api, Target target, String lease) {
+  /** Returns a watch that connects at its first read. A lease limits it to that lease's events. */
+  static ResumingWatch unconnected(Api api, Target target, @Nullable String lease) {
     return new ResumingWatch(api, target, lease);
   }
 
@@ -96,6 +97,7 @@ final class ResumingWatch implements ApiWatch {
     try {
       connect(true);
       overQuotaSince = null;
+      outageLogged = false;
     } catch (LockstepException e) {
       boolean temporary =
           e.code().equals("unreachable")
@@ -104,6 +106,10 @@ final class ResumingWatch implements ApiWatch {
               || e.status() == 429;
       if (!temporary || staysOverQuota(e)) {
         throw e;
+      }
+      if (!outageLogged) {
+        outageLogged = true;
+        api.log.warn("A watch cannot connect, and keeps trying. " + e.getMessage());
       }
       pauseBriefly();
     }

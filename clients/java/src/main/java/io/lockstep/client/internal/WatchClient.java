@@ -45,7 +45,8 @@ final class WatchClient implements AutoCloseable {
   /** Returns the watch of a worker's shards, which has not started. */
   WatchThread ofWorker(WorkerLease lease, WatchThread.Receiver receiver) {
     Target target = new Target("shard", Bytes.of(lease.group()), false, true, 0, false);
-    return new WatchThread(ResumingWatch.ofLease(api, target, lease.id.lease()), receiver, running);
+    return new WatchThread(
+        ResumingWatch.unconnected(api, target, lease.id.lease()), receiver, running);
   }
 
   private Watch open(Target target) {
@@ -98,6 +99,15 @@ final class WatchClient implements AutoCloseable {
     @Override
     public Watch open() {
       return client.open(target);
+    }
+
+    @Override
+    public Watch openInBackground() {
+      if (!target.initial() && target.from() == 0) {
+        throw new IllegalStateException(
+            "This watch would miss the changes before it connects. Call initial() or from() first.");
+      }
+      return new QueuedWatch(ResumingWatch.unconnected(client.api, target, null), client.running);
     }
 
     private Builder with(boolean prefix, boolean initial, long from) {

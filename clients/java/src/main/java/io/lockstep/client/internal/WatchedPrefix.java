@@ -11,22 +11,24 @@ import io.lockstep.client.WatchEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The copy of a prefix, which the thread of a watch updates. */
 final class WatchedPrefix implements PrefixCache, KeyEventReceiver {
   private final Clock clock;
   private final WatchThread thread;
   private final List<Consumer<WatchEvent>> listeners = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<LockstepException> end = new CompletableFuture<>();
 
   /** Keeps an event from passing between a new listener's state and its registration. */
   private final ReentrantLock delivery = new ReentrantLock();
@@ -39,7 +41,6 @@ final class WatchedPrefix implements PrefixCache, KeyEventReceiver {
   private long revision;
   private long confirmedAt;
   private boolean awaitsState = true;
-  private @Nullable LockstepException failure;
 
   WatchedPrefix(ResumingWatch frames, Set<WatchThread> running, Clock clock) {
     this.clock = clock;
@@ -86,7 +87,7 @@ final class WatchedPrefix implements PrefixCache, KeyEventReceiver {
   public boolean isConnected() {
     lock.lock();
     try {
-      return failure == null
+      return !end.isDone()
           && !awaitsState
           && clock.nanos() - confirmedAt < ResumingWatch.SILENCE_MAX.toNanos();
     } finally {
@@ -123,6 +124,13 @@ final class WatchedPrefix implements PrefixCache, KeyEventReceiver {
   }
 
   @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // Listeners.call reports a failure.
+  public void onEnd(Consumer<LockstepException> listener) {
+    Objects.requireNonNull(listener, "listener");
+    end.thenAcceptAsync(reason -> Listeners.call(listener, reason), Threads.unlimited());
+  }
+
+  @Override
   public void close() {
     ended(ResumingWatch.closedError());
     thread.stop();
@@ -146,7 +154,7 @@ final class WatchedPrefix implements PrefixCache, KeyEventReceiver {
 
   @Override
   public void ended(LockstepException reason) {
-    update(() -> failure = failure == null ? reason : failure);
+    update(() -> end.complete(reason));
   }
 
   private void apply(WatchEvent event) {
@@ -179,8 +187,8 @@ final class WatchedPrefix implements PrefixCache, KeyEventReceiver {
   private <T> T read(Supplier<T> reader) {
     lock.lock();
     try {
-      if (failure != null) {
-        throw failure;
+      if (end.isDone()) {
+        throw end.join();
       }
       return reader.get();
     } finally {

@@ -161,6 +161,42 @@ class WatchResumptionTest {
   }
 
   @Test
+  void watchOpenedInTheBackgroundOutlastsAnOutageAndReportsARefusal() throws Exception {
+    node.script =
+        _ -> {
+          now.addAndGet(Duration.ofHours(1).toNanos());
+          return replies.take();
+        };
+    Watch watch = client.watch("k").from(6).openInBackground();
+    replies.add(Reply.problem(503, "no-leader", "not_applied"));
+    stream(change(6));
+    replies.add(Reply.problem(403, "forbidden", "not_applied"));
+
+    assertEquals(changes(6), watch.take());
+    assertEquals("forbidden", assertThrows(LockstepException.class, watch::take).code());
+  }
+
+  @Test
+  void watchWithoutAStartCannotOpenInTheBackground() {
+    assertThrows(IllegalStateException.class, client.watch("k")::openInBackground);
+  }
+
+  @Test
+  void cacheReportsItsEndToEarlyAndLateListeners() throws Exception {
+    stream(synced(8));
+    PrefixCache cache = client.cache("");
+    BlockingQueue<LockstepException> ends = new LinkedBlockingQueue<>();
+    cache.onEnd(ends::add);
+
+    stream("{'event':'denied','code':'forbidden'}\n");
+    assertEquals("forbidden", ends.take().code());
+
+    cache.close();
+    cache.onEnd(ends::add);
+    assertEquals("forbidden", ends.take().code());
+  }
+
+  @Test
   void denialEndsTheWatchAfterEarlierEvents() throws Exception {
     stream(change(6) + "{'event':'denied','code':'forbidden'}\n");
     Watch watch = client.watch("k").open();

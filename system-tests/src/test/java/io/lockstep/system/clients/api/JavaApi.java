@@ -2,6 +2,7 @@ package io.lockstep.system.clients.api;
 
 import static java.util.stream.Collectors.joining;
 
+import io.lockstep.client.Candidacy;
 import io.lockstep.client.Election;
 import io.lockstep.client.ShardGroup;
 import java.io.IOException;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
 final class JavaApi {
   /** A new abstract method in one of these interfaces breaks the classes of users. */
   private static final Set<Class<?>> IMPLEMENTED_BY_USERS =
-      Set.of(Election.Task.class, ShardGroup.Task.class);
+      Set.of(Candidacy.Listener.class, Election.Task.class, ShardGroup.Task.class);
 
   /** Every class has these methods, whether it overrides them or not. */
   private static final Set<String> OBJECT_METHODS = Set.of("equals", "hashCode", "toString");

@@ -10,6 +10,7 @@ import io.lockstep.client.Condition;
 import io.lockstep.client.Election;
 import io.lockstep.client.Grant;
 import io.lockstep.client.Json;
+import io.lockstep.client.KeyValues;
 import io.lockstep.client.Leadership;
 import io.lockstep.client.Lease;
 import io.lockstep.client.LockBuilder;
@@ -131,6 +132,9 @@ class GrantsIT {
     first.get().close();
     Condition released = Condition.ifHeld(first.get());
     assertEquals("stale-token", code(() -> client.kv().put("grants/shared", "late", released)));
+    KeyValues ofSecond = client.kv().guardedBy(second.get());
+    assertEquals("stale-token", code(() -> ofSecond.put("grants/shared", "late", released)));
+    assertTrue(second.get().isHeld());
     client.kv().put("grants/shared", "held", Condition.ifHeld(second.get()));
     assertEquals(Optional.empty(), lock.tryAcquire());
     second.get().close();
