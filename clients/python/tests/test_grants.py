@@ -27,6 +27,27 @@ class GrantsTest(NodeTestCase):
             self.assertRaises(lockstep.GrantLostError, grant.check)
         self.assertEqual("4", self.ls.kv.get(self.name).text)
 
+    def test_refused_write_marks_its_grant_as_lost_before_the_next_renewal(self):
+        kv, key = self.ls.kv, self.name
+        writes = [
+            lambda grant: kv.put(key, "", if_held=grant),
+            lambda grant: kv.update(key, lambda _: "", if_held=grant),
+            lambda grant: kv.delete(key, if_held=grant),
+            lambda grant: kv.delete_prefix(key, if_held=grant),
+            lambda grant: kv.add(key, if_held=grant),
+            lambda grant: kv.txn(then=[lockstep.Step.put(key, "")], if_held=grant),
+        ]
+        for write in writes:
+            grant = self.ls.lock(self.name, ttl=3600)
+            with self.assertRaises(lockstep.ConditionError):
+                kv.put(key, "", if_revision=1, if_held=grant)
+            send("DELETE", f"/v1/locks/{self.name}?force=true&reason=test")
+            self.assertIs(GrantState.HELD, grant.state)
+            with self.assert_code("stale-token"):
+                write(grant)
+            self.assertEqual((GrantState.LOST, True), (grant.state, grant.stop.is_set()))
+            self.assertRaises(lockstep.GrantLostError, grant.release)
+
     def test_guard_of_a_shared_lock_ends_with_its_own_grant(self):
         with ThreadPoolExecutor(2) as threads:
             with self.ls.lock(self.name, ttl=TTL):

@@ -161,7 +161,7 @@ def _lead(work: Callable[[Leadership], object], leadership: Leadership) -> bool:
             with contextlib.suppress(LockstepError):
                 leadership.release()
     except LockstepError:
-        # A guarded write can fail before a renewal shows the loss. The resignation then shows it.
+        # The work can fail before a renewal shows the loss. The resignation then shows it.
         if timer.was_doubted:
             return False
         raise

@@ -177,3 +177,9 @@ def guard_headers(grant: Guard | None) -> dict[str, str]:
     }
     suffix = "".join(f";{name}={value}" for name, value in without_none(parameters).items())
     return {"If-Lock": escape(grant.name) + suffix}
+
+
+def report_refusal(grant: Guard | None, error: LockstepError) -> None:
+    """Marks a grant as lost. A shard has the timer of its worker, which outlives it."""
+    if grant is not None and error.code == "stale-token" and grant._acquired.target.kind != "shard":
+        grant._acquired.timer.lose("the cluster has refused a write with its token (stale-token).")

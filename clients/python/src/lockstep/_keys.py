@@ -20,11 +20,11 @@ from ._encoding import (
     ttl_text,
 )
 from ._errors import ConditionError, LockstepError
-from ._grant import Guard, guard_headers
+from ._grant import Guard, guard_headers, report_refusal
 from ._history import History, read_history
 from ._key_value import KeyValue, read_key_value
 from ._lease import LeaseRef
-from ._request import Request
+from ._request import Request, Response
 from ._transaction import Compare, Step, TransactionResult, lease_id
 
 _PAGE_KEYS = 10_000
@@ -92,7 +92,7 @@ class Keys:
         path, query = key_target("/v1/kv/", key)
         query.update(lease=lease_id(lease), ttl=ttl_text(ttl), if_revision=if_revision)
         request = Request("PUT", path, query, to_bytes(value), headers)
-        return int(self._api.call(request).body["revision"])
+        return int(self._call(request, if_held).body["revision"])
 
     def update(
         self, key: Data, function: Callable[[bytes | None], Data], *, if_held: Guard | None = None
@@ -113,7 +113,7 @@ class Keys:
                 query["keep_lease"] = True if old.lease_id else None
                 headers["Content-Type"] = old.content_type
             try:
-                self._api.call(Request("PUT", path, query, value, headers))
+                self._call(Request("PUT", path, query, value, headers), if_held)
                 return value
             except ConditionError as error:
                 if error.outcome != "not_applied" or self._api.clock() >= end:
@@ -127,12 +127,12 @@ class Keys:
     ) -> bool:
         """Returns whether the key existed."""
         request = _request("DELETE", key, {"if_revision": if_revision}, if_held)
-        return self._unless_missing(request) is not None
+        return self._unless_missing(request, if_held) is not None
 
     def delete_prefix(self, prefix: Data, *, if_held: Guard | None = None) -> int:
         """Deletes the keys with a prefix, and returns their number. It refuses over 10,000."""
         request = _request("DELETE", prefix, {"prefix": True}, if_held)
-        return int(self._api.call(request).body["deleted"])
+        return int(self._call(request, if_held).body["deleted"])
 
     def add(
         self,
@@ -149,7 +149,7 @@ class Keys:
         """
         path, body = f"/v1/counters/{escape(key)}:add", addition_fields(delta, minimum, maximum)
         request = Request("POST", path, body=body, headers=guard_headers(if_held))
-        return int(self._api.call(request).body["value"])
+        return int(self._call(request, if_held).body["value"])
 
     def touch(self, key: Data) -> bool:
         """Starts the `ttl` of a key again. Returns whether the key exists."""
@@ -174,7 +174,7 @@ class Keys:
         }
         request = Request("POST", "/v1/txn", body=body, headers=guard_headers(if_held))
         try:
-            response = self._api.call(request)
+            response = self._call(request, if_held)
         except LockstepError as error:
             if error.code != "conditions-false":
                 raise
@@ -197,9 +197,16 @@ class Keys:
                 **key_field("after", read_key(page, "next")),
             }
 
-    def _unless_missing(self, request: Request) -> Json | None:
+    def _call(self, request: Request, if_held: Guard | None) -> Response:
         try:
-            return self._api.call(request).body
+            return self._api.call(request)
+        except LockstepError as error:
+            report_refusal(if_held, error)
+            raise
+
+    def _unless_missing(self, request: Request, if_held: Guard | None = None) -> Json | None:
+        try:
+            return self._call(request, if_held).body
         except LockstepError as error:
             if error.code != "key-not-found":
                 raise

@@ -61,7 +61,7 @@ async def _lead(work: Callable[[Leadership], Awaitable[object]], leadership: Lea
     except LockstepError as error:
         if timer.was_doubted and cancellations() > before:
             raise asyncio.CancelledError from error  # The error has replaced the cancellation.
-        # A guarded write can fail before a renewal shows the loss. The resignation then shows it.
+        # The work can fail before a renewal shows the loss. The resignation then shows it.
         if not is_done and not timer.was_doubted:
             raise
     return is_done
