@@ -1,40 +1,37 @@
 package io.lockstep.flink;
 
-import io.lockstep.client.Bytes;
+import io.lockstep.client.KeyValues;
 import io.lockstep.client.LockstepException;
-import io.lockstep.ha.Namespace;
-import io.lockstep.ha.Term;
 import java.util.concurrent.CompletableFuture;
 import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.runtime.checkpoint.CheckpointIDCounter;
 import org.apache.flink.util.concurrent.FutureUtils;
 
 /** Issues the checkpoint ids of a job. The key has the last id, and is absent before the first. */
-record CheckpointCounter(Namespace namespace, Term term, String key)
-    implements CheckpointIDCounter {
+record CheckpointCounter(KeyValues guardedKeys, String key) implements CheckpointIDCounter {
   @Override
   public void start() {}
 
   @Override
   public long getAndIncrement() {
-    return term.increment(key);
+    return guardedKeys.add(key, 1);
   }
 
   @Override
   public long get() {
-    return namespace.get(key).map(last -> Long.parseLong(last.text())).orElse(0L) + 1;
+    return guardedKeys.get(key).map(last -> Long.parseLong(last.text())).orElse(0L) + 1;
   }
 
   @Override
   public void setCount(long next) {
-    term.put(key, Bytes.of(Long.toString(next - 1)));
+    guardedKeys.put(key, Long.toString(next - 1));
   }
 
   @Override
   public CompletableFuture<Void> shutdown(JobStatus status) {
     try {
       if (status.isGloballyTerminalState()) {
-        term.delete(key);
+        guardedKeys.delete(key);
       }
       return FutureUtils.completedVoidFuture();
     } catch (LockstepException e) {

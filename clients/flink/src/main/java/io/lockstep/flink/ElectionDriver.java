@@ -1,12 +1,13 @@
 package io.lockstep.flink;
 
+import io.lockstep.client.Candidacy;
+import io.lockstep.client.Candidacy.Term;
 import io.lockstep.client.GrantLostException;
+import io.lockstep.client.Leadership;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Subscription;
 import io.lockstep.client.UnavailableException;
-import io.lockstep.ha.Candidacy;
 import io.lockstep.ha.Namespace;
-import io.lockstep.ha.Term;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
@@ -21,7 +22,7 @@ final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ElectionDriver.class);
 
   private final LeaderAddresses addresses;
-  private final AtomicReference<@Nullable Term> latestTerm;
+  private final AtomicReference<@Nullable Leadership> latestLeadership;
   private final LeaderElectionDriver.Listener flink;
   private final Candidacy candidacy;
   private final Subscription changes;
@@ -29,39 +30,39 @@ final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
   /** Flink publishes under the lock that a revocation needs, so that call must not wait. */
   private final ExecutorService writes = LeaderAddresses.newExecutor("lockstep-address-writes");
 
-  private ElectionDriver(
+  private volatile @Nullable Term latestTerm;
+  private volatile boolean closed;
+
+  ElectionDriver(
       Namespace namespace,
       LeaderAddresses addresses,
-      AtomicReference<@Nullable Term> latestTerm,
+      AtomicReference<@Nullable Leadership> latestLeadership,
       LeaderElectionDriver.Listener flink) {
     this.addresses = addresses;
-    this.latestTerm = latestTerm;
+    this.latestLeadership = latestLeadership;
     this.flink = flink;
-    this.candidacy = new Candidacy(namespace, this);
+
     // Flink publishes an address again if someone else has changed or deleted it.
     this.changes = addresses.subscribe(flink::onLeaderInformationChange, flink::onError);
-  }
-
-  static ElectionDriver start(
-      Namespace namespace,
-      LeaderAddresses addresses,
-      AtomicReference<@Nullable Term> latestTerm,
-      LeaderElectionDriver.Listener flink) {
-    ElectionDriver driver = new ElectionDriver(namespace, addresses, latestTerm, flink);
-    driver.candidacy.start();
-    return driver;
+    // This comes last, because the callbacks use the other fields.
+    this.candidacy = namespace.election().start(this);
   }
 
   @Override
   public void elected(Term term) {
-    latestTerm.set(term);
+    LOG.info("Elected: {}", term.leadership());
+    latestLeadership.set(term.leadership());
+    latestTerm = term;
     flink.onGrantLeadership(UUID.randomUUID());
   }
 
   @Override
-  public boolean revoked() {
-    flink.onRevokeLeadership();
-    return true;
+  public void revoked() {
+    // Flink closes the driver under the lock that this call needs.
+    if (!closed) {
+      LOG.info("The leadership has ended.");
+      flink.onRevokeLeadership();
+    }
   }
 
   @Override
@@ -71,13 +72,13 @@ final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
 
   @Override
   public boolean hasLeadership() {
-    Term term = latestTerm.get();
+    Term term = latestTerm;
     return term != null && term.isActive();
   }
 
   @Override
   public void publishLeaderInformation(String component, LeaderInformation leader) {
-    Term term = latestTerm.get();
+    Term term = latestTerm;
     if (term != null) {
       writes.execute(() -> write(term, component, leader));
     }
@@ -88,7 +89,7 @@ final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
       return;
     }
     try {
-      addresses.write(term, component, leader);
+      addresses.write(term.leadership(), component, leader);
     } catch (LockstepException e) {
       if (leader.isEmpty()) {
         LOG.warn("The address of {} may stay until the leadership ends.", component, e);
@@ -108,6 +109,7 @@ final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
 
   @Override
   public void close() {
+    closed = true;
     changes.close();
     writes.shutdown();
     candidacy.close();

@@ -1,8 +1,8 @@
 package io.lockstep.flink;
 
+import io.lockstep.client.KeyValues;
 import io.lockstep.client.Leadership;
 import io.lockstep.ha.Namespace;
-import io.lockstep.ha.Term;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.concurrent.Executor;
@@ -44,7 +44,7 @@ final class HaServices extends AbstractHaServices {
 
   private final Namespace namespace;
   private final LeaderAddresses addresses;
-  private final AtomicReference<@Nullable Term> latestTerm;
+  private final AtomicReference<@Nullable Leadership> latestLeadership;
   private final Path storage;
 
   HaServices(
@@ -52,18 +52,18 @@ final class HaServices extends AbstractHaServices {
       Executor executor,
       Namespace namespace,
       LeaderAddresses addresses,
-      AtomicReference<@Nullable Term> latestTerm)
+      AtomicReference<@Nullable Leadership> latestLeadership)
       throws IOException {
     super(
         configuration,
-        listener -> ElectionDriver.start(namespace, addresses, latestTerm, listener),
+        listener -> new ElectionDriver(namespace, addresses, latestLeadership, listener),
         executor,
         BlobUtils.createBlobStoreFromConfig(configuration),
         FileSystemJobResultStore.fromConfiguration(configuration, executor),
         FileSystemApplicationResultStore.fromConfiguration(configuration, executor));
     this.namespace = namespace;
     this.addresses = addresses;
-    this.latestTerm = latestTerm;
+    this.latestLeadership = latestLeadership;
     this.storage = HighAvailabilityServicesUtils.getClusterHighAvailableStoragePath(configuration);
   }
 
@@ -83,10 +83,10 @@ final class HaServices extends AbstractHaServices {
           Executor executor,
           RecoveryClaimMode mode)
           throws Exception {
-        Term term = term();
+        KeyValues keys = guardedKeys();
         HandleStore<CompletedCheckpoint> store =
             new HandleStore<>(
-                namespace, () -> term, jobPrefix(job) + "checkpoints/", storage, "checkpoint-");
+                namespace, () -> keys, jobPrefix(job) + "checkpoints/", storage, "checkpoint-");
         Collection<CompletedCheckpoint> checkpoints =
             DefaultCompletedCheckpointStoreUtils.retrieveCompletedCheckpoints(
                 store, HandleNames.INSTANCE);
@@ -101,7 +101,7 @@ final class HaServices extends AbstractHaServices {
 
       @Override
       public CheckpointIDCounter createCheckpointIDCounter(JobID job) {
-        return new CheckpointCounter(namespace, term(), jobPrefix(job) + "last-checkpoint-id");
+        return new CheckpointCounter(guardedKeys(), jobPrefix(job) + "last-checkpoint-id");
       }
     };
   }
@@ -110,7 +110,7 @@ final class HaServices extends AbstractHaServices {
   protected ExecutionPlanStore createExecutionPlanStore() throws IOException {
     // Only the leader changes plans, so it needs no watch of them.
     return new DefaultExecutionPlanStore<>(
-        new HandleStore<>(namespace, this::term, namespace.key("plans/"), storage, "plan-"),
+        new HandleStore<>(namespace, this::guardedKeys, namespace.key("plans/"), storage, "plan-"),
         NoOpExecutionPlanStoreWatcher.INSTANCE,
         HandleNames.INSTANCE);
   }
@@ -119,7 +119,7 @@ final class HaServices extends AbstractHaServices {
   protected ApplicationStore createApplicationStore() throws IOException {
     String prefix = namespace.key("applications/");
     return new DefaultApplicationStore<>(
-        new HandleStore<>(namespace, this::term, prefix, storage, "application-"),
+        new HandleStore<>(namespace, this::guardedKeys, prefix, storage, "application-"),
         HandleNames.INSTANCE);
   }
 
@@ -130,7 +130,7 @@ final class HaServices extends AbstractHaServices {
       if (leadership == null) {
         logger.info("Keeping the data of {}, because another JobManager leads.", namespace.key(""));
       } else {
-        latestTerm.set(namespace.term(leadership));
+        latestLeadership.set(leadership);
         super.cleanupAllData();
       }
     }
@@ -138,14 +138,14 @@ final class HaServices extends AbstractHaServices {
 
   @Override
   protected void internalCleanup() {
-    term().deletePrefix(namespace.key(""));
+    guardedKeys().deletePrefix(namespace.key(""));
   }
 
   @Override
   protected void internalCleanupJobData(JobID job) {
     // A deposed dispatcher succeeds once the new leader has done the work.
     if (!namespace.list(jobPrefix(job)).isEmpty()) {
-      term().deletePrefix(jobPrefix(job));
+      guardedKeys().deletePrefix(jobPrefix(job));
     }
   }
 
@@ -179,11 +179,11 @@ final class HaServices extends AbstractHaServices {
     return namespace.key("jobs/" + job + "/");
   }
 
-  private Term term() {
-    Term term = latestTerm.get();
-    if (term == null) {
+  private KeyValues guardedKeys() {
+    Leadership leadership = latestLeadership.get();
+    if (leadership == null) {
       throw new IllegalStateException("This JobManager cannot write before it is elected.");
     }
-    return term;
+    return namespace.guardedBy(leadership);
   }
 }

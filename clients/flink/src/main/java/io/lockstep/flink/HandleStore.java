@@ -4,10 +4,10 @@ import io.lockstep.client.Condition;
 import io.lockstep.client.ConflictException;
 import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
+import io.lockstep.client.KeyValues;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.ha.Namespace;
-import io.lockstep.ha.Term;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.ArrayList;
@@ -35,17 +35,21 @@ final class HandleStore<T extends Serializable>
   private static final Logger LOG = LoggerFactory.getLogger(HandleStore.class);
 
   private final Namespace namespace;
-  private final Supplier<Term> term;
+  private final Supplier<KeyValues> guardedKeys;
   private final String prefix;
   private final Path storage;
   private final String filePrefix;
   private final FileSystemStateStorageHelper<T> files;
 
   HandleStore(
-      Namespace namespace, Supplier<Term> term, String prefix, Path storage, String filePrefix)
+      Namespace namespace,
+      Supplier<KeyValues> guardedKeys,
+      String prefix,
+      Path storage,
+      String filePrefix)
       throws IOException {
     this.namespace = namespace;
-    this.term = term;
+    this.guardedKeys = guardedKeys;
     this.prefix = prefix;
     this.storage = storage;
     this.filePrefix = filePrefix;
@@ -70,7 +74,7 @@ final class HandleStore<T extends Serializable>
 
   private RetrievableStateHandle<T> write(String name, T state, Condition condition)
       throws Exception {
-    Term writer = term.get();
+    KeyValues writer = guardedKeys.get();
     RetrievableStateHandle<T> handle = files.store(state);
     Path file = ((StreamStateHandle) handle).maybeGetPath().orElseThrow();
     Json value = Json.object().put("file", file.getName()).put("bytes", handle.getStateSize());
@@ -124,7 +128,7 @@ final class HandleStore<T extends Serializable>
   public boolean releaseAndTryRemove(String name) throws IOException {
     Optional<KeyValue> item = namespace.get(prefix + name);
     if (item.isPresent()) {
-      term.get().delete(prefix + name);
+      guardedKeys.get().delete(prefix + name);
       discard(name, handleOf(item.get()));
     }
     return true;
@@ -132,7 +136,7 @@ final class HandleStore<T extends Serializable>
 
   @Override
   public void clearEntries() {
-    term.get().deletePrefix(prefix);
+    guardedKeys.get().deletePrefix(prefix);
   }
 
   @Override

@@ -4,12 +4,13 @@ import io.lockstep.client.Bytes;
 import io.lockstep.client.Change;
 import io.lockstep.client.Json;
 import io.lockstep.client.KeyValue;
+import io.lockstep.client.KeyValues;
+import io.lockstep.client.Leadership;
+import io.lockstep.client.PutOption;
 import io.lockstep.client.Subscription;
-import io.lockstep.client.UnavailableException;
 import io.lockstep.client.Watch;
 import io.lockstep.client.WatchEvent;
 import io.lockstep.ha.Namespace;
-import io.lockstep.ha.Term;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +37,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderAddresses implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderAddresses.class);
-  private static final long RETRY_MILLIS = 1_000;
 
   private record Subscriber(
       BiConsumer<String, LeaderInformation> changes, Consumer<Throwable> errors) {
@@ -78,15 +78,16 @@ final class LeaderAddresses implements AutoCloseable {
         new ThreadPoolExecutor.DiscardPolicy());
   }
 
-  void write(Term term, String component, LeaderInformation leader) {
+  void write(Leadership leadership, String component, LeaderInformation leader) {
+    KeyValues keys = namespace.guardedBy(leadership);
     if (leader.isEmpty()) {
-      term.delete(prefix + component);
+      keys.delete(prefix + component);
     } else {
       Json value =
           Json.object()
               .put("address", leader.getLeaderAddress())
               .put("session", String.valueOf(leader.getLeaderSessionID()));
-      term.putEphemeral(prefix + component, value.toString());
+      keys.put(prefix + component, value.toString(), PutOption.lease(leadership.leaseId()));
     }
   }
 
@@ -123,7 +124,7 @@ final class LeaderAddresses implements AutoCloseable {
   }
 
   private void watch() {
-    try (Watch watch = openWatch()) {
+    try (Watch watch = namespace.watch(prefix)) {
       while (!events.isShutdown()) {
         WatchEvent event = watch.take();
         events.execute(() -> apply(event));
@@ -132,18 +133,6 @@ final class LeaderAddresses implements AutoCloseable {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
       events.execute(() -> fail(e));
-    }
-  }
-
-  /** An open watch survives an outage, but opening one does not. */
-  private Watch openWatch() throws InterruptedException {
-    while (true) {
-      try {
-        return namespace.watch(prefix);
-      } catch (UnavailableException e) {
-        LOG.warn("The watch of {} waits for Lockstep. {}", prefix, e.getMessage());
-        Thread.sleep(RETRY_MILLIS);
-      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.lockstep.ha;
 
 import io.lockstep.client.Election;
 import io.lockstep.client.KeyValue;
+import io.lockstep.client.KeyValues;
 import io.lockstep.client.Leadership;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.Watch;
@@ -68,7 +69,7 @@ public final class Namespace implements AutoCloseable {
     return prefix + name;
   }
 
-  /** Reads a key. Writes need a {@link Term}. */
+  /** Reads a key. Writes need {@link #guardedBy}. */
   public Optional<KeyValue> get(String key) {
     return client.kv().get(key);
   }
@@ -80,7 +81,7 @@ public final class Namespace implements AutoCloseable {
 
   /** Watches the keys with a prefix, beginning with their present state. */
   public Watch watch(String keyPrefix) {
-    return client.watch(keyPrefix).prefix().initial().open();
+    return client.watch(keyPrefix).prefix().initial().openInBackground();
   }
 
   /** Returns the cluster's election. */
@@ -88,9 +89,9 @@ public final class Namespace implements AutoCloseable {
     return client.election(key("leader")).ttl(ttl);
   }
 
-  /** Returns the writes that a leadership guards. */
-  public Term term(Leadership leadership) {
-    return new Term(client.kv(), leadership);
+  /** Returns keys whose writes fail once this leadership has ended. */
+  public KeyValues guardedBy(Leadership leadership) {
+    return client.kv().guardedBy(leadership);
   }
 
   @Override

@@ -1,8 +1,9 @@
 package io.lockstep.spark;
 
-import io.lockstep.ha.Candidacy;
+import io.lockstep.client.Candidacy;
+import io.lockstep.client.Candidacy.Term;
 import io.lockstep.ha.Namespace;
-import io.lockstep.ha.Term;
+import java.util.concurrent.CompletableFuture;
 import org.apache.spark.deploy.master.LeaderElectable;
 import org.apache.spark.deploy.master.LeaderElectionAgent;
 import org.slf4j.Logger;
@@ -15,18 +16,18 @@ final class ElectionAgent implements LeaderElectionAgent, Candidacy.Listener {
   private final Namespace namespace;
   private final RecoveryStore store;
   private final LeaderElectable master;
-  private final Candidacy candidacy;
+  private final CompletableFuture<Candidacy> candidacy = new CompletableFuture<>();
+  private volatile boolean stopped;
 
   private ElectionAgent(Namespace namespace, RecoveryStore store, LeaderElectable master) {
     this.namespace = namespace;
     this.store = store;
     this.master = master;
-    this.candidacy = new Candidacy(namespace, this);
   }
 
   static ElectionAgent start(Namespace namespace, RecoveryStore store, LeaderElectable master) {
     ElectionAgent agent = new ElectionAgent(namespace, store, master);
-    agent.candidacy.start();
+    agent.candidacy.complete(namespace.election().start(agent));
     return agent;
   }
 
@@ -37,14 +38,17 @@ final class ElectionAgent implements LeaderElectionAgent, Candidacy.Listener {
 
   @Override
   public void elected(Term term) {
+    LOG.info("Elected: {}", term.leadership());
     store.begin(term);
     master.electedLeader();
   }
 
   @Override
-  public boolean revoked() {
-    master.revokedLeadership();
-    return false;
+  public void revoked() {
+    candidacy.join().close();
+    if (!stopped) {
+      master.revokedLeadership();
+    }
   }
 
   /** Stops the master, which would otherwise look like a working standby. */
@@ -56,7 +60,8 @@ final class ElectionAgent implements LeaderElectionAgent, Candidacy.Listener {
 
   @Override
   public void stop() {
-    candidacy.close();
+    stopped = true;
+    candidacy.join().close();
     namespace.close();
   }
 }

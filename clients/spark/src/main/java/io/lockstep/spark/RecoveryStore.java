@@ -1,11 +1,12 @@
 package io.lockstep.spark;
 
 import io.lockstep.client.Bytes;
+import io.lockstep.client.Candidacy.Term;
 import io.lockstep.client.KeyValue;
+import io.lockstep.client.KeyValues;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.ha.Namespace;
-import io.lockstep.ha.Term;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ final class RecoveryStore extends PersistenceEngine {
     byte[] value = new byte[buffer.remaining()];
     buffer.get(value);
     try {
-      term().put(namespace.key(name), Bytes.of(value));
+      guardedKeys().put(Bytes.of(namespace.key(name)), Bytes.of(value));
     } catch (LockstepException e) {
       if (e.status() == 413) {
         String advice = "Shorten its configuration, environment or arguments.";
@@ -62,7 +63,7 @@ final class RecoveryStore extends PersistenceEngine {
   @Override
   public void unpersist(String name) {
     try {
-      term().delete(namespace.key(name));
+      guardedKeys().delete(namespace.key(name));
     } catch (LockstepException e) {
       throw e.outcome() == Outcome.NOT_APPLIED ? e : resign(e);
     }
@@ -93,6 +94,10 @@ final class RecoveryStore extends PersistenceEngine {
     LOG.error("This master resigns, because a call to Lockstep failed. {}", cause.getMessage());
     term().end();
     return cause;
+  }
+
+  private KeyValues guardedKeys() {
+    return namespace.guardedBy(term().leadership());
   }
 
   private Term term() {
