@@ -82,9 +82,14 @@ public final class Program implements AutoCloseable {
     return Files.readString(files.resolve("out"));
   }
 
+  /** The whole standard error. */
+  public String errors() throws IOException {
+    return Files.readString(files.resolve("err"));
+  }
+
   /** The end of the standard error. */
   public String log() throws IOException {
-    String log = Files.readString(files.resolve("err"));
+    String log = errors();
     return name + ": " + log.substring(Math.max(0, log.length() - LOG_CHARACTERS));
   }
 

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -86,7 +87,8 @@ class FlinkIT {
   }
 
   @Test
-  void jobCountsExactlyAcrossAKillAPauseAndTheLossOfLockstepsLeader() throws Exception {
+  void jobCountsExactlyAcrossAKillAPauseAForcedReleaseAndTheLossOfLockstepsLeader()
+      throws Exception {
     Program first = startJobManager();
     start("taskexecutor.TaskManagerRunner");
     flink.awaitLeader(first);
@@ -102,22 +104,26 @@ class FlinkIT {
     killLockstepsLeader(first);
 
     flink.awaitStandby(second);
-    Program third = startJobManager();
+    Program third = startJobManager("-Dhigh-availability.lockstep.ttl=3h");
     failOver(first, "KILL", second);
     flink.awaitStandby(third);
     failOver(second, "STOP", third);
     signal(second, "CONT");
     flink.awaitStandby(second);
 
+    // The JobManager writes for its next checkpoint.
+    flink.assertDeposedLeaderCannotWrite(third, () -> null);
+    flink.awaitLeader(second);
+
     Files.createFile(home.resolve("finish"));
-    third.awaitWhileAlive("end of the job", () -> page("").text("state", "").equals("FINISHED"));
+    second.awaitWhileAlive("end of the job", () -> page("").text("state", "").equals("FINISHED"));
     assertEquals("(1000000,500000500000)", Files.readString(home.resolve("result")));
-    third.awaitWhileAlive(
+    second.awaitWhileAlive(
         "clean-up", () -> flink.keys("").stream().noneMatch(key -> key.contains(job)));
-    second.stop().awaitStatus();
+    third.stop().awaitStatus();
     flink.admin.kv().put(flink.prefix + "left-over", "");
     Http.send("DELETE", URI.create(restAddress().orElseThrow() + "/cluster"), "", Program.BOUND);
-    third.awaitStatus();
+    second.awaitStatus();
     assertEquals(List.of(), flink.keys(""));
     assertEquals(Optional.empty(), flink.leader());
   }
@@ -168,20 +174,20 @@ class FlinkIT {
         .map(item -> Json.parse(item.text()).text("address"));
   }
 
-  private Program startJobManager() throws IOException {
-    return start("entrypoint.StandaloneSessionClusterEntrypoint");
+  private Program startJobManager(String... options) throws IOException {
+    return start("entrypoint.StandaloneSessionClusterEntrypoint", options);
   }
 
-  private Program start(String main) throws IOException {
-    return flink.start(
-        List.of(),
-        List.of(
+  private Program start(String main, String... options) throws IOException {
+    Stream<String> arguments =
+        Stream.of(
             "-Dorg.slf4j.simpleLogger.showDateTime=true",
             "-Dpekko.remote.classic.startup-timeout=180s",
             "-Dpekko.actor.creation-timeout=180s",
             "org.apache.flink.runtime." + main,
             "--configDir",
-            home.toString()));
+            home.toString());
+    return flink.start(List.of(), Stream.concat(arguments, Stream.of(options)).toList());
   }
 
   private static void signal(Program program, String name) throws Exception {

@@ -2,10 +2,15 @@ package io.lockstep.system.clients.ha;
 
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.lockstep.client.AccessControl;
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Consistency;
 import io.lockstep.client.Election;
 import io.lockstep.client.Json;
+import io.lockstep.client.KeyValue;
+import io.lockstep.client.Leadership;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.Permission;
 import io.lockstep.client.Permission.Kind;
@@ -24,6 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 
 /**
  * Flink or Spark with the adapter's jar, its processes, and three nodes with TLS. The system has a
@@ -135,9 +142,52 @@ final class Installation implements AutoCloseable {
   }
 
   void awaitStandby(Program program) {
-    program.awaitWhileAlive(
-        "waiting candidate",
-        () -> admin.admin().elections(prefix).anyMatch(each -> each.candidates() == 1));
+    program.awaitWhileAlive("waiting candidate", () -> waitingCandidates() == 1);
+  }
+
+  /**
+   * Takes the leadership from a process, and checks that Lockstep refuses its next write. The
+   * process needs a ttl of hours, so that no renewal warns it. The test leads meanwhile, so that no
+   * standby changes a key.
+   */
+  void assertDeposedLeaderCannotWrite(Program leader, Callable<?> causeWrite) throws Exception {
+    awaitLeader(leader);
+    assertFalse(leader.errors().contains("stale-token"));
+    long standbys = waitingCandidates();
+    Election election = admin.election(prefix + "leader").priority(1).ttl(Duration.ofHours(1));
+    FutureTask<Leadership> campaign = new FutureTask<>(() -> election.campaign(Program.BOUND));
+    Thread.startVirtualThread(campaign);
+    leader.awaitWhileAlive("successor", () -> waitingCandidates() > standbys);
+
+    admin
+        .http()
+        .call(
+            ApiRequest.delete("/v1/elections/" + prefix + "leader")
+                .query("force", true)
+                .query("reason", "test"));
+
+    try (Leadership successor = campaign.get()) {
+      causeWrite.call();
+      leader.awaitWhileAlive("refused write", () -> leader.errors().contains("stale-token"));
+      Program.until(
+          "the process exits or campaigns again",
+          () -> !leader.isAlive() || waitingCandidates() > standbys);
+      // A token is the revision of its grant.
+      List<KeyValue> atElection = durableKeys(Consistency.atRevision(successor.token()));
+      assertFalse(atElection.isEmpty());
+      assertEquals(atElection, durableKeys(Consistency.linearizable()));
+    }
+  }
+
+  /** Omits the keys that end with a leader's lease. */
+  private List<KeyValue> durableKeys(Consistency consistency) {
+    return admin.kv().withConsistency(consistency).list(prefix).stream()
+        .filter(item -> item.lease().isEmpty())
+        .toList();
+  }
+
+  private long waitingCandidates() {
+    return admin.admin().elections(prefix).mapToLong(each -> each.candidates()).sum();
   }
 
   List<String> keys(String part) {

@@ -10,6 +10,7 @@ import io.lockstep.system.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,20 +69,12 @@ class SparkIT {
   }
 
   @Test
-  void applicationKeepsItsExecutorWhileTheStandbyMasterTakesOver() throws Exception {
-    Master first = startMaster();
+  void applicationKeepsItsExecutorInAFailoverAndADeposedMasterCannotWrite() throws Exception {
+    Master first = startMaster(Installation.TTL);
     spark.awaitLeader(first.program);
-    Master second = startMaster();
+    Master second = startMaster(Duration.ofHours(3));
     String url = "spark://127.0.0.1:" + first.port + ",127.0.0.1:" + second.port;
-    start(
-        "org.apache.spark.deploy.worker.Worker",
-        "--cores",
-        "1",
-        "--memory",
-        "1g",
-        "--webui-port",
-        "0",
-        url);
+    startWorker(url);
     spark.awaitStandby(second.program);
     first.program.awaitWhileAlive("worker", () -> !first.list("workers").isEmpty());
     Program application =
@@ -114,6 +107,21 @@ class SparkIT {
     Files.createFile(home.resolve("finish"));
     assertLinesMatch(List.of("6 from \\d+"), application.ok().lines().distinct().toList());
     second.program.awaitWhileAlive("clean-up", () -> spark.keys("app_").isEmpty());
+
+    spark.assertDeposedLeaderCannotWrite(second.program, () -> startWorker(url));
+    assertEquals(0, second.program.awaitStatus());
+  }
+
+  private Program startWorker(String url) throws IOException {
+    return start(
+        "org.apache.spark.deploy.worker.Worker",
+        "--cores",
+        "1",
+        "--memory",
+        "1g",
+        "--webui-port",
+        "0",
+        url);
   }
 
   private static void awaitJobs(Program application) throws IOException {
@@ -121,10 +129,11 @@ class SparkIT {
     application.awaitWhileAlive("jobs", () -> application.output().lines().count() >= before + 2);
   }
 
-  private Master startMaster() throws IOException {
+  private Master startMaster(Duration ttl) throws IOException {
     List<Integer> ports = LocalCluster.freePorts(2);
     Program program =
         start(
+            "-Dspark.deploy.lockstep.ttl=" + ttl.toSeconds() + "s",
             "org.apache.spark.deploy.master.Master",
             "--port",
             ports.get(0).toString(),
