@@ -4,6 +4,7 @@ import io.lockstep.client.Candidacy;
 import io.lockstep.client.LockstepException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Campaigns in a loop, and reports the beginning and end of each term. */
@@ -15,11 +16,10 @@ final class CandidacyThread implements Candidacy {
   private final Thread thread = Threads.daemon("candidacy", this::run);
 
   /** Guards the following fields, so that no interrupt reaches the listener. */
-  private final Object lock = new Object();
+  private final ReentrantLock lock = new ReentrantLock();
 
-  private boolean closed;
-  private boolean campaigning;
-  private @Nullable HeldTerm latestTerm;
+  private volatile boolean closed;
+  private Runnable closeAction = () -> {};
 
   private CandidacyThread(Candidate candidate, Listener listener) {
     this.candidate = candidate;
@@ -48,35 +48,22 @@ final class CandidacyThread implements Candidacy {
 
   /** Returns null if the candidacy was closed first. */
   private @Nullable HeldLeadership campaign() throws InterruptedException {
-    synchronized (lock) {
+    try {
+      return setCloseAction(thread::interrupt) ? candidate.awaitElection() : null;
+    } catch (InterruptedException | LockstepException e) {
       if (closed) {
         return null;
       }
-      campaigning = true;
-    }
-    try {
-      return candidate.awaitElection();
-    } catch (InterruptedException | LockstepException e) {
-      synchronized (lock) {
-        if (closed) {
-          return null;
-        }
-      }
       throw e;
     } finally {
-      synchronized (lock) {
-        campaigning = false;
-        Thread.interrupted();
-      }
+      setCloseAction(() -> {});
+      Thread.interrupted();
     }
   }
 
   private void lead(HeldTerm term) throws InterruptedException {
-    synchronized (lock) {
-      if (closed || !term.isActive()) {
-        return;
-      }
-      latestTerm = term;
+    if (!setCloseAction(term::end) || !term.isActive()) {
+      return;
     }
     term.leadership.onDoubt(term::end);
     try {
@@ -91,15 +78,25 @@ final class CandidacyThread implements Candidacy {
     }
   }
 
+  /** Returns false if the candidacy is closed already. */
+  private boolean setCloseAction(Runnable action) {
+    lock.lock();
+    try {
+      closeAction = action;
+      return !closed;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   @Override
   public void close() {
-    synchronized (lock) {
+    lock.lock();
+    try {
       closed = true;
-      if (campaigning) {
-        thread.interrupt();
-      } else if (latestTerm != null) {
-        latestTerm.end();
-      }
+      closeAction.run();
+    } finally {
+      lock.unlock();
     }
     try {
       if (!thread.equals(Thread.currentThread())) {

@@ -105,7 +105,7 @@ final class WatchClient implements AutoCloseable {
     public Watch openInBackground() {
       if (!target.initial() && target.from() == 0) {
         throw new IllegalStateException(
-            "This watch would miss the changes before it connects. Call initial() or from() first.");
+            "This watch would miss changes until it connects. Call initial() or from() first.");
       }
       return new QueuedWatch(ResumingWatch.unconnected(client.api, target, null), client.running);
     }
