@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,10 +24,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a session cluster of Flink. The job is CountingJob in the module {@code clients/flink}. */
+/** Runs standalone clusters of Flink with CountingJob of the module {@code clients/flink}. */
 @LongRun
 @Tag("clients")
 class FlinkIT {
+  /** Flink's scripts pass this option. */
+  private static final String OPEN_PACKAGE = "--add-opens=java.base/java.util=ALL-UNNAMED";
+
+  private static final String JOB_CLASS = "io.lockstep.flink.CountingJob";
+  private static final String TASK_MANAGER =
+      "org.apache.flink.runtime.taskexecutor.TaskManagerRunner";
   private static final String CONFIGURATION =
       """
       high-availability.type: io.lockstep.flink.LockstepHaServicesFactory
@@ -90,14 +97,10 @@ class FlinkIT {
   void jobCountsExactlyAcrossAKillAPauseAForcedReleaseAndTheLossOfLockstepsLeader()
       throws Exception {
     Program first = startJobManager();
-    start("taskexecutor.TaskManagerRunner");
+    start(TASK_MANAGER);
     flink.awaitLeader(first);
     Program second = startJobManager();
-    job =
-        flink
-            .start(List.of(), List.of("io.lockstep.flink.CountingJob", home.toString()))
-            .ok()
-            .strip();
+    job = submitJob();
     first.awaitWhileAlive("checkpoints", () -> count("completed") >= 3);
 
     // This comes first: a resumed JobManager can disconnect a TaskManager, which restarts the job.
@@ -117,7 +120,7 @@ class FlinkIT {
 
     Files.createFile(home.resolve("finish"));
     second.awaitWhileAlive("end of the job", () -> page("").text("state", "").equals("FINISHED"));
-    assertEquals("(1000000,500000500000)", Files.readString(home.resolve("result")));
+    assertOneExactResult();
     second.awaitWhileAlive(
         "clean-up", () -> flink.keys("").stream().noneMatch(key -> key.contains(job)));
     third.stop().awaitStatus();
@@ -126,6 +129,52 @@ class FlinkIT {
     second.awaitStatus();
     assertEquals(List.of(), flink.keys(""));
     assertEquals(Optional.empty(), flink.leader());
+  }
+
+  @Test
+  void applicationRunsOnceAcrossAKillAndItsLastJobManagerDeletesTheKeys() throws Exception {
+    Program first = startApplication();
+    start(TASK_MANAGER);
+    flink.awaitLeader(first);
+    Program second = startApplication();
+    first.awaitWhileAlive("job", () -> first.output().endsWith("\n"));
+    job = first.output().strip();
+    first.awaitWhileAlive("checkpoints", () -> count("completed") >= 3);
+    flink.awaitStandby(second);
+    Program third = startApplication();
+
+    failOver(first, "KILL", second);
+    flink.awaitStandby(third);
+    Files.createFile(home.resolve("finish"));
+
+    second.ok();
+    third.ok();
+    assertOneExactResult();
+    assertEquals(List.of(), flink.keys(""));
+    assertEquals(Optional.empty(), flink.leader());
+  }
+
+  private void assertOneExactResult() throws IOException {
+    assertEquals("(1000000,500000500000)", Files.readString(home.resolve("result")));
+  }
+
+  /** Runs {@code flink run}, which finds the JobManager through the adapter. */
+  private String submitJob() throws IOException, InterruptedException {
+    String jar = home.resolve("job.jar").toString();
+    String[] contents = {"-cfe", jar, JOB_CLASS, "-C", flink.classes.toString(), "."};
+    assertEquals(
+        0, ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, contents));
+    Program client =
+        flink.start(
+            List.of("FLINK_CONF_DIR=" + home),
+            List.of(
+                OPEN_PACKAGE,
+                "org.apache.flink.client.cli.CliFrontend",
+                "run",
+                "-d",
+                jar,
+                home.toString()));
+    return client.ok().lines().toList().getLast();
   }
 
   private void failOver(Program leader, String signal, Program standby) throws Exception {
@@ -175,16 +224,27 @@ class FlinkIT {
   }
 
   private Program startJobManager(String... options) throws IOException {
-    return start("entrypoint.StandaloneSessionClusterEntrypoint", options);
+    return start("org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint", options);
+  }
+
+  private Program startApplication() throws IOException {
+    return start(
+        "org.apache.flink.container.entrypoint.StandaloneApplicationClusterEntryPoint",
+        // As in the manual. Otherwise a standby runs the finished application again.
+        "-Dapplication-result-store.delete-on-commit=false",
+        "--job-classname",
+        JOB_CLASS,
+        home.toString());
   }
 
   private Program start(String main, String... options) throws IOException {
     Stream<String> arguments =
         Stream.of(
+            OPEN_PACKAGE,
             "-Dorg.slf4j.simpleLogger.showDateTime=true",
             "-Dpekko.remote.classic.startup-timeout=180s",
             "-Dpekko.actor.creation-timeout=180s",
-            "org.apache.flink.runtime." + main,
+            main,
             "--configDir",
             home.toString());
     return flink.start(List.of(), Stream.concat(arguments, Stream.of(options)).toList());

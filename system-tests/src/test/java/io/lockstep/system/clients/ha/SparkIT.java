@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 import io.lockstep.client.Json;
+import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.Program;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +35,6 @@ class SparkIT {
       spark.deploy.lockstep.clusterId=shop
       spark.deploy.lockstep.certs=HOME/certs
       spark.deploy.lockstep.authTokenFile=HOME/token
-      spark.master.rest.enabled=false
       """;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -41,7 +42,7 @@ class SparkIT {
 
   private Installation spark;
 
-  private record Master(Program program, int port, int uiPort) {
+  private record Master(Program program, int port, int uiPort, int restPort) {
     Json state() {
       return Installation.page("http://127.0.0.1:" + uiPort + "/json/");
     }
@@ -50,6 +51,20 @@ class SparkIT {
       return state().list(kind).stream()
           .map(item -> item.text("state") + " " + item.text("id"))
           .toList();
+    }
+
+    /** Returns the HTTP status. The driver never starts, because no worker has two cores. */
+    int submitDriver(String argument) {
+      String request =
+          """
+          {"action": "CreateSubmissionRequest", "clientSparkVersion": "4", "mainClass": "Main",
+           "appResource": "file:/main.jar", "appArgs": ["%s"], "environmentVariables": {},
+           "sparkProperties": {"spark.app.name": "waiting", "spark.driver.cores": "2",
+                               "spark.driver.supervise": "true"}}
+          """
+              .formatted(argument);
+      URI url = URI.create("http://127.0.0.1:" + restPort + "/v1/submissions/create");
+      return Http.send("POST", url, request, Program.BOUND).status();
     }
   }
 
@@ -87,8 +102,14 @@ class SparkIT {
     application.awaitWhileAlive("registration", () -> !spark.keys("app_").isEmpty());
     awaitJobs(application);
     assertEquals("STANDBY", second.state().text("status"));
+    assertEquals(500, first.submitDriver("x".repeat(600_000)));
+    first.program.awaitWhileAlive(
+        "reason", () -> first.program.errors().contains("too large for a value in Lockstep"));
+    assertEquals(200, first.submitDriver("small"));
+    List<String> drivers = first.list("activedrivers");
     List<String> workers = first.list("workers");
     List<String> applications = first.list("activeapps");
+    assertLinesMatch(List.of("SUBMITTED driver-.*"), drivers);
     assertLinesMatch(List.of("ALIVE worker-.*"), workers);
     assertLinesMatch(List.of("RUNNING app-.*"), applications);
 
@@ -103,6 +124,11 @@ class SparkIT {
 
     assertEquals(workers, second.list("workers"));
     assertEquals(applications, second.list("activeapps"));
+    // Spark submits a recovered driver again if no worker runs it.
+    assertEquals(
+        List.of(drivers.getFirst().replace("SUBMITTED", "RELAUNCHING")),
+        second.list("completeddrivers"));
+    assertLinesMatch(List.of("SUBMITTED driver-.*"), second.list("activedrivers"));
     awaitJobs(application);
     Files.createFile(home.resolve("finish"));
     assertLinesMatch(List.of("6 from \\d+"), application.ok().lines().distinct().toList());
@@ -130,16 +156,17 @@ class SparkIT {
   }
 
   private Master startMaster(Duration ttl) throws IOException {
-    List<Integer> ports = LocalCluster.freePorts(2);
+    List<Integer> ports = LocalCluster.freePorts(3);
     Program program =
         start(
             "-Dspark.deploy.lockstep.ttl=" + ttl.toSeconds() + "s",
+            "-Dspark.master.rest.port=" + ports.get(2),
             "org.apache.spark.deploy.master.Master",
             "--port",
             ports.get(0).toString(),
             "--webui-port",
             ports.get(1).toString());
-    return new Master(program, ports.get(0), ports.get(1));
+    return new Master(program, ports.get(0), ports.get(1), ports.get(2));
   }
 
   private Program start(String... arguments) throws IOException {
