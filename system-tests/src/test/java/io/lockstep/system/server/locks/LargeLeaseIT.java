@@ -49,7 +49,10 @@ class LargeLeaseIT {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    cluster = LocalCluster.started(3, directory);
+    cluster = LocalCluster.of(3, directory);
+    // The long election timeout keeps a slow machine from causing an election.
+    cluster.nodes.forEach(node -> node.argument("--timing", "wan"));
+    cluster.startAll();
     follower = cluster.except(cluster.leader()).getFirst();
     administrate("PUT", "/v1/roles/app", ROLE);
     administrate("PUT", "/v1/users/app", "{\"roles\":[\"app\"]}");
