@@ -12,6 +12,7 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.PathProxy;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Waiting;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -244,6 +245,7 @@ class ConsoleChangesTest extends ConsoleTestBase {
     page.click("Save");
   }
 
+  @LongRun
   @Test
   void consoleBehindAProxyWritesOnlyIfItsOriginIsAllowedAndElseNamesTheOption() throws IOException {
     try (PathProxy proxy = new PathProxy();

@@ -17,6 +17,7 @@ import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.service.HostInfo;
+import io.lockstep.testing.LongRun;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Duration;
@@ -341,6 +342,7 @@ class ConsoleTest extends ConsoleTestBase {
         });
   }
 
+  @LongRun
   @Test
   void eachViewFitsLongNamesAndFollowsTheColorScheme() throws IOException {
     String name = "wide".repeat(60);
@@ -360,6 +362,7 @@ class ConsoleTest extends ConsoleTestBase {
     assertNotEquals(dark, browser.run(background));
   }
 
+  @LongRun
   @Test
   void headerNamesLostMembersAndEachViewWorksWithoutALeader() throws IOException {
     try (Trio own = new Trio()) {
@@ -428,6 +431,7 @@ class ConsoleTest extends ConsoleTestBase {
     return IntStream.range(from, from + count).mapToObj(element).collect(Collectors.joining(","));
   }
 
+  @LongRun
   @Test
   void largeStateCostsOnePageOfRowsAndOneRequestForEachList() throws IOException {
     try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.raft.sim.Hunt;
 import io.lockstep.raft.sim.RunReport;
 import io.lockstep.raft.sim.Scenario;
+import io.lockstep.testing.LongRun;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * altered that run, one of the following seeds must find it. The same seed must pass without the
  * bug.
  */
+@LongRun
 @Tag("slow")
 class SystemPlantedBugsTest {
   private static final int SEEDS_MAX = 200;

@@ -17,6 +17,7 @@ import io.lockstep.raft.sim.SimCluster;
 import io.lockstep.raft.sim.SimNode;
 import io.lockstep.raft.sim.SimRun;
 import io.lockstep.service.SubmissionResult;
+import io.lockstep.testing.LongRun;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * Runs the whole system with a preferred zone for the leader, and with {@link BookingClient}s. The
  * runs are longer than the usual ones, so that the leadership moves while faults occur.
  */
+@LongRun
 @Tag("slow")
 class ZoneSimulationTest {
   private static final long SEEDS = Long.getLong("sim.zone.seeds", 4);

@@ -8,6 +8,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.kv.random.SmallShardSteps;
 import io.lockstep.kv.watch.Event.ShardChange;
+import io.lockstep.testing.LongRun;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -57,11 +58,13 @@ class RandomRunTest {
     }
   }
 
+  @LongRun
   @Test
   void clientRequestsMatchTheModel() {
     run(Profile.CLIENTS, SEEDS_OF_OTHER_PROFILES);
   }
 
+  @LongRun
   @Test
   void locksAndLeasesMatchTheModel() {
     run(Profile.LOCKS, SEEDS_OF_OTHER_PROFILES);

@@ -13,6 +13,7 @@ import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Request;
+import io.lockstep.testing.LongRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ class EtcdDifferentialTest {
   /** etcd 3.4 loses the deletions of exactly the revision that it compacts. */
   private boolean keepsCompactedDeletions;
 
+  @LongRun
   @Test
   void bothServersReturnTheSameResponses() throws Exception {
     Assumptions.assumeTrue(

@@ -19,6 +19,7 @@ import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.User;
+import io.lockstep.testing.LongRun;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import java.io.IOException;
@@ -202,6 +203,7 @@ class EtcdLoginTest {
     assertEquals(2, hoursLeft(issued.get("id").asText()));
   }
 
+  @LongRun
   @Test
   void manyLoginsReplaceIdleTokensButNotOneInUse() throws Exception {
     setPassword();

@@ -14,6 +14,7 @@ import io.lockstep.http.etcd.proto.WatchResponse;
 import io.lockstep.http.fixture.GrpcClient;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,7 @@ class EtcdPastEventsTest {
     }
   }
 
+  @LongRun
   @Test
   void etcdSendsTheSameResponses(@TempDir Path directory) throws IOException {
     Assumptions.assumeTrue(

@@ -17,6 +17,7 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -134,6 +135,7 @@ class EtcdPermissionTest {
         on, Permission.ALL_NAMES, may == Verb.READ, may == Verb.WRITE, may == Verb.ADMIN);
   }
 
+  @LongRun
   @Test
   void eachCallNeedsItsPermissions() throws Exception {
     checkEachCall(401);

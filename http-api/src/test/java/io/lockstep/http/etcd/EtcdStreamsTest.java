@@ -41,6 +41,7 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Role;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.testing.LongRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -405,6 +406,7 @@ class EtcdStreamsTest {
     assertEquals(Status.OK, stream.status());
   }
 
+  @LongRun
   @Test
   void longListOfLeasesIsComplete() {
     List<Long> ids = new ArrayList<>();

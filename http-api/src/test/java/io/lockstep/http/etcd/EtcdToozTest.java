@@ -3,6 +3,7 @@ package io.lockstep.http.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.http.fixture.Trio;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * groups, locks, leases and watches. Each coordinator uses a different node, with tooz's path
  * prefix {@code /v3alpha}.
  */
+@LongRun
 @Timeout(90)
 @Tag("slow")
 class EtcdToozTest {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.storage.DataDirectory;
 import io.lockstep.raft.storage.Disk;
+import io.lockstep.testing.LongRun;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Kills a real process again and again, and checks that all acknowledged entries survive. */
+@LongRun
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class JournalKillTest {

@@ -2,6 +2,7 @@ package io.lockstep.raft.model;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.testing.LongRun;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * otherwise a run without an error would prove nothing. Each run is a process on one core, in
  * parallel with other tests.
  */
+@LongRun
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class ModelCheckTest {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.raft.core.PlantedRules;
 import io.lockstep.raft.node.CoreFactory;
+import io.lockstep.testing.LongRun;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +38,7 @@ class BadLinkPreVoteTest {
         }
       };
 
+  @LongRun
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void aNodeThatWasCutOffForTenMinutesComesBackWithoutAnElection(long seed) {

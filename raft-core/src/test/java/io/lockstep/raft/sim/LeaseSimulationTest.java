@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.testing.LongRun;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ class LeaseSimulationTest {
 
   private static final int WRONG_DRIFT_SEEDS_MAX = 500;
 
+  @LongRun
   @Test
   void withinTheBoundNoReadIsStale() {
     LeaseScenario scenario = LeaseScenario.withinTheBound();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ class RaftBugTest {
 
   private final Scenario scenario = new RaftScenario();
 
+  @LongRun
   @ParameterizedTest
   @EnumSource
   void aPlantedBugIsFound(RaftBug bug) {

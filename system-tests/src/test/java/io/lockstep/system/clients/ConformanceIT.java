@@ -9,7 +9,7 @@ import io.lockstep.conformance.ShardProgram;
 import io.lockstep.conformance.Suite;
 import io.lockstep.system.clients.python.Python;
 import io.lockstep.system.harness.ClientCluster;
-import io.lockstep.system.harness.LongRun;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

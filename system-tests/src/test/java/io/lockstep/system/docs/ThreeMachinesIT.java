@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.ops.stall.Stalls;
-import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.hosts.Network;
 import io.lockstep.system.harness.hosts.NetworkHost;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

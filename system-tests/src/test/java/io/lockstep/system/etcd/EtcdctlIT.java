@@ -9,6 +9,7 @@ import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.Program;
+import io.lockstep.testing.LongRun;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -168,6 +169,7 @@ class EtcdctlIT {
   }
 
   /** As with etcd, the command ends if its node has no leader, which depends on timing. */
+  @LongRun
   @Test
   void watchMissesNoEventWhenTheLeaderIsKilled() throws Exception {
     String command = "watch events/ --prefix --rev=" + revision(etcdctl.json("put events/a 1"));

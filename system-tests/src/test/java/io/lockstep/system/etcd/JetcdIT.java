@@ -28,6 +28,7 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Program;
+import io.lockstep.testing.LongRun;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,6 +95,7 @@ class JetcdIT {
         bytes("first"), second.getGetResponses().getFirst().getKvs().getFirst().getValue());
   }
 
+  @LongRun
   @Test
   void leaseWithoutRenewalsExpiresAndDeletesItsKey() throws Exception {
     long lease = lease(10);

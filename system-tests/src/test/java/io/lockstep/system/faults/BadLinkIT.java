@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.system.faults.FaultKind.Fault;
 import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.Http;
-import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -81,6 +81,7 @@ class BadLinkIT {
         });
   }
 
+  @LongRun
   @Test
   void twoFollowersCannotReachEachOther(FaultyCluster cluster) throws Exception {
     List<TestNodeProcess> followers = cluster.some(2, cluster.local.except(cluster.leader()));

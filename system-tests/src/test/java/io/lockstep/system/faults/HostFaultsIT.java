@@ -3,7 +3,7 @@ package io.lockstep.system.faults;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.harness.FaultyCluster;
-import io.lockstep.system.harness.LongRun;
+import io.lockstep.testing.LongRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.TestJvmOptions;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -69,6 +70,7 @@ class PackageIT {
       exec "${user[@]}" "$program" "$@"
       """;
 
+  @LongRun
   @Test
   void packageRunsForAUserWhoCannotWriteToIt(@TempDir Path directory) throws Exception {
     String unpacked =

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.kv.command.Level;
 import io.lockstep.ops.node.Curl;
 import io.lockstep.system.harness.Http;
-import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Responses follow the contract, and all members have the same state after each step. {@code
  * -Dupgrade.orders=all} runs every order.
  */
+@LongRun
 class RollingUpgradeIT {
   private static final boolean RELEASE = true;
   private static final boolean THIS_VERSION = false;
@@ -56,7 +57,6 @@ class RollingUpgradeIT {
   }
 
   @Test
-  @LongRun
   void membersOfTheSecondReleaseAreUpgradedWhilePermissionsAreEnforced(@TempDir Path directory)
       throws Exception {
     try (MixedCluster cluster = MixedCluster.of(Release.SECOND, directory)) {
@@ -88,7 +88,6 @@ class RollingUpgradeIT {
   }
 
   @Test
-  @LongRun
   void membersOfTheThirdReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
       throws Exception {
     try (MixedCluster cluster = MixedCluster.of(Release.THIRD, directory)) {

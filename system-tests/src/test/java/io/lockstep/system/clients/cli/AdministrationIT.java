@@ -17,6 +17,7 @@ import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -183,6 +184,7 @@ class AdministrationIT {
     }
   }
 
+  @LongRun
   @Test
   void javaClientPromotesAndRemovesAnObserver(@TempDir Path work) throws Exception {
     String leader = cluster.endpoints().get(cluster.leader()).toString();
@@ -257,6 +259,7 @@ class AdministrationIT {
   }
 
   /** The page changes the mode of permissions, so it cannot share a cluster with other pages. */
+  @LongRun
   @Test
   void commandsOfThePageOnAccessPrintTheDocumentedOutput(@TempDir Path work) throws Exception {
     String page = Files.readString(LAUNCHER.resolveSibling("../docs/how-to/control-access.md"));

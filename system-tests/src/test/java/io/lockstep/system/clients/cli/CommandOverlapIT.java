@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.conformance.FaultProxy;
 import io.lockstep.system.harness.ClientCluster;
+import io.lockstep.testing.LongRun;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * In each round a command holds a lock, a second one waits for it, and a fault strikes. The second
  * command fails if a process of the first is left. {@code -Drounds=100} gives a long run.
  */
+@LongRun
 @Tag("clients")
 class CommandOverlapIT {
   private static final int ROUNDS = Integer.getInteger("rounds", 2);

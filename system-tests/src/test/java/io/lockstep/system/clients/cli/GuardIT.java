@@ -8,7 +8,7 @@ import io.lockstep.conformance.FaultProxy;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.clients.cli.Job.Role;
-import io.lockstep.system.harness.LongRun;
+import io.lockstep.testing.LongRun;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,6 +85,7 @@ class GuardIT {
    * The guard reads no process that is older than the command, unless the ids have wrapped around
    * and pass it. Two scans then read its two files.
    */
+  @LongRun
   @Test
   void workOfTheGuardDoesNotGrowWithTheProcessesOfTheHost() throws Exception {
     String sleepers = "for i in $(seq $1); do cat <&8 & done 8< pipe; echo started; wait";

@@ -10,6 +10,7 @@ import io.lockstep.client.internal.Request;
 import io.lockstep.client.internal.ResponseStream;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.harness.EtcdServer;
+import io.lockstep.testing.LongRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,6 +87,7 @@ class ImportEtcdIT {
     assertTrue(revisions < 20, revisions + " revisions for 600 changes");
   }
 
+  @LongRun
   @Test
   void largeValuesAfterSmallOnesAreCopied() {
     etcd.putAll(IntStream.range(0, 16).mapToObj("large/a%d"::formatted).toList());
@@ -242,6 +244,7 @@ class ImportEtcdIT {
     }
   }
 
+  @LongRun
   @Test
   void certificatesAndPasswordOfEtcdAreUsed(@TempDir Path files) throws Exception {
     try (EtcdServer secure = EtcdServer.withTls(files);

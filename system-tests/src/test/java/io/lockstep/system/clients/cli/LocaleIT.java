@@ -7,7 +7,7 @@ import io.lockstep.client.Grant;
 import io.lockstep.client.Lockstep;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
-import io.lockstep.system.harness.LongRun;
+import io.lockstep.testing.LongRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Names, keys, values and paths are the caller's bytes in every locale. */
+@LongRun
 @ExtendWith(LockstepExtension.class)
 @SuppressWarnings("try") // grants are held for the time of a block
 @Tag("clients")
@@ -106,7 +107,6 @@ class LocaleIT {
 
   @ParameterizedTest
   @EnumSource
-  @LongRun
   void commandOfTheServerUsesThePathOrRefusesIt(Setting setting) throws Exception {
     String script =
         """

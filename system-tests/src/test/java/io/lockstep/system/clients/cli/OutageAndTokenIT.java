@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
+import io.lockstep.testing.LongRun;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,6 +46,7 @@ class OutageAndTokenIT {
   }
 
   /** Cron mails all output, so a slow acquire of a free lock prints nothing. */
+  @LongRun
   @Test
   void waitCoversAnOutageAndIsSilentForAFreeLock() throws Exception {
     String lock = "lockstep lock jobs/boot --auth-token-file $1 --timeout 2s ";

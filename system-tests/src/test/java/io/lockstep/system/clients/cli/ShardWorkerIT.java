@@ -9,7 +9,7 @@ import io.lockstep.conformance.FaultProxy;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.clients.cli.Job.Role;
-import io.lockstep.system.harness.LongRun;
+import io.lockstep.testing.LongRun;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;

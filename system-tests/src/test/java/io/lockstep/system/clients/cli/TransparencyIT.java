@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.clients.cli.Job.Role;
-import io.lockstep.system.harness.LongRun;
+import io.lockstep.testing.LongRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
-import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.Program;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +87,7 @@ class PythonClientIT {
     checkInstallation(node, "python/wheel");
   }
 
+  @LongRun
   @Test
   void gitUrlInstalls(LockstepNode node) throws Exception {
     Python.assumeWheelBuilder();

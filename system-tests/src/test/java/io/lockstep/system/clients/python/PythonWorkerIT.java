@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
-import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.Program;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

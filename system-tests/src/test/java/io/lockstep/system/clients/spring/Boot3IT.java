@@ -9,7 +9,7 @@ import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant;
 import io.lockstep.client.Lockstep;
 import io.lockstep.junit.LockstepNode;
-import io.lockstep.system.harness.LongRun;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

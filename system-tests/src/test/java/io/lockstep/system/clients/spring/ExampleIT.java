@@ -8,7 +8,7 @@ import io.lockstep.conformance.Cluster;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.harness.ClientCluster;
-import io.lockstep.system.harness.LongRun;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

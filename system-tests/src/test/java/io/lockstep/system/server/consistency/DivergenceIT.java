@@ -23,6 +23,7 @@ import io.lockstep.raft.storage.SnapshotFiles;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node starts with a valid state that differs from that of the other members. The members detect
  * it; the node stops serving, and does not start again.
  */
+@LongRun
 class DivergenceIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration ANSWER = Duration.ofSeconds(10);

@@ -11,6 +11,7 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * while a follower that is three seconds behind could become leader. {@code -Dstories.rounds=20}
  * for the full length.
  */
+@LongRun
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(5)
 class SequenceFailoverIT {

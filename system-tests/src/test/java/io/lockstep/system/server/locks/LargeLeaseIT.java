@@ -8,6 +8,7 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.SharedThreads;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -136,6 +137,7 @@ class LargeLeaseIT {
     assertSimilarCost(() -> renewInBulk(small), () -> renewInBulk(large));
   }
 
+  @LongRun
   @Test
   void renewalsOfALeaseWithManySharedLocksAreCheap() throws Exception {
     String small = leaseOfLock("alone");

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
-import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +78,7 @@ class IdentityIT {
     giveBack(wiped, kept);
   }
 
+  @LongRun
   @Test
   void aNodeOfAnotherClusterIsRejected(@TempDir Path directory) throws Exception {
     // n1 of the second cluster takes the place of n1 of the first one.
@@ -99,6 +100,7 @@ class IdentityIT {
     }
   }
 
+  @LongRun
   @Test
   void anInterruptedFirstStartContinuesLater(@TempDir Path directory) throws Exception {
     try (LocalCluster cluster = LocalCluster.of(3, directory)) {

@@ -11,9 +11,9 @@ import io.lockstep.system.harness.ClusterMembers;
 import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
-import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -174,6 +174,7 @@ class LateFollowerIT {
         .until(() -> new File(node.data.toFile(), "snapshots/receiving.new").length() > 1 << 20);
   }
 
+  @LongRun
   @Test
   void aLateNodeGetsASnapshotAndLogsStayBounded() throws Exception {
     TestNodeProcess away = cluster.some(1, cluster.local.except(cluster.leader())).getFirst();

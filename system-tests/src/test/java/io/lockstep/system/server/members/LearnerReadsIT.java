@@ -14,6 +14,7 @@ import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.harness.Tools;
+import io.lockstep.testing.LongRun;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * A learner with a slow disk answers reads as correctly as a voter, and its watches miss nothing.
  * It becomes a voter only after it has caught up.
  */
+@LongRun
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(3)
 class LearnerReadsIT {

@@ -10,8 +10,8 @@ import io.lockstep.system.harness.ClusterMembers;
 import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
-import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -218,6 +218,7 @@ class MembersIT {
     assertEquals(200, Http.get(again.uri("/v1/kv/before?raw"), ANSWER).status());
   }
 
+  @LongRun
   @Test
   void anObserverServesReadsAndANewNodeReplacesAVoter() throws Exception {
     LocalCluster cluster = ofThree();

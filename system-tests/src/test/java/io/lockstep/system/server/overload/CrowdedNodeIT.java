@@ -9,6 +9,7 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One node serves clients that read slowly or not at all, and a lock with many holders. */
+@LongRun
 class CrowdedNodeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final int KEYS = 28;

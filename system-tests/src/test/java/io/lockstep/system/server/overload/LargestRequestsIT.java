@@ -3,7 +3,7 @@ package io.lockstep.system.server.overload;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.lockstep.system.harness.LongRun;
+import io.lockstep.testing.LongRun;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.server.overload.SocketClient.Response;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -125,6 +126,7 @@ class OverloadIT {
     }
   }
 
+  @LongRun
   @Test
   void manyBulkRenewalsDoNotExhaustTheHeap() throws Exception {
     String lease = send(leader, "POST", "/v1/leases", "{\"ttl\":\"1h\"}").fields().text("id");

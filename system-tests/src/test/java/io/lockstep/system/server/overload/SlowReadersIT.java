@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A node with a small heap continues to serve while clients request large ranges and read nothing.
  */
+@LongRun
 class SlowReadersIT {
   private static final int HEAP_MIB = 192;
   private static final int STALLED = 100;

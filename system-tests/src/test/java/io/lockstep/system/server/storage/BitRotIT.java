@@ -9,8 +9,8 @@ import io.lockstep.system.harness.BulkWrites;
 import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
-import io.lockstep.system.harness.LongRun;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -30,6 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * The disk of a stopped node is damaged while the others serve. The node then recovers from its
  * peers or refuses to start, and no acknowledged write is lost.
  */
+@LongRun
 @Execution(ExecutionMode.SAME_THREAD)
 class BitRotIT {
   private static final int SNAPSHOT_ENTRIES = 400;
@@ -89,7 +90,6 @@ class BitRotIT {
    * its old data again, all writes are there.
    */
   @Test
-  @LongRun
   void whatAMajorityLosesNobodyReplaces(@TempDir Path directory) throws Exception {
     try (LocalCluster cluster = LocalCluster.started(3, directory)) {
       TestNodeProcess first = cluster.nodes.getFirst();

@@ -10,6 +10,7 @@ import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.harness.Tools;
+import io.lockstep.testing.LongRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,6 +69,7 @@ class DiskFaultIT {
     }
   }
 
+  @LongRun
   @Test
   void aFullDiskRefusesGrowthAndLosesNothing(@TempDir Path directory) throws Exception {
     Tools.require("mount", "mount");

@@ -13,6 +13,7 @@ import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two of three nodes run for a while without the third, and are then lost permanently. The data of
  * the third becomes a new cluster that begins above all revisions, ids and tokens of the old one.
  */
+@LongRun
 class RecoverIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int SNAPSHOT_ENTRIES = 100;

@@ -8,6 +8,7 @@ import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * those of the old one, including those after the backup. A second restore of the same backup is
  * another cluster.
  */
+@LongRun
 class RestoreNumbersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -11,6 +11,7 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.harness.Tools;
+import io.lockstep.testing.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Real nodes whose disks hang again and again. */
+@LongRun
 @Isolated("each write must succeed in time, although strace slows all nodes")
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(3)

@@ -1,4 +1,4 @@
-package io.lockstep.system.harness;
+package io.lockstep.testing;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
