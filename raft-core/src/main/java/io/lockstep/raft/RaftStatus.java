@@ -83,4 +83,12 @@ public record RaftStatus(
   public boolean isLeader() {
     return role == RoleName.LEADER;
   }
+
+  /**
+   * Returns the commit index to report beside a state with this applied index. The apply loop can
+   * publish a state before the Raft loop publishes the status that commits its entries.
+   */
+  public long commitIndexAtLeast(long stateIndex) {
+    return Math.max(commitIndex, stateIndex);
+  }
 }

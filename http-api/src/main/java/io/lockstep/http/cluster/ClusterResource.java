@@ -125,6 +125,7 @@ public final class ClusterResource implements Resource {
 
   private void answer(Exchange exchange, KvView view, @Nullable String stateHash) {
     RaftStatus status = coordinator.status();
+    long commitIndex = status.commitIndexAtLeast(view.appliedIndex());
     JsonWriter json = exchange.json().begin().field("node", coordinator.self().text());
     NodeId leader = status.leader();
     if (leader == null) {
@@ -135,8 +136,8 @@ public final class ClusterResource implements Resource {
     json.field("role", status.role().name().toLowerCase(Locale.ROOT))
         .field("term", status.term())
         .field("leader_changes", status.leaderChanges())
-        .field("last_index", status.lastLog().index())
-        .field("commit_index", status.commitIndex())
+        .field("last_index", Math.max(status.lastLog().index(), commitIndex))
+        .field("commit_index", commitIndex)
         .field("applied_index", view.appliedIndex())
         .field("cluster_time_ms", view.clusterTimeMillis())
         .field("revision", view.revision())

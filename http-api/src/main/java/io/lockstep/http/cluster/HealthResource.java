@@ -89,7 +89,8 @@ public final class HealthResource implements Resource {
 
   private List<Check> checks(Exchange exchange) {
     RaftStatus status = coordinator.status();
-    long lag = status.commitIndex() - coordinator.view().appliedIndex();
+    long appliedIndex = coordinator.view().appliedIndex();
+    long lag = status.commitIndexAtLeast(appliedIndex) - appliedIndex;
     RecoveryStatus recovery = coordinator.recovery();
     return List.of(
         new Check("leader", status.leader() != null, leaderDetail(status)),

@@ -43,7 +43,7 @@ final class MaintenanceCalls {
             .setVersion(EtcdService.SERVER_VERSION)
             .setDbSize(bytes)
             .setLeader(leader == null ? 0 : call.node().memberId(leader))
-            .setRaftIndex(status.commitIndex())
+            .setRaftIndex(status.commitIndexAtLeast(view.appliedIndex()))
             .setRaftTerm(status.term())
             .setRaftAppliedIndex(view.appliedIndex())
             .addAllErrors(errors(call, leader != null))
