@@ -1,0 +1,195 @@
+package io.lockstep.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.TestCertificates;
+import io.lockstep.http.fixture.TestNetwork;
+import io.lockstep.http.fixture.Trio;
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.spi.LogStore.Room;
+import io.lockstep.raft.tls.CertificateAuthority;
+import io.lockstep.raft.tls.TlsIdentity;
+import io.lockstep.service.HostInfo;
+import io.lockstep.testing.LongRun;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Drives the console's overview and header in a browser. The tests share one cluster. */
+class ConsoleOverviewTest extends ConsoleTestBase {
+  private static Trio trio;
+
+  @BeforeAll
+  static void start() {
+    trio = new Trio();
+  }
+
+  @AfterAll
+  static void stop() {
+    if (trio != null) {
+      trio.close();
+    }
+  }
+
+  @BeforeEach
+  void useFollower() {
+    use(trio.follower);
+  }
+
+  @Test
+  void overviewShowsMembersAndChartsAndTransfersLeadership() throws IOException {
+    open("");
+    page.awaitMatch("#health", "All 3 members are up, and n. leads");
+    page.awaitAll("[aria-label=Members] td:first-child b", "n1", "n2", "n3");
+    page.awaitText("[aria-label=Members]", node.id + " this node", "leader", "0 entries");
+    page.await("document.querySelectorAll('.chart canvas').length === 3");
+    page.awaitMatch("[aria-label=Quota]", "[0-9] .*B of .* used");
+
+    page.click("Make leader");
+    String target = page.text("dialog h2").split(" ", -1)[1];
+    page.awaitText("dialog", "stops leading", "lockstep transfer " + target + endpoints());
+    page.confirm("Transfer leadership");
+    page.awaitText("#health", target + " leads");
+  }
+
+  @Test
+  void overviewWarnsOfCertificateDiskAndQuota() throws IOException {
+    CertificateAuthority brief = TestCertificates.PROD.authority().validFor(Duration.ofHours(84));
+    TlsIdentity tls = TestCertificates.load(brief.node("n1", "localhost"));
+    HostInfo host = new HostInfo("1.2.3", "", () -> 5 << 20, () -> tls, "eu-1");
+    try (HttpTestNode own = HttpTestNode.lone(OPTIONS, Vertx.vertx(), host)) {
+      use(own);
+      post("/v1/cluster:configure", "{'leader_zone':'eu-1'}");
+      for (String key : List.of("a", "b", "c")) {
+        post("/v1/txn", "{'then':[{'put':'%s','value':'%s'}]}".formatted(key, "x".repeat(400_000)));
+      }
+      long used = http.get("/v1/cluster").json().at("/state/used_bytes").asLong();
+      post("/v1/cluster/limits", "{'quota_bytes':" + used * 100 / 95 + "}");
+      open("");
+      page.awaitText("[aria-label=Members]", "eu-1 preferred", "1.2.3", "5 MiB free", "in 3 days");
+      page.awaitMatch("#health", "uses 9.% of its quota: at 100% .* 1 warning");
+      node.log.room(Room.RESERVE);
+      // The node notices the full disk at this write to its log.
+      post("/v1/cluster/limits", "{'quota_bytes':'1MiB'}");
+      page.awaitText("#health", "its quota: writes that add", "The disk of n1 is nearly full");
+    }
+  }
+
+  @Test
+  void chartsCountTheRequestsOfClientsAndLeaveWaitsOutOfTheLatency() throws IOException {
+    open("");
+    String script =
+        """
+        import('/docs/console/metrics.js').then(({parseRequests, quantile}) => {
+          const name = 'lockstep_http_requests_seconds_bucket';
+          const lines = (route, status, counts) => ['0.001', '0.005', '+Inf'].map((le, i) =>
+            `${name}{route="${route}",status="${status}",le="${le}"} ${counts[i]}\\n`).join('');
+          const before = parseRequests(lines('PUT /v1/kv', 200, [5, 5, 5]));
+          const after = parseRequests(lines('PUT /v1/kv', 200, [5, 15, 15])
+            + lines('GET /readyz', 503, [9, 9, 9])
+            + lines('POST /v1/locks/{name}:acquire', 503, [0, 0, 20]));
+          const medians = [quantile(0.5, before, after), quantile(0.5, after, after)];
+          return JSON.stringify([after.requests, after.failed, ...medians]);
+        })
+        """;
+    assertEquals("[35,20,3,null]", browser.run(script));
+  }
+
+  @Test
+  void chartsOfAnEmptyClusterHaveWholeSizesAndRoomForTheLastLabel() throws IOException {
+    try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {
+      use(own);
+      open("usage");
+      browser.run(
+          "{ const Plot = uPlot; window.plots = [];"
+              + " uPlot = function(...all) {"
+              + " plots.push(new Plot(...all)); return plots.at(-1); } }");
+      page.go("overview");
+      page.await("plots.length === 3 && plots[2].axes[1]._values?.length > 1");
+      String sizes = browser.run("plots[2].axes[1]._values.join()");
+      assertTrue(sizes.matches("0 B(,[1-9][0-9]* (B|KiB))+"), sizes);
+      page.await(
+          "plots.every(({ctx, bbox, axes}) => { ctx.font = axes[0].font[0];"
+              + " return ctx.canvas.width - bbox.left - bbox.width"
+              + " >= ctx.measureText('00:00:00').width / 2; })");
+    }
+  }
+
+  @Test
+  void headerSaysThatTheClusterWorksOnlyIfTheNodeReachesItsLeaderAndAMajority() throws IOException {
+    open("");
+    // A node is in these states only until a timeout passes. Capitals are connected, and a is the
+    // node.
+    String script =
+        """
+        import('/docs/console/health.js').then(({findings}) =>
+          [['Abc', 'a'], ['Abc', 'b'], ['AbC', 'b'], ['ABcde', 'b'], ['ABc', 'b']].map(pair => {
+            const [ids, leader] = pair;
+            const members = [...ids].map(id =>
+              ({id: id.toLowerCase(), self: id === 'A', voter: true, connected: id < 'a'}));
+            const session = {node: 'a', hasLeader: true, checks: [], confirmedAt: NaN};
+            const [first] = findings({...session, cluster: {leader, members, state: {}}});
+            return first.text.split(',')[0];
+          }).join('\\n'))
+        """;
+    assertEquals(
+        List.of(
+            "2 of 3 members are down: writes are refused",
+            "2 of 3 members are down: writes are refused",
+            "a has no leader: writes are refused until one is elected",
+            "a cannot reach 3 of 5 members: writes work only if b reaches a majority",
+            "1 of 3 members is down: the cluster works"),
+        browser.run(script).lines().toList());
+  }
+
+  @LongRun
+  @Test
+  void headerNamesLostMembersAndEachViewWorksWithoutALeader() throws IOException {
+    try (Trio own = new Trio()) {
+      use(own.follower);
+      put("known/a", "x");
+      post("/v1/locks/kept:acquire", "{'ttl':'1h','owner':'cron'}");
+      open("");
+      own.nodes.stream()
+          .filter(other -> other != own.leader && other != node)
+          .forEach(other -> own.network.disconnect(other.id));
+      page.awaitText(
+          "#health",
+          "1 of 3 members is down: the cluster works, but one more failure stops writes");
+      own.network.disconnect(own.leader.id);
+      page.awaitMatch(
+          "#health",
+          "2 of 3 members are down: writes are refused, and this data is \\d+ (s|min).* old");
+
+      open("keys/known/?key=known/a");
+      page.awaitText("main", "Changed by anonymous", "created", "kv history known/a --stale");
+      page.awaitAll("main button:disabled", "New key", "Revert folder", "Edit", "Delete");
+      page.go("locks/kept");
+      page.awaitText("[aria-label=Holders]", "cron", "unknown");
+      assertShowsWithoutErrors(VIEWS);
+
+      page.go("locks");
+      page.awaitText("tbody", "kept");
+      node.closeHttp();
+      page.awaitText("#health", node.id + " does not answer: this data is");
+      page.awaitText("tbody", "kept");
+    }
+  }
+
+  @Test
+  void nodeThatNeverHadALeaderSaysThatTheAgeIsUnknown() {
+    List<NodeId> ids = trio.nodes.stream().map(member -> member.id).toList();
+    try (HttpTestNode alone = new HttpTestNode(ids.getFirst(), ids, new TestNetwork(), OPTIONS)) {
+      page.open(alone.start(), "");
+      page.awaitText("#health", "writes are refused, and this data is of unknown age");
+      assertShowsWithoutErrors(VIEWS);
+    }
+  }
+}
