@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Marks a slow test that runs only with {@code -Dtests.long}, as in CI. Use it for a case only if
- * plain {@code mvn verify} still has another case of the same kind.
+ * Marks a slow test that runs only with {@code -Dtests.long}, as in CI. Use it only if plain {@code
+ * mvn verify} still has a quicker test of the same code.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

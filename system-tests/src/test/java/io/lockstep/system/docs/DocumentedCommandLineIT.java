@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.ops.stall.Stalls;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.Http;
-import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Runs {@code bin/lockstep up} and the {@code bash} blocks of the README and the docs, each page in
  * one shell, and compares their output with the page. Also runs the README's Java.
  */
-@LongRun
 @Isolated("it says how soon three nodes are ready")
 class DocumentedCommandLineIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
