@@ -43,6 +43,7 @@ choose_locale() { # choose_locale TEXT...
   keeps_bytes "$(pwd -P 2> /dev/null)" || locale_flags=(-Duser.dir=/proc/self/cwd)
   ! keeps_bytes "$@" || return 0
   # The caller's locale may have another character set, such as Latin-1.
+  # shellcheck disable=SC2034 # The launchers use locale_flags.
   jvm_locale=${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} locale_flags=(-Duser.dir=/proc/self/cwd)
   ! is_utf8 "$@" && LC_ALL=$jvm_locale iconv -t UTF-8 < <(printf '%s\n' "$@") > /dev/null
 } 2> /dev/null

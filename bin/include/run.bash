@@ -31,8 +31,11 @@ start_command() { # start_command N JVM_COMMAND... -- COMMAND...
   while [ "$1" != -- ]; do shift; done
   (
     trap - "${signals[@]}"
+    # shellcheck disable=SC2154 # open_pipe sets these variables.
     exec {signals_in}<&- {exit_in}<&- {start_out}>&- {result_out}>&-
+    # shellcheck disable=SC2030 # Only this child needs the locale.
     export LC_ALL=C
+    # shellcheck disable=SC2154 # open_pipe sets start_in and exit_out.
     exec setsid "$BASH" -p "${BASH_SOURCE[0]%/*}/start.bash" "$start_in" "$exit_out" "$number" "${@:2}"
   ) <&0 &
   command_pid=$!
@@ -42,6 +45,7 @@ start_jvm() { # start_jvm JVM_COMMAND...
   export LOCKSTEP_LAUNCHER="$$ $BASHPID $command_pid $signals_in $exit_in $start_in $result_out"
   (
     exec {exit_out}>&- {start_in}<&-
+    # shellcheck disable=SC2031 # Each child sets its own locale.
     export LC_ALL=${jvm_locale:-C}
     exec setsid "$@"
   ) <&0 &
@@ -81,6 +85,7 @@ run_for_shards() { # run_for_shards JVM_COMMAND... -- COMMAND...
   done
   wait "$jvm_pid"
   status=$?
+  # shellcheck disable=SC2046 # Each process id is an argument.
   kill -KILL $(jobs -rp) # closes the start pipes, which ends each start.bash that still waits
   return "$status"
 }
@@ -88,6 +93,7 @@ run_for_shards() { # run_for_shards JVM_COMMAND... -- COMMAND...
 # The parent and the JVM ignore signals, because systemd and pkill send them copies of the launcher's.
 run_parent() { # run_parent JVM_COMMAND... -- COMMAND...
   trap '' "${signals[@]}"
+  # shellcheck disable=SC2154 # open_pipe sets these variables.
   exec {signals_out}>&- {result_in}<&-
   open_pipe exit_in exit_out
   open_pipe start_in start_out
@@ -115,13 +121,15 @@ read_result() {
 
 run_under_grant() { # run_under_grant JVM_COMMAND... -- COMMAND...
   local signals=(HUP INT QUIT ABRT USR1 USR2 ALRM TERM TSTP WINCH PWR RTMIN RTMIN+{1..15} RTMAX-{14..1} RTMAX)
-  local numbers=($(kill -l "${signals[@]}")) interrupted= index status
+  # shellcheck disable=SC2207 # The output is a list of numbers.
+  local numbers=($(kill -l "${signals[@]}")) interrupted='' index status
   if ! hash setsid || ! open_pipe signals_in signals_out; then
     echo 'lockstep: cannot run a command: this needs Linux with /proc, and setsid on the PATH' >&2
     return 1
   fi
   open_pipe result_in result_out
   run_parent "$@" <&0 &
+  # shellcheck disable=SC2064 # Each trap gets the number and name of its signal now.
   for index in "${!signals[@]}"; do trap "report_signal ${numbers[index]} ${signals[index]}" "${signals[index]}"; done
   exec {result_out}>&-
   read_result

@@ -30,5 +30,6 @@ read -r lockstep_token lockstep_run lockstep_name lockstep_variables <&"$lockste
 exec {lockstep_pipe}<&-
 printf -v lockstep_name %b "$lockstep_name"
 [[ $1 != *=* ]] || set -- nice -n 0 -- "$@" # env would take this name for a variable
+# shellcheck disable=SC2086 # Each VARIABLE=NUMBER of lockstep_variables is an argument.
 exec env "${lockstep_changes[@]}" "LOCKSTEP_LOCK_NAME=$lockstep_name" "LOCKSTEP_LOCK_TOKEN=$lockstep_token" \
   "LOCKSTEP_RUN=${LOCKSTEP_RUN:+$LOCKSTEP_RUN:}$lockstep_run" $lockstep_variables "$@"

@@ -27,7 +27,7 @@
 
 trap '' HUP INT QUIT TERM PIPE # and it inherits that the JVM ignores the other signals
 id=$1
-term_at= kill_at= last_adopted= closed=
+term_at='' kill_at='' last_adopted='' closed=''
 scan_at=0 # 0 means at once
 
 # The index of these arrays is the number of a command.
@@ -53,6 +53,7 @@ forks=    # the number of processes that the host had created at the last scan
 # Prints "N:SESSIONS:PROCESSES:TARGETS:" for each, with the processes that have its id, are in one of its
 # sessions, or descend from such a process. A session without processes is dropped, because Linux can
 # reuse its number.
+# shellcheck disable=SC2016 # This is a program for awk.
 select_processes='
   BEGIN {
     for (i = split(commands, list, ",") - 1; i > 0; i--) {
@@ -117,6 +118,7 @@ list_candidates() {
   local pid last=$BASHPID
   [[ $first_id ]] || { folders=(/proc/[0-9]*); return; }
   ((last > first_id)) || last=$((last + pid_max))
+  # shellcheck disable=SC2048 # An element of `found` is a list of process ids.
   for pid in $$ ${leader[*]} ${found[*]}; do folders[pid]=/proc/$pid; done
   for ((pid = first_id; pid < last; pid++)); do
     [[ ! -e /proc/$((pid % pid_max)) ]] || folders[pid % pid_max]=/proc/$((pid % pid_max))
@@ -126,7 +128,7 @@ list_candidates() {
 # scan TIME: sets `sessions`, `found` and `targets`, or fails after TIME. A process that hangs in the kernel
 # can block the readers of its environ file.
 scan() {
-  local time=$(($1 > 0 ? $1 : 1)) seconds result commands= n i former_forks=$forks
+  local time=$(($1 > 0 ? $1 : 1)) seconds result commands='' n i former_forks=$forks
   printf -v seconds '%d.%02d' $((time / 100)) $((time % 100))
   count_forks
   ((forks - former_forks < pid_max / 4)) || first_id= # the ids may have gone through a whole cycle
@@ -151,6 +153,7 @@ scan() {
 # Makes the next scan begin with the processes that start after this call.
 skip_older_processes() {
   count_forks
+  # shellcheck disable=SC2116 # The id of a new subshell is the newest.
   last_id=$(echo "$BASHPID")
   first_id=$last_id
 }
@@ -162,6 +165,7 @@ signal_groups() { # signal_groups N SIGNAL
 
 signal_all() { # signal_all N SIGNAL
   signal_groups "$1" "$2"
+  # shellcheck disable=SC2086 # Each target is an argument.
   [[ ! ${found[$1]} ]] || kill "-$2" -- ${targets[$1]}
 }
 
@@ -211,7 +215,7 @@ obey() {
     '') ;;
     deadline) term_at=$2 kill_at=$3 ;;
     adopt)
-      ((${#leader[@]} > 0)) || first_id= last_id= scan_at=$((now + 50))
+      ((${#leader[@]} > 0)) || first_id='' last_id='' scan_at=$((now + 50))
       leader[$2]=$3 sessions[$2]=$3
       ;;
     last) last_adopted=1 ;;
@@ -235,6 +239,7 @@ obey_for_command() {
 # One call stops the work of all commands, because a loop over many of them takes too long.
 kill_all() {
   local n
+  # shellcheck disable=SC2048,SC2086 # Each target is an argument.
   kill -STOP -- ${targets[*]}
   for n in "${!leader[@]}"; do kill_command "$n"; done
 }
@@ -278,6 +283,7 @@ advance() { # advance N SCANNED
     # Many rounds mean a process of another user, or one that hangs in the kernel.
     ((++kill_rounds[n] >= 20)) || scan_at=0
   elif [[ ${term_due[n]} && $2 ]]; then
+    # shellcheck disable=SC2086 # Each target is an argument.
     kill -TERM -- ${targets[n]}
   elif [[ ${term_due[n]} ]]; then
     signal_groups "$n" TERM
@@ -293,7 +299,7 @@ advance() { # advance N SCANNED
 
 # Also keeps `found` and `targets` fresh, so that little is left to do at a deadline.
 check_processes() {
-  local n scanned= killed=${#kill_rounds[@]}
+  local n scanned='' killed=${#kill_rounds[@]}
   scan_in_time && scanned=1
   ((${#kill_rounds[@]} == killed)) || return # SIGKILL needs a scan that began after SIGSTOP
   read_clock
@@ -318,6 +324,7 @@ echo ready
 until [[ $last_adopted ]] && ((${#leader[@]} == 0)); do
   read_clock
   if [[ ! $closed ]] && read -t 0; then
+    # shellcheck disable=SC2086 # Each word of the message is an argument.
     if read -r message; then obey $message; else closed=1 last_adopted=1; kill_all; fi
     continue
   fi
@@ -332,5 +339,5 @@ until [[ $last_adopted ]] && ((${#leader[@]} == 0)); do
   # A read that times out can lose input, so this one only takes the empty line before a message.
   if [[ $closed ]]; then sleep 0.05; else read -r -t 0.05 _; fi
 done
-echo done
+echo 'done'
 exit 0
