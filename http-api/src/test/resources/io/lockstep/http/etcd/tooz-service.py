@@ -20,10 +20,8 @@ etcd3gw.client = etcd3gw.Etcd3Client
 
 
 def coordinator(name, port, ttl=60):
-    options = "timeout=10&lock_timeout=%d&membership_timeout=%d" % (ttl, ttl)
-    made = coordination.get_coordinator(
-        "etcd3+http://127.0.0.1:%s?%s" % (port, options), name
-    )
+    options = f"timeout=10&lock_timeout={ttl}&membership_timeout={ttl}"
+    made = coordination.get_coordinator(f"etcd3+http://127.0.0.1:{port}?{options}", name)
     made.start()
     return made
 
@@ -44,7 +42,7 @@ def within_patience(what, holds):
     end = time.monotonic() + PATIENCE
     while not holds():
         if time.monotonic() > end:
-            raise SystemExit("not within %d s: %s" % (PATIENCE, what))
+            raise SystemExit(f"not within {PATIENCE} s: {what}")
         time.sleep(0.05)
 
 
@@ -106,7 +104,7 @@ def client(port, then):
     for _ in range(2):
         event = next(events)
         told = event["kv"]["key"].decode(), event["kv"].get("value", b"").decode()
-        say("event", (event.get("type", "PUT"),) + told)
+        say("event", (event.get("type", "PUT"), *told))
     cancel()
     found = gateway.get_prefix("k/", sort_order="descend", sort_target="mod")
     say("found", [(key["key"].decode(), value.decode()) for value, key in found])
@@ -121,7 +119,8 @@ def client(port, then):
 
 def main():
     one, two, three = (
-        coordinator(name, port) for name, port in zip([b"one", b"two", b"three"], PORTS)
+        coordinator(name, port)
+        for name, port in zip([b"one", b"two", b"three"], PORTS, strict=False)
     )
     groups(one, two, three)
     locks(one, two, three)
