@@ -95,7 +95,8 @@ final class RandomRun {
     int upgradeEntries = profile.shards() ? ENTRIES / 10 : ENTRIES;
     raiseLevelAt = 1 + seed % LEVEL_STARTS * upgradeEntries / LEVEL_STARTS;
     entriesAtSecondLevel = seed % 2 * upgradeEntries / 3;
-    lastLevel = profile.shards() || seed / 2 % 2 == 0 ? Level.NEWEST : Level.THIRD;
+    int fourthOrNewest = seed / 4 % 2 == 0 ? Level.FOURTH : Level.NEWEST;
+    lastLevel = profile.shards() || seed / 2 % 2 == 0 ? fourthOrNewest : Level.THIRD;
     generator = new CommandGenerator(seed, profile);
     if (profile.equals(Profile.CLIENTS)) {
       generator.withUndo();

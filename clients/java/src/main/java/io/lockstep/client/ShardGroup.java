@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 
 /**
  * A group of shards and the settings of a worker. The cluster gives each shard to one worker of the
- * group. Each setter returns a new, immutable object. Groups need a cluster at level 4.
+ * group. Each setter returns a new, immutable object. Groups need a cluster at level 4 or higher.
  */
 public interface ShardGroup {
   /** The work on one shard. */

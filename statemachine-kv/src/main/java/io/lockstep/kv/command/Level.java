@@ -11,7 +11,7 @@ package io.lockstep.kv.command;
  * object as the quota counts it.
  *
  * <pre>{@code
- * if (draft.level >= Level.FOURTH) {
+ * if (draft.level >= Level.FIFTH) {
  * // the new rule
  * } else {
  * // what earlier programs do
@@ -43,11 +43,14 @@ public final class Level {
   /** The rules of the third release, which added times of revisions, quotas and lost grants. */
   public static final int THIRD = 3;
 
-  /** The rules that no release has yet, so they may still change. */
+  /** The rules of the fourth release, which added shards, long keys and budgets for history. */
   public static final int FOURTH = 4;
 
+  /** The rules that no release has yet, so they may still change. */
+  public static final int FIFTH = 5;
+
   /** The highest level that this program supports. */
-  public static final int NEWEST = FOURTH;
+  public static final int NEWEST = FIFTH;
 
   private Level() {}
 
@@ -58,6 +61,7 @@ public final class Level {
       case SECOND -> 12;
       case THIRD -> 13;
       case FOURTH -> 14;
+      case FIFTH -> 15;
       default -> throw new UnknownLevel(level);
     };
   }

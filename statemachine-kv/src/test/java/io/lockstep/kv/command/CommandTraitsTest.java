@@ -62,6 +62,7 @@ class CommandTraitsTest {
     assertEquals(11, Level.formatMax(Level.FIRST));
     assertEquals(12, Level.formatMax(Level.SECOND));
     assertEquals(13, Level.formatMax(Level.THIRD));
+    assertEquals(14, Level.formatMax(Level.FOURTH));
   }
 
   @Test

@@ -275,7 +275,7 @@ public final class CommandGenerator {
     return some;
   }
 
-  /** Replaces a third of the reverts with undos, which no released program can read. */
+  /** Replaces a third of the reverts with undos, which need the fourth level. */
   public CommandGenerator withUndo() {
     undoes = true;
     return this;

@@ -32,7 +32,7 @@ public record Profile(
   /** Mostly locks and leases, with few keys. */
   public static final Profile LOCKS = new Profile(3, 3, 3, 20, 1, false, false);
 
-  /** Returns this profile with shards. No released program can read its requests. */
+  /** Returns this profile with shards. Its requests need the fourth level. */
   public Profile withShards() {
     return new Profile(keys, locks, nodes, keyedPercent, invalidPercent, administration, true);
   }

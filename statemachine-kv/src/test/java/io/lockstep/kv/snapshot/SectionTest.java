@@ -13,6 +13,7 @@ class SectionTest {
     assertEquals(11, Section.at(Level.FIRST).size());
     assertEquals(12, Section.at(Level.SECOND).size());
     assertEquals(18, Section.at(Level.THIRD).size());
+    assertEquals(20, Section.at(Level.FOURTH).size());
     assertEquals(Section.ALL, Section.at(Level.NEWEST));
   }
 
