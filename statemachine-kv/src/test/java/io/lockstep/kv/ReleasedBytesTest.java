@@ -28,13 +28,20 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ReleasedBytesTest {
   @ParameterizedTest
-  @ValueSource(strings = {"requests.txt", "second-requests.txt", "third-requests.txt"})
+  @ValueSource(
+      strings = {
+        "requests.txt",
+        "second-requests.txt",
+        "third-requests.txt",
+        "fourth-requests.txt"
+      })
   void requestsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> RequestCodec.encode(RequestCodec.decode(bytes)));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"results.txt", "second-results.txt", "third-results.txt"})
+  @ValueSource(
+      strings = {"results.txt", "second-results.txt", "third-results.txt", "fourth-results.txt"})
   void resultsKeepTheirBytes(String file) throws IOException {
     check(file, bytes -> ResultCodec.encode(ResultCodec.decode(bytes)));
   }

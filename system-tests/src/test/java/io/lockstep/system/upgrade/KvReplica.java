@@ -2,6 +2,8 @@ package io.lockstep.system.upgrade;
 
 import io.lockstep.kv.KvStateMachine;
 import io.lockstep.kv.command.ResultCodec;
+import io.lockstep.kv.shard.ShardTable;
+import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.Bytes;
@@ -19,6 +21,10 @@ final class KvReplica implements Replica {
     Entry entry =
         new Entry(index, term, clusterTimeMillis, EntryKind.valueOf(kind), Bytes.wrap(payload));
     return ResultCodec.encode(machine.apply(entry)).toArray();
+  }
+
+  ShardTable shards() {
+    return ((KvSnapshot) machine.snapshot()).state().shards();
   }
 
   @Override

@@ -27,19 +27,29 @@ import java.util.stream.Stream;
  * are mostly enforced, and the roles allow most but not all requests.
  */
 final class RandomUsers {
-  /** The kinds that a permission can have below the fourth level. */
-  static final List<ObjectKind> RELEASED_KINDS =
-      Stream.of(ObjectKind.values()).filter(kind -> kind != ObjectKind.SHARD).toList();
-
   private static final List<String> USERS = List.of("alice", "alice", "bob", "bob", "anonymous");
   private static final List<String> ROLES = List.of("a", "b", "c");
   private static final List<String> PREFIXES = List.of("a/", "a/b/", "c", "lock-1", "lock-");
 
   private final SplittableRandom random;
   private String client = "alice";
+  private int level = Level.THIRD;
 
   RandomUsers(long seed) {
     random = new SplittableRandom(~seed);
+  }
+
+  /** The kinds that a permission can have at a level. */
+  static List<ObjectKind> kindsAt(int level) {
+    return Stream.of(ObjectKind.values())
+        .filter(kind -> kind != ObjectKind.SHARD || level >= Level.FOURTH)
+        .toList();
+  }
+
+  /** Lets later roles cover shards, and later quotas have the limits of the fourth level. */
+  RandomUsers withFourthLevel() {
+    level = Level.FOURTH;
+    return this;
   }
 
   /** A change of users, roles, tokens or the mode, mostly by an administrator. */
@@ -57,12 +67,20 @@ final class RandomUsers {
             : QuotaSubject.prefix(Bytes.utf8(any(PREFIXES)));
     SortedMap<QuotaLimit, Long> limits = new TreeMap<>();
     for (QuotaLimit limit : QuotaLimit.of(subject.kind())) {
-      if (limit.level() == Level.THIRD && random.nextInt(3) == 0) {
-        limits.put(limit, random.nextLong(1, limit == QuotaLimit.BYTES ? 2_000 : 12));
+      if (limit.level() <= level && random.nextInt(3) == 0) {
+        limits.put(limit, random.nextLong(1, boundOf(limit)));
       }
     }
     return new Request(
         Principal.ADMINISTRATOR.text(), null, new SetQuota(new Quota(subject, limits)));
+  }
+
+  /** Requests often reach a limit below this bound. */
+  private static long boundOf(QuotaLimit limit) {
+    if (limit == QuotaLimit.HISTORY_BYTES) {
+      return 100_000;
+    }
+    return limit.isSize() ? 2_000 : 12;
   }
 
   /** The same request from another client. A client often sends several requests in a row. */
@@ -123,7 +141,7 @@ final class RandomUsers {
 
   private Role role(String name) {
     List<Permission> permissions = new ArrayList<>();
-    for (ObjectKind kind : RELEASED_KINDS) {
+    for (ObjectKind kind : kindsAt(level)) {
       boolean all = !kind.isNamed() || random.nextBoolean();
       KeyRange names = all ? Permission.ALL_NAMES : KeyRange.prefix(Bytes.utf8(any(PREFIXES)));
       permissions.add(

@@ -27,6 +27,7 @@ final class RecordedReads {
           "ended_ms_ago",
           "expires_in_ms",
           "held_for_ms",
+          "held_ms",
           "opens_in_ms",
           "remaining_wait_ms");
 

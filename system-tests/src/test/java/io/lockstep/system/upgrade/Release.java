@@ -30,7 +30,8 @@ import javax.tools.ToolProvider;
 public enum Release implements Launcher.Version {
   FIRST(Level.FIRST),
   SECOND(Level.SECOND),
-  THIRD(Level.THIRD);
+  THIRD(Level.THIRD),
+  FOURTH(Level.FOURTH);
 
   /** Matches the file names of this version's own jars. */
   private static final Pattern MODULE =

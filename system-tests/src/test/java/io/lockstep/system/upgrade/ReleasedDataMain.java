@@ -23,6 +23,9 @@ public final class ReleasedDataMain {
   static final String CLIENT_URL = "http://n1.example:8400";
   static final String ZONE = "zone-a";
 
+  /** The release whose state this program writes. */
+  private static final Release RELEASE = Release.FOURTH;
+
   /** The history begins after this revision, as after a move from etcd. */
   private static final long FIRST_REVISION = 1_000;
 
@@ -31,7 +34,16 @@ public final class ReleasedDataMain {
 
   private static final List<String> KINDS =
       List.of(
-          "key", "lock", "election", "semaphore", "lease", "fence", "sequence", "once", "member");
+          "key",
+          "lock",
+          "election",
+          "semaphore",
+          "lease",
+          "fence",
+          "sequence",
+          "once",
+          "member",
+          "shard");
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -96,7 +108,7 @@ public final class ReleasedDataMain {
     reads.addAll(new EveryState(client, prefix).write());
     Team team = Team.create(client, prefix);
     reads.addAll(team.reads());
-    reads.addAll(new ThirdLevelState(client, team).write());
+    LevelState.of(RELEASE, client, team).forEach(state -> reads.addAll(state.write()));
     return team;
   }
 

@@ -24,17 +24,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
@@ -73,20 +72,22 @@ class ReleasedDataTest {
   @ParameterizedTest
   @FieldSource("DATA")
   void dataOfTheSecondReleaseWorksAfterTheLevelIsRaised(String name) throws Exception {
-    assertWorksAfterTheLevelIsRaised(Release.SECOND, name, (_, _) -> {});
+    assertWorksAfterTheLevelIsRaised(Release.SECOND, name);
   }
 
   @ParameterizedTest
   @FieldSource("DATA")
   void dataOfTheThirdReleaseWorksAfterTheLevelIsRaised(String name) throws Exception {
-    assertWorksAfterTheLevelIsRaised(
-        Release.THIRD,
-        name,
-        (client, credentials) -> assertThirdLevelWorks(client, credentials, name.equals(BACKUP)));
+    assertWorksAfterTheLevelIsRaised(Release.THIRD, name);
   }
 
-  private void assertWorksAfterTheLevelIsRaised(
-      Release release, String name, BiConsumer<Client, Credentials> moreChecks) throws Exception {
+  @ParameterizedTest
+  @FieldSource("DATA")
+  void dataOfTheFourthReleaseWorksAfterTheLevelIsRaised(String name) throws Exception {
+    assertWorksAfterTheLevelIsRaised(Release.FOURTH, name);
+  }
+
+  private void assertWorksAfterTheLevelIsRaised(Release release, String name) throws Exception {
     NodeConfig config = unpack(release, name);
     String recorded = release.read(name + ".txt");
     Credentials credentials = Credentials.of(release, name);
@@ -104,44 +105,40 @@ class ReleasedDataTest {
           Client administrator = client.with(credentials.administrator());
           assertLevel(Level.NEWEST, administrator);
           assertSameResponses(administrator, withRaisedLimits(recorded));
-          moreChecks.accept(client, credentials);
+          assertLevelStatesWork(release, client, credentials, name.equals(BACKUP));
           // A restore ends all grants.
           assertTeamsWork(client, credentials, !name.equals(BACKUP));
         });
   }
 
-  @Test
-  void usersOfTheSecondReleaseWorkBeforeTheLevelIsRaised() throws Exception {
-    Credentials credentials = Credentials.of(Release.SECOND, "file-killed");
+  @ParameterizedTest
+  @EnumSource(names = "FIRST", mode = EnumSource.Mode.EXCLUDE)
+  void dataWithUsersWorksBeforeTheLevelIsRaised(Release release) throws Exception {
+    Credentials credentials = Credentials.of(release, "file-killed");
     run(
-        unpack(Release.SECOND, "file-killed"),
+        unpack(release, "file-killed"),
         client -> {
+          assertLevelStatesWork(release, client, credentials, false);
           assertTeamsWork(client, credentials, true);
-          assertLevel(Level.SECOND, client.with(credentials.administrator()));
+          assertLevel(release.level, client.with(credentials.administrator()));
         });
   }
 
-  @Test
-  void dataOfTheThirdReleaseWorksBeforeTheLevelIsRaised() throws Exception {
-    Credentials credentials = Credentials.of(Release.THIRD, "file-killed");
-    run(
-        unpack(Release.THIRD, "file-killed"),
-        client -> {
-          assertThirdLevelWorks(client, credentials, false);
-          assertTeamsWork(client, credentials, true);
-          assertLevel(Level.THIRD, client.with(credentials.administrator()));
-        });
-  }
-
-  private static void assertThirdLevelWorks(
-      Client client, Credentials credentials, boolean restored) {
+  private static void assertLevelStatesWork(
+      Release release, Client client, Credentials credentials, boolean restored) {
     Client administrator = client.with(credentials.administrator());
     for (Team team : credentials.teams()) {
-      new ThirdLevelState(administrator, team).assertWorks();
+      for (LevelState state : LevelState.of(release, administrator, team)) {
+        state.assertWorks();
+        if (!restored) {
+          state.assertGrantsWork();
+        }
+      }
     }
     // A restore removes the zone of the leader.
     JsonNode cluster = administrator.expect(200, "GET", "/v1/cluster", "").json();
-    assertEquals(restored ? "" : ReleasedDataMain.ZONE, cluster.path("leader_zone").asText());
+    boolean hasZone = release.level >= Level.THIRD && !restored;
+    assertEquals(hasZone ? ReleasedDataMain.ZONE : "", cluster.path("leader_zone").asText());
   }
 
   /** The third level raises the limit for values, and the fourth the limit for range deletes. */

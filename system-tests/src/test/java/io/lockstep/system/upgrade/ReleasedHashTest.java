@@ -25,7 +25,8 @@ class ReleasedHashTest {
   @CsvSource({
     "FIRST, 2111502165655546296",
     "SECOND, -7143383324527502560",
-    "THIRD, -217185156092624379"
+    "THIRD, -217185156092624379",
+    "FOURTH, 2097451246095827020"
   })
   void backupHasTheSameHashInItsReleaseAndInThisVersion(Release release, long hash)
       throws IOException {

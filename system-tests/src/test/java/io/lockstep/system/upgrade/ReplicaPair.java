@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command.RaiseLevel;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
@@ -32,25 +33,28 @@ final class ReplicaPair {
   private static final int ENTRIES_PER_HASH = 10;
   private static final int ENTRIES_PER_SNAPSHOT = 250;
 
-  private final Replica present = new KvReplica();
+  private final KvReplica present = new KvReplica();
   private final CommandGenerator commands;
   private final MemberGenerator members;
   private final String name;
+  private final boolean hasShards;
   private Replica other;
   private long index;
   private long now;
 
+  /** The random entries include all commands and guards that the release can read. */
   ReplicaPair(Release release, long seed, Profile profile) {
     other = release.replica();
     commands = new CommandGenerator(seed, profile);
+    if (release.level >= Level.THIRD) {
+      commands.withAllGuards();
+    }
+    if (release.level >= Level.FOURTH) {
+      commands.withUndo();
+    }
+    hasShards = profile.shards();
     members = new MemberGenerator(new SplittableRandom(seed));
     name = "seed " + seed + " of " + profile;
-  }
-
-  /** Lets the random entries include the commands and guards of the third level. */
-  ReplicaPair withThirdLevelCommands() {
-    commands.withAllGuards();
-    return this;
   }
 
   void raise(int level) throws IOException {
@@ -102,6 +106,9 @@ final class ReplicaPair {
       restoreOneFromTheOther(at);
     }
     commands.learn(applied);
+    if (hasShards) {
+      commands.observe(present.shards());
+    }
     return applied.result();
   }
 

@@ -3,7 +3,6 @@ package io.lockstep.system.upgrade;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.kv.command.Level;
 import io.lockstep.ops.node.Curl;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.TestNodeProcess;
@@ -63,7 +62,7 @@ class RollingUpgradeIT {
       TestNodeProcess n1 = cluster.local.nodes.get(0);
       TestNodeProcess n2 = cluster.local.nodes.get(1);
       TestNodeProcess n3 = cluster.local.nodes.get(2);
-      String administrator = enforcePermissions(n1);
+      String administrator = enforcePermissions(Release.SECOND, n1);
       Team old = Team.create(n1.clientPort, administrator, "old-");
       cluster.replaceWithSnapshot(n1, THIS_VERSION);
       cluster.use(n1, n2);
@@ -90,42 +89,61 @@ class RollingUpgradeIT {
   @Test
   void membersOfTheThirdReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
       throws Exception {
-    try (MixedCluster cluster = MixedCluster.of(Release.THIRD, directory)) {
+    upgradeWithTheStateOfTheLevel(Release.THIRD, directory);
+  }
+
+  @Test
+  void membersOfTheFourthReleaseAreUpgradedWithTheStateOfTheirLevel(@TempDir Path directory)
+      throws Exception {
+    upgradeWithTheStateOfTheLevel(Release.FOURTH, directory);
+  }
+
+  private static void upgradeWithTheStateOfTheLevel(Release release, Path directory)
+      throws Exception {
+    try (MixedCluster cluster = MixedCluster.of(release, directory)) {
       TestNodeProcess n1 = cluster.local.nodes.get(0);
       TestNodeProcess n2 = cluster.local.nodes.get(1);
       TestNodeProcess n3 = cluster.local.nodes.get(2);
-      String administrator = enforcePermissions(n1);
-      Team old = createTeamWithThirdLevelState(n1, administrator, "old-");
+      String administrator = enforcePermissions(release, n1);
+      Team old = createTeam(release, n1, administrator, "old-");
       cluster.replaceWithSnapshot(n1, THIS_VERSION);
       cluster.use(n1, n2);
-      assertWorks(n1, administrator, old);
+      assertWorks(release, n1, administrator, old);
       cluster.use(n2, n1);
-      Team mixed = createTeamWithThirdLevelState(n2, administrator, "mixed-");
+      Team mixed = createTeam(release, n2, administrator, "mixed-");
       Http.Answer early = Http.send("POST", n1.uri("/v1/cluster:upgrade"), "", PATIENCE);
       assertEquals("member-too-old", early.text("code"), early::toString);
       cluster.replace(n2, THIS_VERSION);
       cluster.replaceWithSnapshot(n2, RELEASE);
-      assertWorks(n2, administrator, mixed);
+      assertWorks(release, n2, administrator, mixed);
       cluster.replace(n2, THIS_VERSION);
       cluster.replace(n3, THIS_VERSION);
-      assertEquals(Level.THIRD, Http.get(n3.uri("/v1/cluster"), PATIENCE).number("level"));
+      assertEquals(release.level, Http.get(n3.uri("/v1/cluster"), PATIENCE).number("level"));
       cluster.raiseLevel();
-      assertWorks(n3, administrator, old);
-      assertWorks(n3, administrator, mixed);
+      assertWorks(release, n3, administrator, old);
+      assertWorks(release, n3, administrator, mixed);
       cluster.check();
     }
   }
 
-  private static Team createTeamWithThirdLevelState(
-      TestNodeProcess node, String administrator, String prefix) {
+  private static Team createTeam(
+      Release release, TestNodeProcess node, String administrator, String prefix) {
     Team team = Team.create(node.clientPort, administrator, prefix);
-    ThirdLevelState.write(node.clientPort, administrator, team);
+    try (Client client = new Client(node.clientPort)) {
+      LevelState.of(release, client.with(administrator), team).forEach(LevelState::write);
+    }
     return team;
   }
 
-  private static void assertWorks(TestNodeProcess node, String administrator, Team team) {
+  private static void assertWorks(
+      Release release, TestNodeProcess node, String administrator, Team team) {
     team.assertWorks(node.clientPort);
-    ThirdLevelState.assertWorks(node.clientPort, administrator, team);
+    try (Client client = new Client(node.clientPort)) {
+      for (LevelState state : LevelState.of(release, client.with(administrator), team)) {
+        state.assertWorks();
+        state.assertGrantsWork();
+      }
+    }
   }
 
   /** The key {@code stamped} was written at the revision {@code before}, below level 3. */
@@ -146,9 +164,9 @@ class RollingUpgradeIT {
    * have no credentials. They get a role other than {@code root}, so that members check their
    * requests.
    */
-  private static String enforcePermissions(TestNodeProcess node) throws Exception {
+  private static String enforcePermissions(Release release, TestNodeProcess node) throws Exception {
     String role =
-        RandomUsers.RELEASED_KINDS.stream()
+        RandomUsers.kindsAt(release.level).stream()
             .map(kind -> "{\"on\":\"" + kind.text() + "\",\"may\":[\"read\",\"write\",\"admin\"]}")
             .collect(Collectors.joining(",", "{\"permissions\":[", "]}"));
     String created = Curl.administrate(node.data, "PUT", "/v1/roles/load", role);

@@ -1,41 +1,23 @@
 package io.lockstep.system.upgrade;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.system.harness.Http;
-import java.util.Base64;
 import java.util.List;
 
 /**
- * The state that the third level added, under a prefix. It needs the {@link Team} with the same
- * prefix. Times and authors need no request: every write has them.
+ * The state that the third level added. Times and authors need no request: every write has them.
  */
-public final class ThirdLevelState {
-  private static final String DAY = "\"ttl\":\"24h\"";
-
+final class ThirdLevelState extends LevelState {
   /** One byte more than lower levels allow. */
   private static final String LARGE_VALUE = "x".repeat((512 << 10) + 1);
 
-  private final Client administrator;
-  private final Team team;
-  private final String prefix;
-
   ThirdLevelState(Client administrator, Team team) {
-    this.administrator = administrator;
-    this.team = team;
-    this.prefix = team.prefix();
+    super(administrator, team);
   }
 
-  /** Writes the state through the node with this client port. */
-  public static void write(int port, String administrator, Team team) {
-    try (Client client = new Client(port)) {
-      new ThirdLevelState(client.with(administrator), team).write();
-    }
-  }
-
-  /** Writes the state. Returns the targets of the requests that read it. */
+  @Override
   List<String> write() {
     administrator.post("/v1/counters/" + prefix + "stock:add", "{\"delta\":2,\"min\":0,\"max\":5}");
     writeInSession(1, 201);
@@ -77,10 +59,6 @@ public final class ThirdLevelState {
     administrator.with(team.tokens().eve()).expect(201, "POST", "/v1/leases", "{" + DAY + "}");
   }
 
-  private void setQuota(String subject, String limits) {
-    administrator.expect(200, "PUT", "/v1/quotas/" + subject, limits);
-  }
-
   /** The key {@code lost} is on the lease, so that a test can find the lease. */
   private void loseGrant() {
     String lease =
@@ -119,13 +97,7 @@ public final class ThirdLevelState {
         "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64("~" + prefix), base64(LARGE_VALUE)));
   }
 
-  /** Uses the state through the node with this client port. */
-  public static void assertWorks(int port, String administrator, Team team) {
-    try (Client client = new Client(port)) {
-      new ThirdLevelState(client.with(administrator), team).assertWorks();
-    }
-  }
-
+  @Override
   void assertWorks() {
     assertQuotasAndLostGrantsRemain();
     assertSessionAndCompactionRemain();
@@ -153,10 +125,6 @@ public final class ThirdLevelState {
         "etcdserver: mvcc: required revision has been compacted", refusal.get("message").asText());
   }
 
-  private static void assertCode(String code, Http.Answer answer) {
-    assertEquals(code, answer.json().path("code").asText(), answer::body);
-  }
-
   private Http.Answer writeInSession(int number, int status) {
     return administrator.expect(
         status, "PUT", key("in-session"), "x", "Idempotency-Key", sessionKey(number));
@@ -166,19 +134,7 @@ public final class ThirdLevelState {
     return "lockstep-session:" + prefix + "s:" + number;
   }
 
-  private long put(String name, String value) {
-    return administrator.expect(201, "PUT", key(name), value).json().get("revision").asLong();
-  }
-
-  private String key(String name) {
-    return "/v1/kv/" + prefix + name;
-  }
-
   private String lock(String name) {
     return "/v1/locks/" + prefix + name;
-  }
-
-  private static String base64(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
   }
 }
