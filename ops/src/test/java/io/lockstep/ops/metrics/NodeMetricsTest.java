@@ -50,8 +50,9 @@ class NodeMetricsTest {
     NodeMetrics metrics = new NodeMetrics(found -> {});
     metrics.answered("GET /v1/kv", 200, Duration.ofMillis(3).toNanos());
     String series =
-        "lockstep_http_requests_seconds_bucket{route=\"GET /v1/kv\",status=\"200\",le=\"%s\"} %s";
-    assertTrue(metrics.text().contains(series.formatted("0.0025", "0")), metrics.text());
-    assertTrue(metrics.text().contains(series.formatted("0.005", "1")), metrics.text());
+        "lockstep_http_requests_seconds_bucket{route=\"GET /v1/kv\",status=\"200\",le=\"%s\"}";
+    Scrape page = Scrape.of("the registry", 200, metrics.text());
+    assertEquals(0, page.value(series.formatted("0.0025")));
+    assertEquals(1, page.value(series.formatted("0.005")));
   }
 }

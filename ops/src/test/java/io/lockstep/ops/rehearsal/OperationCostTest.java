@@ -3,9 +3,16 @@ package io.lockstep.ops.rehearsal;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.lockstep.ops.metrics.Scrape;
 import io.lockstep.ops.stall.FailOnStall;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -173,14 +180,14 @@ class OperationCostTest {
   }
 
   private static double value(int port, String series) throws IOException {
-    try (RehearsalClient client = connect(port)) {
-      return client
-          .send("GET", "/metrics", "")
-          .lines()
-          .filter(line -> line.startsWith(series + " "))
-          .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
-          .findFirst()
-          .orElseThrow(() -> new AssertionError("no series " + series));
+    URL url = URI.create("http://127.0.0.1:" + port + "/metrics").toURL();
+    HttpURLConnection request = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+    request.setReadTimeout(60_000);
+    try (InputStream page = request.getInputStream()) {
+      String body = new String(page.readAllBytes(), StandardCharsets.UTF_8);
+      return Scrape.of(url.getAuthority(), request.getResponseCode(), body).value(series);
+    } finally {
+      request.disconnect();
     }
   }
 

@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.ops.metrics.Scrape;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.Program;
 import io.lockstep.testing.LongRun;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -139,7 +141,8 @@ class KubernetesIT {
         "a list from the cache",
         () -> {
           kubernetes.get(CORE + "secrets");
-          return kubernetes.send("GET", "/metrics", "").body().contains(fromCache);
+          HttpResponse<String> page = kubernetes.send("GET", "/metrics", "");
+          return Scrape.of("kube-apiserver", page.statusCode(), page.body()).has(fromCache);
         });
   }
 

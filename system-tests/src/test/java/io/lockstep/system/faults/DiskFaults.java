@@ -1,10 +1,12 @@
 package io.lockstep.system.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.faults.FaultKind.Fault;
 import io.lockstep.system.harness.DiskImage;
 import io.lockstep.system.harness.FaultyCluster;
+import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.TestNodeProcess;
 import java.io.IOException;
@@ -13,8 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -24,8 +24,6 @@ public final class DiskFaults {
   private static final int DELAY_MICROS = 200_000;
   private static final int STOPPED_ITSELF = 70;
   private static final Duration BOUND = Duration.ofSeconds(60);
-  private static final Pattern ROOM =
-      Pattern.compile("(?m)^lockstep_log_room(?:\\{.*})? ([0-9.]+)");
   private static final String NOT_TRACED = "TracerPid:\t0\n";
   private static final String LARGE = "x".repeat(100_000);
 
@@ -105,20 +103,19 @@ public final class DiskFaults {
     Awaitility.await(victim.id + " has no room")
         .atMost(BOUND)
         .pollInterval(Duration.ofMillis(5))
-        .until(
+        .untilAsserted(
             () -> {
               TestNodeProcess node = cluster.some(1, cluster.nodes).getFirst();
               Http.send(
                   "PUT", node.uri("/v1/kv/ballast/" + number[0]++ % 20), LARGE, Asking.PATIENCE);
-              return room(victim) > 0;
+              assertTrue(room(victim) > 0);
             });
     return disk::free;
   }
 
   /** The space for the log: 0 enough, 1 only the reserve, 2 none. */
-  public static double room(TestNodeProcess node) {
-    Matcher room = ROOM.matcher(Http.get(node.uri("/metrics"), Asking.PATIENCE).body());
-    return room.find() ? Double.parseDouble(room.group(1)) : 0;
+  public static long room(TestNodeProcess node) {
+    return Figures.of(node, "lockstep_log_room");
   }
 
   static Fault powerCutOfOne(FaultyCluster cluster) throws Exception {

@@ -4,6 +4,7 @@ import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.NodeConfig.Journal;
 import io.lockstep.ops.config.TlsFolders;
+import io.lockstep.ops.metrics.Scrape;
 import io.lockstep.ops.node.NodeProcess;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.peer.PeerAddress;
@@ -51,6 +52,24 @@ public final class MonitoredNode implements AutoCloseable {
         .compose(request -> request.send(body).compose(HttpClientResponse::body))
         .await(60, TimeUnit.SECONDS)
         .toString();
+  }
+
+  public Scrape scrape() throws TimeoutException {
+    record Page(int status, String body) {}
+    Page page =
+        client
+            .request(HttpMethod.GET, port, "127.0.0.1", "/metrics")
+            .compose(
+                request ->
+                    request
+                        .send()
+                        .compose(
+                            response ->
+                                response
+                                    .body()
+                                    .map(body -> new Page(response.statusCode(), body.toString()))))
+            .await(60, TimeUnit.SECONDS);
+    return Scrape.of("n1", page.status(), page.body());
   }
 
   private NodeConfig config(Path data) {

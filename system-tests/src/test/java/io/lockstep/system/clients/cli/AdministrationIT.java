@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.client.Bytes;
 import io.lockstep.client.ClusterStatus.Member;
 import io.lockstep.client.Json;
 import io.lockstep.client.Lockstep;
@@ -13,19 +12,21 @@ import io.lockstep.client.LockstepException;
 import io.lockstep.client.Members;
 import io.lockstep.conformance.Await;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.ops.metrics.Scrape;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.ClientCluster;
+import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.testing.LongRun;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -135,16 +136,16 @@ class AdministrationIT {
     assertHas(quotas, "\nteam +history_bytes +0 B of 1.0 MiB");
     assertHas(quotas, "\nteam +object_bytes +0 B of 2.0 MiB");
     assertHas(quotas, "\nteam +open_requests +0 of 7");
-    StringBuilder metrics = new StringBuilder();
+    String labels = "{kind=\"prefix\",limit=\"keys\",name=\"team a/\"}";
+    List<Scrape> pages = new ArrayList<>();
     for (Object endpoint : cluster.endpoints()) {
-      try (InputStream page = URI.create(endpoint + "/metrics").toURL().openStream()) {
-        metrics.append(Bytes.of(page.readAllBytes()).text());
-      }
+      pages.add(Figures.scrape(URI.create(endpoint.toString())));
     }
+    // Only the node that has refused the write counts it, and a follower may be behind.
     for (String name : List.of("limit", "used", "refusals_total")) {
-      assertHas(
-          metrics.toString(),
-          "lockstep_quota_" + name + ".kind=.prefix.,limit=.keys.,name=.team a/.. 1.0");
+      String series = "lockstep_quota_" + name + labels;
+      assertTrue(
+          pages.stream().anyMatch(page -> page.has(series) && page.value(series) == 1), series);
     }
 
     run("quota", "remove", "--prefix=team a/").ok();

@@ -11,6 +11,7 @@ import io.lockstep.client.Watch;
 import io.lockstep.client.WatchEvent;
 import io.lockstep.conformance.Await;
 import io.lockstep.conformance.Cluster;
+import io.lockstep.ops.metrics.Scrape;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Launcher;
 import java.io.IOException;
@@ -204,7 +205,8 @@ class OperatorTasksIT {
     for (String node : List.of("n1", "n2", "n3")) {
       assertEquals(node, Json.parse(files.get(node + "/status.json")).text("node"));
       assertHas(files.get(node + "/limits.json"), "quota_bytes");
-      assertHas(files.get(node + "/metrics.txt"), "lockstep_raft_has_leader");
+      assertTrue(
+          Scrape.of(node, 200, files.get(node + "/metrics.txt")).has("lockstep_raft_has_leader"));
       assertHas(files.get(node + "/settings.txt"), "^id=" + node + "\n");
       assertHas(files.get(node + "/log.txt"), node + " starts with the data");
       assertHas(files.get(node + "/threads.txt"), "\"apply\" .*\tat ");

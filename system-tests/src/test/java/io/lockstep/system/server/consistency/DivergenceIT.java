@@ -20,6 +20,7 @@ import io.lockstep.raft.spi.SnapshotSource;
 import io.lockstep.raft.storage.Disk;
 import io.lockstep.raft.storage.LocalSnapshotDirectory;
 import io.lockstep.raft.storage.SnapshotFiles;
+import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
@@ -77,11 +78,9 @@ class DivergenceIT {
       }
       Awaitility.await("the leader knows")
           .atMost(PATIENCE)
-          .until(
+          .untilAsserted(
               () ->
-                  Http.get(cluster.leader().uri("/metrics"), ANSWER)
-                      .body()
-                      .contains("lockstep_state_members_diverged 1.0"));
+                  assertEquals(1, Figures.of(cluster.leader(), "lockstep_state_members_diverged")));
 
       wrong.kill9();
       assertEquals(71, wrong.start().awaitExit(PATIENCE), wrong::logTail);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.ops.stall.Stalls;
+import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.ProgressWait;
@@ -41,7 +42,8 @@ class UnreadLogIT {
           "the node becomes ready");
       writeLines(root, 900);
       assertEquals(200, Http.get(root.resolve("/livez"), PATIENCE).status());
-      assertTrue(dropped(root) > 0, "lines are dropped, and counted");
+      double dropped = Figures.scrape(root).value("lockstep_log_lines_dropped_total");
+      assertTrue(dropped > 0, "lines are dropped, and counted");
       assertTrue(readUntil(log, "log lines were dropped"), "the log says that lines are missing");
       writeLines(root, 300);
       node.destroy();
@@ -66,16 +68,6 @@ class UnreadLogIT {
             });
       }
     }
-  }
-
-  private static long dropped(URI root) {
-    String metrics = Http.get(root.resolve("/metrics"), PATIENCE).body();
-    return metrics
-        .lines()
-        .filter(line -> line.startsWith("lockstep_log_lines_dropped_total "))
-        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.indexOf(' '))))
-        .findFirst()
-        .orElse(-1);
   }
 
   private static boolean readUntil(BufferedReader log, String text) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockstep.system.harness.BulkWrites;
+import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
@@ -41,7 +42,7 @@ class ShardFailoverIT {
       JsonNode before = assignments(leader);
       assertEquals(
           List.of("reserved", "owned", "moving"), before.get("shards").findValuesAsText("state"));
-      long index = metric(leader, "raft_last_index");
+      long index = Figures.of(leader, "lockstep_raft_last_index");
 
       leader.kill9();
       List<TestNodeProcess> survivors = cluster.except(leader);
@@ -51,7 +52,7 @@ class ShardFailoverIT {
       for (TestNodeProcess node : survivors) {
         Awaitility.await("a snapshot has the group")
             .atMost(PATIENCE)
-            .until(() -> metric(node, "snapshot_index") > index);
+            .until(() -> Figures.of(node, "lockstep_snapshot_index") > index);
       }
       for (TestNodeProcess node : survivors) {
         node.kill9();
@@ -59,8 +60,8 @@ class ShardFailoverIT {
       cluster.startAll();
       for (TestNodeProcess node : cluster.nodes) {
         assertEquals(before, assignments(node));
-        assertEquals(3, metric(node, "shard_workers"));
-        assertEquals(1, metric(node, "shards_moving"));
+        assertEquals(3, Figures.of(node, "lockstep_shard_workers"));
+        assertEquals(1, Figures.of(node, "lockstep_shards_moving"));
       }
 
       long token = before.at("/shards/2/token").asLong();
@@ -88,18 +89,6 @@ class ShardFailoverIT {
       group.findParents(field).forEach(parent -> ((ObjectNode) parent).remove(field));
     }
     return group;
-  }
-
-  private static long metric(TestNodeProcess node, String name) {
-    String start = "lockstep_" + name + " ";
-    String line =
-        send(node, "GET", "/metrics", "")
-            .body()
-            .lines()
-            .filter(each -> each.startsWith(start))
-            .findFirst()
-            .orElseThrow();
-    return (long) Double.parseDouble(line.substring(start.length()));
   }
 
   /** Repeats a request while the cluster has no leader. */

@@ -3,6 +3,7 @@ package io.lockstep.system.server.members;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
@@ -163,16 +164,8 @@ class IdentityIT {
   private static void awaitRefusals(TestNodeProcess node, long count) {
     Awaitility.await(node.id + " has refused " + count)
         .atMost(START)
-        .until(
-            () -> {
-              assertTrue(node.alive(), node::logTail);
-              return Http.get(node.uri("/metrics"), Duration.ofSeconds(5))
-                  .body()
-                  .lines()
-                  .filter(line -> line.startsWith("lockstep_peer_refused_total"))
-                  .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
-                  .anyMatch(refused -> refused >= count);
-            });
+        .failFast(() -> assertTrue(node.alive(), node::logTail))
+        .untilAsserted(() -> assertTrue(Figures.of(node, "lockstep_peer_refused_total") >= count));
   }
 
   private static int put(TestNodeProcess node, String key) {

@@ -7,6 +7,7 @@ import io.lockstep.system.faults.DiskFaults;
 import io.lockstep.system.faults.FaultKind.Fault;
 import io.lockstep.system.harness.AckedWriters;
 import io.lockstep.system.harness.ClusterMembers;
+import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
@@ -187,12 +188,7 @@ class MembersIT {
 
   /** The number of connections that {@code node} has rejected. */
   private static long refused(TestNodeProcess node) {
-    return Http.get(node.uri("/metrics"), ANSWER)
-        .body()
-        .lines()
-        .filter(line -> line.startsWith("lockstep_peer_refused_total"))
-        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-        .sum();
+    return Figures.of(node, "lockstep_peer_refused_total");
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.lockstep.system.server.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.ops.node.Curl;
@@ -89,12 +88,11 @@ class RestartWithoutMajorityIT {
     Http.Answer refused = get(node, EARLY, token);
     assertEquals(503, refused.status());
     assertTrue(refused.body().contains(reason), refused.body());
-    String metrics = Http.get(node.uri("/metrics"), PATIENCE).body();
-    assertFalse(metrics.contains("lockstep_state"), metrics);
-    await(
-        "a health metric",
-        () ->
-            Http.get(node.uri("/metrics"), PATIENCE).body().contains("lockstep_raft_has_leader 0"));
+    // The node registers its metrics after it opens the port. Until then, all of them are absent.
+    Awaitility.await("a health metric")
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertEquals(0, Figures.of(node, "lockstep_raft_has_leader")));
+    Figures.scrape(node).assertAbsent("lockstep_state");
     await(
         "the socket serves",
         () -> Curl.administrate(node.data, "GET", EARLY, "").equals("secret 200"));

@@ -3,6 +3,7 @@ package io.lockstep.system.server.monitoring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.ops.metrics.Scrape;
 import io.lockstep.ops.stall.FailOnStall;
 import io.lockstep.system.harness.MonitoredNode;
 import io.lockstep.system.harness.Tools;
@@ -38,14 +39,13 @@ class AlertRulesTest {
 
   @Test
   void aNodePublishesEachMetricAndLabel(@TempDir Path directory) throws Exception {
-    String page = metrics(directory);
+    Scrape page = metrics(directory);
     TreeSet<String> missing = new TreeSet<>();
     int metrics = 0;
     for (String expression : found(EXPRESSION, Files.readString(RULES))) {
       for (MatchResult metric : METRIC.matcher(expression).results().toList()) {
         metrics++;
-        List<String> series =
-            page.lines().filter(line -> line.matches(metric.group(1) + "[{ ].*")).toList();
+        List<String> series = page.series(metric.group(1));
         String labels = metric.group(2) == null ? "" : metric.group(2);
         boolean there =
             series.stream()
@@ -61,10 +61,10 @@ class AlertRulesTest {
   }
 
   /** The metrics of a node with TLS after one request. */
-  private static String metrics(Path directory) throws Exception {
+  private static Scrape metrics(Path directory) throws Exception {
     try (MonitoredNode node = new MonitoredNode(directory)) {
       node.send(HttpMethod.GET, "/livez", "");
-      return node.send(HttpMethod.GET, "/metrics", "");
+      return node.scrape();
     }
   }
 

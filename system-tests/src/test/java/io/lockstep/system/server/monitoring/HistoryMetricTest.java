@@ -15,8 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @ExtendWith(FailOnStall.class)
 class HistoryMetricTest {
-  private static final String METRIC = "lockstep_history_shortfall_seconds ";
-
   @Test
   void historyThatLacksSpaceShowsItsShortfall(@TempDir Path directory) throws Exception {
     try (MonitoredNode node = new MonitoredNode(directory)) {
@@ -38,11 +36,6 @@ class HistoryMetricTest {
   }
 
   private static double shortfall(MonitoredNode node) throws TimeoutException {
-    return node.send(HttpMethod.GET, "/metrics", "")
-        .lines()
-        .filter(line -> line.startsWith(METRIC))
-        .mapToDouble(line -> Double.parseDouble(line.substring(METRIC.length())))
-        .findAny()
-        .orElseThrow();
+    return node.scrape().value("lockstep_history_shortfall_seconds");
   }
 }

@@ -157,14 +157,7 @@ class CrowdedNodeIT {
   }
 
   private static double applySeconds() {
-    String name = "lockstep_apply_seconds_sum ";
-    return Http.get(node.uri("/metrics"), PATIENCE)
-        .body()
-        .lines()
-        .filter(line -> line.startsWith(name))
-        .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-        .findFirst()
-        .orElseThrow();
+    return Figures.scrape(node).value("lockstep_apply_seconds_sum");
   }
 
   private static int acquire(String body) {

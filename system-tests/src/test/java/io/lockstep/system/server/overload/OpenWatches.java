@@ -3,7 +3,7 @@ package io.lockstep.system.server.overload;
 import com.google.protobuf.ByteString;
 import io.lockstep.http.etcd.proto.WatchRequest;
 import io.lockstep.kv.watch.Topic;
-import io.lockstep.ops.node.Curl;
+import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -83,11 +83,7 @@ final class OpenWatches implements AutoCloseable {
   }
 
   private double count() throws Exception {
-    return Curl.administrate(node.data, "GET", "/metrics", "")
-        .lines()
-        .filter(line -> line.startsWith("lockstep_watchers "))
-        .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
-        .sum();
+    return Figures.atSocket(node).value("lockstep_watchers");
   }
 
   private static WatchRequest range(String key, String end) {

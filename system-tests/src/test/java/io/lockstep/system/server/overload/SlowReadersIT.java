@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
@@ -47,16 +48,16 @@ class SlowReadersIT {
         }
         Awaitility.await("all watch")
             .atMost(PATIENCE)
-            .until(() -> metric(node, "lockstep_watchers") == STALLED + 1);
+            .until(() -> Figures.of(node, "lockstep_watchers") == STALLED + 1);
         String value = "v".repeat(512 << 10);
         for (int i = 0; i < WRITES; i++) {
           assertEquals(i == 0 ? 201 : 200, put(node, "large", value), node::logTail);
-          long unsent = metric(node, "lockstep_http_unsent_bytes");
+          long unsent = Figures.of(node, "lockstep_http_unsent_bytes");
           assertTrue(unsent < HEAP_MIB << 17, () -> unsent + " bytes wait");
         }
         Awaitility.await("some are cut")
             .atMost(PATIENCE)
-            .until(() -> metric(node, "lockstep_watchers") < STALLED + 1);
+            .until(() -> Figures.of(node, "lockstep_watchers") < STALLED + 1);
         assertEquals(201, put(node, "small", "read"));
         assertTold(reader, "\"value\":\"read\"");
         assertTold(reader, "event: progress");
@@ -82,16 +83,6 @@ class SlowReadersIT {
 
   private static int put(TestNodeProcess node, String key, String value) {
     return Http.send("PUT", node.uri("/v1/kv/" + key), value, PATIENCE).status();
-  }
-
-  private static long metric(TestNodeProcess node, String name) {
-    return Http.get(node.uri("/metrics"), PATIENCE)
-        .body()
-        .lines()
-        .filter(line -> line.startsWith(name + " "))
-        .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length() + 1)))
-        .findFirst()
-        .orElse(-1);
   }
 
   private static void assertTold(Socket watch, String text) throws IOException {

@@ -3,8 +3,10 @@ package io.lockstep.system.server.overload;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.ops.metrics.Scrape;
 import io.lockstep.ops.node.Curl;
 import io.lockstep.ops.stall.Stalls;
+import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestJvmOptions;
@@ -47,18 +49,12 @@ class StallIT {
                   Http.get(node.uri("/v1/kv/large"), PATIENCE).status() == 200
                       && REPORT.matcher(node.logText()).find());
 
-      String metrics = Http.get(node.uri("/metrics"), PATIENCE).body();
-      assertTrue(value(metrics, "lockstep_thread_stalls_total") >= 1);
-      assertTrue(value(metrics, "lockstep_thread_longest_turn_seconds") > 0.01);
+      Scrape metrics = Figures.scrape(node);
+      assertTrue(metrics.value("lockstep_thread_stalls_total{thread=\"clients\"}") >= 1);
+      assertTrue(metrics.value("lockstep_thread_longest_turn_seconds{thread=\"clients\"}") > 0.01);
     } finally {
       String failure = assertThrows(AssertionError.class, cluster::close).getMessage();
       assertTrue(failure.startsWith("n1: " + Stalls.LINE), failure);
     }
-  }
-
-  private static double value(String metrics, String name) {
-    String series = name + "{thread=\"clients\"} ";
-    String line = metrics.lines().filter(one -> one.startsWith(series)).findAny().orElseThrow();
-    return Double.parseDouble(line.substring(series.length()));
   }
 }
