@@ -1,6 +1,7 @@
 package io.lockstep.raft.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.raft.core.PlantedRules;
@@ -15,9 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that a node that was disconnected, or whose link to the leader flaps, causes no election
- * (contract, Durability and availability). As a negative control, the same node deposes the leader
- * if it campaigns without a pre-vote.
+ * Tests that a node that was disconnected, paused or killed, or that has a bad link, causes no
+ * election (contract, Durability and availability). As a negative control, a node that does not
+ * hear the leader deposes it if it campaigns without a pre-vote.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
@@ -51,6 +52,87 @@ class BadLinkPreVoteTest {
   void aFlappingLinkToTheLeaderCausesNoElection(long seed) {
     assertEquals(0, termsWhileALinkFlaps(seed, PlantedBug.NONE));
     assertTrue(termsWhileALinkFlaps(seed, WITHOUT_PRE_VOTE) > 0, "the leader is deposed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void aCutLinkToTheLeaderCausesNoElection(long seed) {
+    Fault cut = (cluster, leader, follower) -> cluster.cut(leader, follower);
+    assertEquals(0, termsAround(cut, seed, PlantedBug.NONE));
+    assertTrue(termsAround(cut, seed, WITHOUT_PRE_VOTE) > 0, "the leader is deposed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void aLinkThatFailsInOneDirectionCausesNoElection(long seed) {
+    Fault deaf = (cluster, leader, follower) -> cluster.silence(leader, follower);
+    Fault mute = (cluster, leader, follower) -> cluster.silence(follower, leader);
+    assertEquals(0, termsAround(deaf, seed, PlantedBug.NONE));
+    assertEquals(0, termsAround(mute, seed, PlantedBug.NONE));
+    assertTrue(termsAround(deaf, seed, WITHOUT_PRE_VOTE) > 0, "the leader is deposed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void aCutLinkBetweenFollowersCausesNoElection(long seed) {
+    Fault cut = (cluster, _, follower) -> cluster.cut(follower, (follower + 1) % Cluster.NODES);
+    assertEquals(0, termsAround(cut, seed, PlantedBug.NONE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void aPausedLeaderComesBackWithoutAnElection(long seed) {
+    Cluster cluster = new Cluster(seed, PlantedBug.NONE);
+    int old = cluster.awaitLeader();
+    cluster.nodes.node(old).pauseUntil(cluster.simulation.now() + 11 * SECOND);
+    int next = cluster.awaitLeader();
+    assertNotEquals(old, next);
+    assertAllFollow(cluster, next, cluster.termOf(next));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void aKilledLeaderComesBackWithoutAnElection(long seed) {
+    Cluster cluster = new Cluster(seed, PlantedBug.NONE);
+    int old = cluster.awaitLeader();
+    // A killed node restarts soon, so it stays disconnected until it has been replaced.
+    for (int peer = 0; peer < Cluster.NODES; peer++) {
+      cluster.cut(old, peer);
+    }
+    cluster.nodes.node(old).crash(false);
+    int next = cluster.awaitLeader();
+    assertNotEquals(old, next);
+    cluster.nodes.node(old).crash(false);
+    for (int peer = 0; peer < Cluster.NODES; peer++) {
+      cluster.mend(old, peer);
+    }
+    assertAllFollow(cluster, next, cluster.termOf(next));
+  }
+
+  private static void assertAllFollow(Cluster cluster, int leader, long term) {
+    assertEquals(leader, cluster.awaitLeader());
+    for (int node = 0; node < Cluster.NODES; node++) {
+      assertEquals(term, cluster.termOf(node));
+    }
+  }
+
+  private interface Fault {
+    void begin(Cluster cluster, int leader, int follower);
+  }
+
+  /** Counts the new terms during a fault of a follower's links, and after their repair. */
+  private static long termsAround(Fault fault, long seed, PlantedBug bug) {
+    Cluster cluster = new Cluster(seed, bug);
+    int leader = cluster.awaitLeader();
+    long term = cluster.term();
+    int follower = (leader + 1) % Cluster.NODES;
+    fault.begin(cluster, leader, follower);
+    cluster.run(20 * SECOND);
+    for (int peer = 0; peer < Cluster.NODES; peer++) {
+      cluster.mend(follower, peer);
+    }
+    cluster.run(10 * SECOND);
+    return cluster.term() - term;
   }
 
   private static long termsWhileOneIsCutOff(long seed, PlantedBug bug) {
@@ -109,6 +191,14 @@ class BadLinkPreVoteTest {
         term = Math.max(term, Objects.requireNonNull(node.raft()).status().term());
       }
       return term;
+    }
+
+    long termOf(int node) {
+      return Objects.requireNonNull(nodes.node(node).raft()).status().term();
+    }
+
+    void silence(int from, int to) {
+      nodes.network().cut(from, to);
     }
 
     void cut(int one, int other) {

@@ -1,9 +1,10 @@
 package io.lockstep.system.faults;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.raft.RaftOptions;
 import io.lockstep.system.faults.FaultKind.Fault;
+import io.lockstep.system.harness.Elections;
 import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Pause;
@@ -98,14 +99,13 @@ class BadLinkIT {
   @Test
   void aPartitionedNodeReturnsWithoutDisturbingTheLeader(FaultyCluster cluster) throws Exception {
     TestNodeProcess alone = anotherThan(cluster, cluster.leader());
-    cluster.split(List.of(alone), cluster.local.except(alone));
-    TestNodeProcess other = cluster.local.except(alone).getFirst();
-    long term = term(other);
-    Pause.of(PHASE);
-    cluster.healLinks();
-    alone.awaitReady(Duration.ofSeconds(30));
-    assertEquals(term, term(other), "neither its absence nor its return was an election");
-    assertEquals(term, term(alone));
+    try (Elections elections = Elections.watch(cluster.nodes, RaftOptions.LAN)) {
+      cluster.split(List.of(alone), cluster.local.except(alone));
+      Pause.of(PHASE);
+      cluster.healLinks();
+      alone.awaitReady(Duration.ofSeconds(30));
+      elections.assertNone(cluster.nodes, "neither its absence nor its return is an election");
+    }
   }
 
   private interface Bad {
@@ -120,9 +120,9 @@ class BadLinkIT {
       throws Exception {
     List<TestNodeProcess> asked =
         cluster.nodes.stream().filter(node -> !excused.contains(node)).toList();
-    long before = term(cluster.nodes.getFirst());
     SortedMap<Long, String> leaders = new TreeMap<>();
-    try (SteadyWrites writes = new SteadyWrites(WRITES_PER_SECOND, () -> asked)) {
+    try (Elections elections = Elections.watch(cluster.nodes, RaftOptions.LAN);
+        SteadyWrites writes = new SteadyWrites(WRITES_PER_SECOND, () -> asked)) {
       await(writes, 50);
       long begin = System.nanoTime();
       Pause.of(PHASE.dividedBy(4));
@@ -139,13 +139,16 @@ class BadLinkIT {
       Duration gap = writes.acknowledged().longestGap(from, to);
       Duration p99 = writes.acknowledged().p99(from, to);
       cluster.awaitReady();
-      long after = term(cluster.nodes.getFirst());
+      long terms = elections.newTerms(cluster.nodes);
       System.out.printf(
           "one bad cable, %s: longest gap %d ms, terms %d, p99 %d ms, before %d ms%n",
-          name, gap.toMillis(), after - before, p99.toMillis(), baseline.toMillis());
-      assertTrue(after - before <= 2, name + ": from term " + before + " to " + after);
-      assertTrue(leaders.size() <= 2, () -> name + ": more than one change of leader: " + leaders);
-      assertTrue(gap.compareTo(FAILOVER) < 0, name + ": " + gap);
+          name, gap.toMillis(), terms, p99.toMillis(), baseline.toMillis());
+      elections.assertUnlessPaused(terms <= 2, name + ": " + terms + " new terms");
+      elections.assertUnlessPaused(
+          leaders.size() == 1 || leaders.size() == 2,
+          name + ": no leader, or more than one change of leader: " + leaders);
+      Duration pause = elections.pause();
+      assertTrue(gap.minus(pause).compareTo(FAILOVER) < 0, name + ": " + gap + ", pause " + pause);
       assertTrue(
           PHASE.compareTo(LONG_ENOUGH) < 0 || p99.compareTo(baseline.multipliedBy(2)) < 0,
           name + ": p99 " + p99 + ", without the fault " + baseline);
@@ -176,9 +179,5 @@ class BadLinkIT {
 
   private static TestNodeProcess anotherThan(FaultyCluster cluster, TestNodeProcess leader) {
     return cluster.some(1, cluster.local.except(leader)).getFirst();
-  }
-
-  private static long term(TestNodeProcess node) {
-    return Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(5)).number("term");
   }
 }

@@ -1,10 +1,10 @@
 package io.lockstep.system.faults;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.raft.RaftOptions;
+import io.lockstep.system.harness.Elections;
 import io.lockstep.system.harness.FaultyCluster;
-import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.harness.links.HostLinks;
@@ -96,10 +96,6 @@ class FailoverIT {
     Duration median = gaps.get(gaps.size() / 2);
     assertTrue(median.compareTo(TWO_TIMEOUTS) < 0, () -> "" + gaps);
     assertTrue(gaps.getLast().compareTo(TWO_TIMEOUTS.multipliedBy(2)) < 0, () -> "" + gaps);
-    long term = term(cluster.nodes.getFirst());
-    for (TestNodeProcess node : cluster.nodes) {
-      assertEquals(term, term(node), "a node that came back raised no term");
-    }
   }
 
   @Test
@@ -139,8 +135,11 @@ class FailoverIT {
         long to = System.nanoTime();
         await(writes, WRITES_PER_SECOND);
         gaps.add(writes.acknowledged().longestGap(from - 50_000_000, to + 2_000_000_000));
-        back.back();
-        leader.awaitReady(Duration.ofSeconds(30));
+        try (Elections elections = Elections.watch(there, RaftOptions.LAN)) {
+          back.back();
+          leader.awaitReady(Duration.ofSeconds(30));
+          elections.assertNone(cluster.nodes, "a node that comes back raises no term");
+        }
         there.add(leader);
       }
     }
@@ -158,10 +157,6 @@ class FailoverIT {
     } catch (ConditionTimeoutException late) {
       throw new AssertionError(writes.latestFailures() + "\n" + cluster.accounts(), late);
     }
-  }
-
-  private static long term(TestNodeProcess node) {
-    return Http.get(node.uri("/v1/cluster"), Duration.ofSeconds(5)).number("term");
   }
 
   private static void report(String fault, List<Duration> gaps) {

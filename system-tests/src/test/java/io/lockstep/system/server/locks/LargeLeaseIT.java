@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.ops.node.Curl;
+import io.lockstep.raft.RaftOptions;
+import io.lockstep.system.harness.Elections;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.SharedThreads;
@@ -106,23 +108,23 @@ class LargeLeaseIT {
 
   /** Compares the CPU times of the busiest threads, and checks that no election takes place. */
   private static void assertSimilarCost(Runnable withSmallLease, Runnable withLargeLease)
-      throws IOException {
+      throws Exception {
     SharedThreads times = new SharedThreads(cluster.nodes);
-    final long term = send("GET", "/v1/cluster", "").number("term");
-    withSmallLease.run();
-    long[] before = times.nanos();
-    withSmallLease.run();
-    SharedThreads.Busiest small = times.since(before);
-    before = times.nanos();
-    withLargeLease.run();
-    SharedThreads.Busiest large = times.since(before);
-    assertTrue(large.millis() < 4 * small.millis() + 100, large + " instead of " + small);
-    assertTrue(term > 0);
-    assertEquals(term, send("GET", "/v1/cluster", "").number("term"));
+    try (Elections elections = Elections.watch(cluster.nodes, RaftOptions.WAN)) {
+      withSmallLease.run();
+      long[] before = times.nanos();
+      withSmallLease.run();
+      SharedThreads.Busiest small = times.since(before);
+      before = times.nanos();
+      withLargeLease.run();
+      SharedThreads.Busiest large = times.since(before);
+      assertTrue(large.millis() < 4 * small.millis() + 100, large + " instead of " + small);
+      elections.assertNone(cluster.nodes, "renewals cause no election");
+    }
   }
 
   @Test
-  void bulkRenewalThatRepeatsALeaseWithManyKeysIsCheap() throws IOException {
+  void bulkRenewalThatRepeatsALeaseWithManyKeysIsCheap() throws Exception {
     String small = leaseOfLock("without-keys");
     String large = leaseOfLock("with-keys");
     for (int from = 0; from < KEYS; from += KEYS_PER_TRANSACTION) {

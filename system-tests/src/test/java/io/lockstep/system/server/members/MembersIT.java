@@ -3,10 +3,12 @@ package io.lockstep.system.server.members;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.raft.RaftOptions;
 import io.lockstep.system.faults.DiskFaults;
 import io.lockstep.system.faults.FaultKind.Fault;
 import io.lockstep.system.harness.AckedWriters;
 import io.lockstep.system.harness.ClusterMembers;
+import io.lockstep.system.harness.Elections;
 import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
@@ -174,15 +176,19 @@ class MembersIT {
     leaving.signal("STOP");
     ClusterMembers.remove(cluster.nodes, leaving.id);
     TestNodeProcess leader = cluster.leader();
-    long term = Http.get(leader.uri("/v1/cluster"), ANSWER).number("term");
-    long refused = refused(leader);
-    leaving.signal("CONT");
-    Awaitility.await("it asks and is refused").atMost(START).until(() -> refused(leader) > refused);
-    leaving.kill9();
-    assertEquals(73, leaving.start().awaitExit(START), leaving::logTail);
-    assertTrue(leaving.logTail().contains("unknown-node"), leaving::logTail);
-    put(leader, "after");
-    assertEquals(term, Http.get(leader.uri("/v1/cluster"), ANSWER).number("term"));
+    List<TestNodeProcess> members = cluster.except(leaving);
+    try (Elections elections = Elections.watch(members, RaftOptions.LAN)) {
+      long refused = refused(leader);
+      leaving.signal("CONT");
+      Awaitility.await("it asks and is refused")
+          .atMost(START)
+          .until(() -> refused(leader) > refused);
+      leaving.kill9();
+      assertEquals(73, leaving.start().awaitExit(START), leaving::logTail);
+      assertTrue(leaving.logTail().contains("unknown-node"), leaving::logTail);
+      put(leader, "after");
+      elections.assertNone(members, "a removed node raises no term");
+    }
     cluster.nodes.remove(leaving);
   }
 
