@@ -60,7 +60,7 @@ final class Format {
       unformatted.forEach(
           source -> System.err.println("not formatted: " + root.relativize(source.path())));
       System.err.println("`make format` formats them");
-      System.exit(mode == Mode.CHECK ? 1 : 0);
+      System.exit(1);
     }
   }
 
@@ -68,9 +68,7 @@ final class Format {
     /** Rewrites unformatted files. */
     APPLY,
     /** Lists unformatted files, and fails if there are any. */
-    CHECK,
-    /** Lists unformatted files. */
-    REPORT
+    CHECK
   }
 
   private static Stream<Path> sources(Path root) throws IOException {

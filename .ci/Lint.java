@@ -18,10 +18,10 @@ import javax.tools.ToolProvider;
 /**
  * Runs Error Prone and NullAway on compiled modules, and fails on any finding.
  *
- * <p>Error Prone is slow until the JIT compiler has compiled it. One JVM for several modules pays
+ * <p>Error Prone is slow until the JIT compiler has compiled it. One JVM for all modules pays
  * that cost once, and can use all cores.
  *
- * <p>The arguments are the directories of the modules. Each must have its test class path in {@code
+ * <p>The argument is the top directory. Each module must have its test class path in {@code
  * target/lint.classpath}. Error Prone and NullAway must be on this program's class path.
  */
 final class Lint {
@@ -61,8 +61,7 @@ final class Lint {
 
   public static void main(String[] args) throws Exception {
     List<Callable<Boolean>> checks = new ArrayList<>();
-    for (String directory : args) {
-      Path module = Path.of(directory).normalize();
+    for (Path module : modules(Path.of(args[0]))) {
       if (Files.isDirectory(module.resolve("src/main/java"))) {
         checks.add(() -> check(module, "src/main/java", MAIN_CHECKS));
       }
@@ -78,6 +77,17 @@ final class Lint {
       }
     }
     System.exit(clean ? 0 : 1);
+  }
+
+  /** Returns all folders that can be modules. The small ones come last, to keep all cores busy. */
+  private static List<Path> modules(Path root) throws IOException {
+    List<Path> modules = new ArrayList<>();
+    for (String parent : List.of("", "clients", "examples")) {
+      try (Stream<Path> folders = Files.list(root.resolve(parent))) {
+        folders.sorted().forEach(modules::add);
+      }
+    }
+    return modules;
   }
 
   /** Prints the findings for one source directory. Returns whether there are none. */

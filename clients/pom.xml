@@ -62,11 +62,6 @@
   <profiles>
     <profile>
       <id>release</id>
-      <activation>
-        <property>
-          <name>tests.long</name>
-        </property>
-      </activation>
       <build>
         <plugins>
           <plugin>

@@ -76,6 +76,10 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>test-support</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -243,21 +247,6 @@
               <arguments>
                 <argument>${project.basedir}/../packaging/write-commit</argument>
                 <argument>${project.build.outputDirectory}/io/lockstep/ops/node/commit.txt</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <!-- All modules of the product in one JVM, before the slow process tests. -->
-          <execution>
-            <id>lint</id>
-            <phase>pre-integration-test</phase>
-            <configuration>
-              <arguments combine.children="append">
-                <argument>${project.basedir}/../raft-core</argument>
-                <argument>${project.basedir}/../statemachine-kv</argument>
-                <argument>${project.basedir}/../http-api</argument>
-                <argument>${project.basedir}/../clients/java</argument>
-                <argument>${project.basedir}/../clients/cli</argument>
-                <argument>${project.basedir}</argument>
               </arguments>
             </configuration>
           </execution>

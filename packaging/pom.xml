@@ -36,6 +36,12 @@
     <!-- The other published modules, so that `-pl packaging -am` builds them. -->
     <dependency>
       <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
       <artifactId>lockstep-junit</artifactId>
       <scope>test</scope>
     </dependency>
@@ -95,43 +101,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Checks the modules that only a release builds. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>lint</id>
-            <phase>pre-integration-test</phase>
-            <configuration>
-              <arguments combine.children="append">
-                <argument>${project.basedir}/../clients/ha</argument>
-                <argument>${project.basedir}/../clients/flink</argument>
-                <argument>${project.basedir}/../clients/spark</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>spring</id>
-      <activation>
-        <property>
-          <name>!spring.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>io.lockstep</groupId>
-          <artifactId>lockstep-spring-boot-starter</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -69,6 +69,68 @@
       <artifactId>jetcd-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- The starter names Spring Boot 3, and the tests run on 4. -->
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- First wins: ShedLock names an older Spring Framework. -->
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>${spring-integration.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-spring</artifactId>
+      <version>${shedlock.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Spring Boot's ApplicationContextRunner needs it. -->
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <version>3.27.7</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-spring-boot-example</artifactId>
+      <version>1.0</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>test-support</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -113,217 +175,27 @@
             <lockstep.mavenJavaHome>${java.home}</lockstep.mavenJavaHome>
             <lockstep.stallThreshold>5s</lockstep.stallThreshold>
           </systemPropertyVariables>
+          <properties>
+            <!-- One class at a time on each core. Those that take much of the disk or the processor follow on each other; those that time things have all to themselves. -->
+            <configurationParameters>
+              junit.jupiter.execution.parallel.enabled = true
+              junit.jupiter.execution.parallel.mode.default = same_thread
+              junit.jupiter.execution.parallel.mode.classes.default = concurrent
+              junit.jupiter.execution.parallel.config.strategy = custom
+              junit.jupiter.execution.parallel.config.custom.class = io.lockstep.system.harness.OneClassPerCore
+              junit.jupiter.testclass.order.default = io.lockstep.system.harness.SharedCluster$Order
+            </configurationParameters>
+          </properties>
         </configuration>
-        <executions>
-          <execution>
-            <id>default</id>
-            <configuration>
-              <excludedGroups>clients</excludedGroups>
-              <properties>
-                <!-- One class at a time on each core. Those that take much of the disk or the processor follow on each other; those that time things have all to themselves. -->
-                <configurationParameters>
-                  junit.jupiter.execution.parallel.enabled = true
-                  junit.jupiter.execution.parallel.mode.default = same_thread
-                  junit.jupiter.execution.parallel.mode.classes.default = concurrent
-                  junit.jupiter.execution.parallel.config.strategy = custom
-                  junit.jupiter.execution.parallel.config.custom.class = io.lockstep.system.harness.OneClassPerCore
-                  junit.jupiter.testclass.order.default = io.lockstep.system.harness.SharedCluster$Order
-                </configurationParameters>
-              </properties>
-            </configuration>
-          </execution>
-          <!-- Classes with the tag "clients" have short leases and share a node. They run one at a time, in a JVM of their own. -->
-          <execution>
-            <id>clients</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <groups>clients</groups>
-              <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-clients.xml</summaryFile>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Error Prone reads all sources of this module, so it too needs this profile. -->
-    <profile>
-      <id>spring</id>
-      <activation>
-        <property>
-          <name>!spring.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>io.lockstep</groupId>
-          <artifactId>lockstep-spring-boot-starter</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <!-- The starter names Spring Boot 3, and the tests run on 4. -->
-            <exclusion>
-              <groupId>org.springframework.boot</groupId>
-              <artifactId>spring-boot-starter</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <!-- First wins: ShedLock names an older Spring Framework. -->
-        <dependency>
-          <groupId>org.springframework.integration</groupId>
-          <artifactId>spring-integration-core</artifactId>
-          <version>${spring-integration.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>net.javacrumbs.shedlock</groupId>
-          <artifactId>shedlock-spring</artifactId>
-          <version>${shedlock.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-starter-actuator</artifactId>
-          <version>${spring-boot.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-test</artifactId>
-          <version>${spring-boot.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <!-- Spring Boot's ApplicationContextRunner needs it. -->
-        <dependency>
-          <groupId>org.assertj</groupId>
-          <artifactId>assertj-core</artifactId>
-          <version>3.27.7</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.lockstep</groupId>
-          <artifactId>lockstep-spring-boot-example</artifactId>
-          <version>1.0</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <!-- The example has the POM of a user's project, which knows nothing of the checks. -->
-              <execution>
-                <id>lint-classpath-of-example</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>build-classpath</goal>
-                </goals>
-                <configuration>
-                  <outputFile>${project.basedir}/../examples/spring-boot/target/lint.classpath</outputFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>lint</id>
-                <phase>pre-integration-test</phase>
-                <configuration>
-                  <arguments combine.children="append">
-                    <argument>${project.basedir}/../clients/shedlock</argument>
-                    <argument>${project.basedir}/../clients/spring-integration</argument>
-                    <argument>${project.basedir}/../clients/spring-boot</argument>
-                    <argument>${project.basedir}/../examples/spring-boot</argument>
-                    <argument>${project.basedir}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>without-spring</id>
-      <activation>
-        <property>
-          <name>spring.skip</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <testExcludes>
-                <testExclude>**/clients/api/**</testExclude>
-                <testExclude>**/clients/spring/**</testExclude>
-                <testExclude>**/packaging/InstallIT.java</testExclude>
-              </testExcludes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>ha</id>
-      <dependencies>
-        <!-- Only for the order of the modules: FlinkIT and SparkIT need the jars. -->
-        <dependency>
-          <groupId>io.lockstep</groupId>
-          <artifactId>lockstep-flink</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.lockstep</groupId>
-          <artifactId>lockstep-spark</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
     <profile>
       <id>release</id>
-      <activation>
-        <property>
-          <name>tests.long</name>
-        </property>
-      </activation>
       <dependencies>
-        <!-- Only for the order of the modules: InstallIT needs the parts of dist/. -->
+        <!-- Only for the order of the modules: InstallIT, FlinkIT and SparkIT need the parts of dist/. -->
         <dependency>
           <groupId>io.lockstep</groupId>
           <artifactId>lockstep-distribution</artifactId>

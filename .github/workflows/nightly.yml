@@ -9,6 +9,9 @@ permissions:
   contents: read
 
 jobs:
+  groups:
+    uses: ./.github/workflows/groups.yml
+
   search:
     name: ${{ matrix.name }}
     runs-on: ubuntu-24.04

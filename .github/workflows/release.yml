@@ -11,8 +11,11 @@ jobs:
   check:
     uses: ./.github/workflows/check.yml
 
+  groups:
+    uses: ./.github/workflows/groups.yml
+
   build:
-    needs: check
+    needs: [check, groups]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     container: buildpack-deps:bookworm

@@ -30,6 +30,10 @@
       <artifactId>httpcore5</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>test-support</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -12,7 +12,8 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.PathProxy;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Waiting;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -245,7 +246,7 @@ class ConsoleChangesTest extends ConsoleTestBase {
     page.click("Save");
   }
 
-  @LongRun
+  @InGroup(Group.SERVER)
   @Test
   void consoleBehindAProxyWritesOnlyIfItsOriginIsAllowedAndElseNamesTheOption() throws IOException {
     try (PathProxy proxy = new PathProxy();

@@ -10,7 +10,8 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -229,7 +230,7 @@ class ConsoleTest extends ConsoleTestBase {
         });
   }
 
-  @LongRun
+  @InGroup(Group.SERVER)
   @Test
   void eachViewFitsLongNamesAndFollowsTheColorScheme() throws IOException {
     String name = "wide".repeat(60);
@@ -274,7 +275,7 @@ class ConsoleTest extends ConsoleTestBase {
     return IntStream.range(from, from + count).mapToObj(element).collect(Collectors.joining(","));
   }
 
-  @LongRun
+  @InGroup(Group.SERVER)
   @Test
   void largeStateCostsOnePageOfRowsAndOneRequestForEachList() throws IOException {
     try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {

@@ -16,7 +16,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the commands in the documentation's {@code sh} blocks as written. Checks that each command
  * prints the text that the documentation shows below it.
  */
-@Tag("slow")
 class DocumentedCommandsTest {
   private static final Path DOCS = Path.of("../docs");
   private static final String EXPECTED = "#=> ";

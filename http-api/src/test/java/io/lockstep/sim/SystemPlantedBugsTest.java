@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.raft.sim.Hunt;
 import io.lockstep.raft.sim.RunReport;
 import io.lockstep.raft.sim.Scenario;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -18,8 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * altered that run, one of the following seeds must find it. The same seed must pass without the
  * bug.
  */
-@LongRun
-@Tag("slow")
+@InGroup(Group.MODEL)
 class SystemPlantedBugsTest {
   private static final int SEEDS_MAX = 200;
 

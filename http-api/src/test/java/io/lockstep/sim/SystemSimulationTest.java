@@ -7,29 +7,33 @@ import io.lockstep.kv.watch.Event.ShardChange;
 import io.lockstep.raft.sim.Fault;
 import io.lockstep.raft.sim.RunReport;
 import io.lockstep.raft.sim.SimSuite;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the whole system with hundreds of seeds, and checks each run against the contract. */
-@Tag("slow")
+/** Runs the whole system with many seeds, and checks each run against the contract. */
 class SystemSimulationTest {
   private static final long SEEDS = Long.getLong("sim.system.seeds", 60);
+  private static final int FEW_SEEDS = 6;
   private static final int REPEATED_SEEDS = 10;
   private static final int THREADS = 2;
 
   private final SystemScenario scenario = new SystemScenario();
+  private final Map<Long, Long> digests = new ConcurrentHashMap<>();
 
   @Test
+  void firstSeedsKeepTheContract() {
+    run(FEW_SEEDS);
+    repeat(1);
+  }
+
+  @InGroup(Group.SIMULATION)
+  @Test
   void runsKeepTheContractAndAreReproducible() {
-    Map<Long, Long> digests = new ConcurrentHashMap<>();
-    SimSuite suite =
-        SimSuite.of(scenario, 1, SEEDS, THREADS, r -> digests.put(r.seed(), r.digest()));
-    System.out.println("system: " + suite.summary() + "; guests: " + scenario.tally());
-    assertTrue(suite.failed().isEmpty(), () -> suite.firstFailure(scenario));
-    assertTrue(suite.operations() > 50 * SEEDS, "responses to clients: " + suite.operations());
+    SimSuite suite = run(SEEDS);
     for (Fault fault : Fault.values()) {
       assertTrue(suite.faults().of(fault) > 0, "never occurred: " + fault);
     }
@@ -42,7 +46,20 @@ class SystemSimulationTest {
     assertEquals(
         EnumSet.complementOf(EnumSet.of(ShardChange.DELETED)), scenario.tally().shardChanges);
     assertTrue(scenario.tally().leaseReads() > SEEDS, "reads by lease: " + scenario.tally());
-    for (long seed = 1; seed <= Math.min(REPEATED_SEEDS, SEEDS); seed++) {
+    repeat(Math.min(REPEATED_SEEDS, SEEDS));
+  }
+
+  private SimSuite run(long seeds) {
+    SimSuite suite =
+        SimSuite.of(scenario, 1, seeds, THREADS, r -> digests.put(r.seed(), r.digest()));
+    System.out.println("system: " + suite.summary() + "; guests: " + scenario.tally());
+    assertTrue(suite.failed().isEmpty(), () -> suite.firstFailure(scenario));
+    assertTrue(suite.operations() > 50 * seeds, "responses to clients: " + suite.operations());
+    return suite;
+  }
+
+  private void repeat(long seeds) {
+    for (long seed = 1; seed <= seeds; seed++) {
       RunReport again = scenario.run(seed);
       assertEquals(digests.get(seed), again.digest(), "seed " + seed + " gave two different runs");
     }

@@ -17,22 +17,21 @@ import io.lockstep.raft.sim.SimCluster;
 import io.lockstep.raft.sim.SimNode;
 import io.lockstep.raft.sim.SimRun;
 import io.lockstep.service.SubmissionResult;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs the whole system with a preferred zone for the leader, and with {@link BookingClient}s. The
  * runs are longer than the usual ones, so that the leadership moves while faults occur.
  */
-@LongRun
-@Tag("slow")
+@InGroup(Group.MODEL)
 class ZoneSimulationTest {
   private static final long SEEDS = Long.getLong("sim.zone.seeds", 4);
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);

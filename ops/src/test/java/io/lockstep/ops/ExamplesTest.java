@@ -17,7 +17,6 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +26,6 @@ import picocli.CommandLine;
  * Compares the examples for Docker, Kubernetes and systemd, which the build cannot run, with the
  * program and with each other.
  */
-@Tag("slow")
 class ExamplesTest {
   private static final Path EXAMPLES = Path.of("..", "examples");
 

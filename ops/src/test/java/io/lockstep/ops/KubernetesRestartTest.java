@@ -8,12 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code examples/kubernetes/restart.sh} with a fake {@code kubectl}. */
-@Tag("slow")
 class KubernetesRestartTest {
   private static final Path SCRIPT = Path.of("..", "examples", "kubernetes", "restart.sh");
 

@@ -9,8 +9,9 @@ import io.lockstep.kv.random.PlantedKvRules;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.kv.random.SmallShardSteps;
 import io.lockstep.raft.Invariant;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,7 +20,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks that the random runs find each planted bug within a few seeds. Tests that never failed
  * would prove nothing.
  */
-@Tag("slow")
 class PlantedBugTest {
   private static final int SEEDS = 20;
 
@@ -44,6 +44,7 @@ class PlantedBugTest {
     };
   }
 
+  @InGroup(Group.SIMULATION)
   @ParameterizedTest
   @MethodSource("bugs")
   void randomRunsFindThePlantedBug(SafetyRules bug) {

@@ -8,10 +8,10 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.kv.random.SmallShardSteps;
 import io.lockstep.kv.watch.Event.ShardChange;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -22,7 +22,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * runs a single seed.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class RandomRunTest {
   private static final long FIRST_SEED = Long.getLong("kv.seed", 1);
   private static final long SEEDS = Long.getLong("kv.seeds", 72);
@@ -32,9 +31,17 @@ class RandomRunTest {
 
   private static final long SEEDS_OF_SHARDS = (SEEDS + 11) / 12;
 
+  private static final int FEW_SEEDS = 6;
   private static final int LEAST_SEEDS_FOR_COVERAGE = 70;
   private static final int LEAST_OF_EACH_RESULT = 10;
 
+  @Test
+  void firstSeedsMatchTheModel() {
+    run(Profile.EVERYTHING, FEW_SEEDS);
+    run(Profile.EVERYTHING.withShards(), 1, new SmallShardSteps());
+  }
+
+  @InGroup(Group.SIMULATION)
   @Test
   void allRequestsMatchTheModel() {
     SortedMap<String, Integer> resultCounts = run(Profile.EVERYTHING, SEEDS);
@@ -58,23 +65,25 @@ class RandomRunTest {
     }
   }
 
-  @LongRun
+  @InGroup(Group.MODEL)
   @Test
   void clientRequestsMatchTheModel() {
     run(Profile.CLIENTS, SEEDS_OF_OTHER_PROFILES);
   }
 
-  @LongRun
+  @InGroup(Group.MODEL)
   @Test
   void locksAndLeasesMatchTheModel() {
     run(Profile.LOCKS, SEEDS_OF_OTHER_PROFILES);
   }
 
+  @InGroup(Group.SIMULATION)
   @Test
   void shardsMatchTheModel() {
     run(Profile.EVERYTHING.withShards(), SEEDS_OF_SHARDS);
   }
 
+  @InGroup(Group.SIMULATION)
   @Test
   void shardsMatchTheModelInSmallSteps() {
     SortedMap<String, Integer> counts =

@@ -13,11 +13,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the parts of the command line on which the launchers rely. */
-@Tag("slow")
 class LauncherTest {
   @Test
   void launcherPassesOnEveryCommandAndNamesItInItsHelp() throws IOException {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockstep.client.Lockstep;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@InGroup(Group.HA)
 class NamespaceTest {
   private static String prefix(String clusterId, Duration ttl) {
     try (Namespace namespace =

@@ -13,7 +13,8 @@ import io.lockstep.http.server.HttpOptions;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Request;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
  * different ones. {@code -Detcd.record=file} writes the file that {@link EtcdTranscriptTest} reads.
  */
 @Timeout(3_600)
-@Tag("slow")
 class EtcdDifferentialTest {
   static final int REQUESTS = 40;
   private static final long SEED = Long.getLong("etcd.seed", 1);
@@ -54,11 +53,10 @@ class EtcdDifferentialTest {
   /** etcd 3.4 loses the deletions of exactly the revision that it compacts. */
   private boolean keepsCompactedDeletions;
 
-  @LongRun
+  @InGroup(Group.ETCD)
   @Test
   void bothServersReturnTheSameResponses() throws Exception {
-    Assumptions.assumeTrue(
-        RealEtcd.installed(), "SKIPPED: Debian's etcd-server is not installed (see .ci/run)");
+    Assumptions.assumeTrue(RealEtcd.installed(), "needs etcd (Debian package etcd-server)");
     try (RealEtcd etcd = RealEtcd.start(directory);
         HttpTestNode node = node()) {
       compareAll(new EtcdSide(etcd.client()), new EtcdSide(node.client()), SEQUENCES);
@@ -68,11 +66,10 @@ class EtcdDifferentialTest {
     }
   }
 
+  @InGroup(Group.SERVER)
   @Test
   void bothServersReturnTheSameResponsesOverGrpc() throws Exception {
-    Assumptions.assumeTrue(
-        Files.isExecutable(RealEtcd.BINARY_3_5),
-        "SKIPPED: etcd 3.5 is not installed (see .ci/run)");
+    Assumptions.assumeTrue(Files.isExecutable(RealEtcd.BINARY_3_5), "needs etcd 3.5");
     try (RealEtcd etcd = RealEtcd.start(RealEtcd.BINARY_3_5, directory);
         HttpTestNode node = node();
         GrpcProxy toEtcd = new GrpcProxy(etcd.port());

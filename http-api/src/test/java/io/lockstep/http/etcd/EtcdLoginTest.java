@@ -19,7 +19,8 @@ import io.lockstep.kv.command.AccessToken;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Role;
 import io.lockstep.kv.command.User;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import java.io.IOException;
@@ -203,7 +204,7 @@ class EtcdLoginTest {
     assertEquals(2, hoursLeft(issued.get("id").asText()));
   }
 
-  @LongRun
+  @InGroup(Group.ETCD)
   @Test
   void manyLoginsReplaceIdleTokensButNotOneInUse() throws Exception {
     setPassword();

@@ -14,21 +14,20 @@ import io.lockstep.http.etcd.proto.WatchResponse;
 import io.lockstep.http.fixture.GrpcClient;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.server.HttpOptions;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requires the same past events, in the same responses, from a node and from etcd 3.5. */
 @Timeout(120)
-@Tag("slow")
 class EtcdPastEventsTest {
   private static final String KV = "/etcdserverpb.KV/";
   private static final WatchResponse RESPONSE = WatchResponse.getDefaultInstance();
@@ -47,12 +46,10 @@ class EtcdPastEventsTest {
     }
   }
 
-  @LongRun
+  @InGroup(Group.ETCD)
   @Test
   void etcdSendsTheSameResponses(@TempDir Path directory) throws IOException {
-    Assumptions.assumeTrue(
-        Files.isExecutable(RealEtcd.BINARY_3_5),
-        "SKIPPED: etcd 3.5 is not installed (see .ci/run)");
+    Assumptions.assumeTrue(Files.isExecutable(RealEtcd.BINARY_3_5), "needs etcd 3.5");
     try (RealEtcd etcd = RealEtcd.start(RealEtcd.BINARY_3_5, directory)) {
       check(etcd.port());
     }

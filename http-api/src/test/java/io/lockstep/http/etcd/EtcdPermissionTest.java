@@ -17,7 +17,8 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -135,7 +136,7 @@ class EtcdPermissionTest {
         on, Permission.ALL_NAMES, may == Verb.READ, may == Verb.WRITE, may == Verb.ADMIN);
   }
 
-  @LongRun
+  @InGroup(Group.ETCD)
   @Test
   void eachCallNeedsItsPermissions() throws Exception {
     checkEachCall(401);

@@ -41,7 +41,8 @@ import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Role;
 import io.lockstep.raft.bytes.Bytes;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -406,7 +407,7 @@ class EtcdStreamsTest {
     assertEquals(Status.OK, stream.status());
   }
 
-  @LongRun
+  @InGroup(Group.ETCD)
   @Test
   void longListOfLeasesIsComplete() {
     List<Long> ids = new ArrayList<>();

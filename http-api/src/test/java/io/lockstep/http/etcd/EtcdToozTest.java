@@ -3,7 +3,8 @@ package io.lockstep.http.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.http.fixture.Trio;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,9 +23,8 @@ import org.junit.jupiter.api.Timeout;
  * groups, locks, leases and watches. Each coordinator uses a different node, with tooz's path
  * prefix {@code /v3alpha}.
  */
-@LongRun
 @Timeout(90)
-@Tag("slow")
+@InGroup(Group.ETCD)
 class EtcdToozTest {
   private static final Path PACKAGES = Path.of("/usr/lib/python3/dist-packages");
 
@@ -64,9 +63,7 @@ class EtcdToozTest {
   void toozGetsTheExpectedResults() throws Exception {
     if (!Files.isDirectory(PACKAGES.resolve("tooz"))
         || !Files.isDirectory(PACKAGES.resolve("etcd3gw"))) {
-      String reason = "needs Debian's python3-tooz and python3-etcd3gw (see .ci/run)";
-      System.err.println("SKIPPED, and so NOT TESTED here: " + reason);
-      Assumptions.abort(reason);
+      Assumptions.abort("needs tooz (Debian packages python3-tooz and python3-etcd3gw)");
     }
     try (Trio trio = new Trio()) {
       assertEquals(EXPECTED, runScript(trio));

@@ -18,7 +18,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The launcher builds a checkout when the program is missing or out of date. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class LauncherBuildTest {
   @TempDir private Path directory;
   private FakeCheckout checkout;

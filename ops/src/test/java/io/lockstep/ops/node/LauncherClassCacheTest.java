@@ -15,7 +15,6 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The launcher creates the class cache, and renews it when it no longer fits. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class LauncherClassCacheTest {
   @TempDir private Path directory;
   private FakeCheckout checkout;

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The launcher fits the heap to the memory limit of its cgroup and to the machine. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class LauncherMemoryTest {
   private static final String NO_LIMIT_V1 = "9223372036854771712";
 

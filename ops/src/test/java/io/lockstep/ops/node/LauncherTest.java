@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The launcher explains its commands, and chooses the heap, class path and locale of the JVM. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class LauncherTest {
   @TempDir private Path directory;
   private FakeCheckout checkout;

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The command {@code up} checks its options, and waits for its nodes. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class LauncherUpTest {
   @TempDir private Path directory;
   private FakeCheckout checkout;

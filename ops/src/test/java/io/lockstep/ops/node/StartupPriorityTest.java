@@ -48,8 +48,7 @@ class StartupPriorityTest {
               return policy.set(0, SchedulingPolicy.USUAL);
             });
     Thread.ofPlatform().start(thereAndBack);
-    assumeTrue(
-        thereAndBack.get(), "NOT TESTED: to come back needs CAP_SYS_NICE or an RLIMIT_NICE of 20");
+    assumeTrue(thereAndBack.get(), "needs CAP_SYS_NICE or an RLIMIT_NICE of 20");
   }
 
   @Test

@@ -9,6 +9,8 @@ import io.lockstep.raft.identity.FirstStart.Adopt;
 import io.lockstep.raft.identity.FirstStart.Form;
 import io.lockstep.raft.identity.FirstStart.Refuse;
 import io.lockstep.raft.identity.FirstStart.Wait;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -18,7 +20,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * and lose their disks.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class FirstStartModelTest {
   @Test
   void threeNodesFormOneClusterInAnyOrder() {
@@ -102,6 +102,7 @@ class FirstStartModelTest {
    * With any sequence of starts, crashes and lost disks, no two directories belong to different
    * clusters.
    */
+  @InGroup(Group.SIMULATION)
   @Test
   void thereIsNeverASecondCluster() {
     int formed = 0;

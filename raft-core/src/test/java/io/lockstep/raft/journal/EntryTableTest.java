@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.raft.EntryId;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
@@ -100,6 +102,7 @@ class EntryTableTest {
     }
   }
 
+  @InGroup(Group.SIMULATION)
   @Test
   void randomChangesAgreeWithAMap() {
     for (long seed = 1; seed <= 50; seed++) {

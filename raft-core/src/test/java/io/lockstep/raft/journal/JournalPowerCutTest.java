@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.journal.JournalFixture.Held;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ class JournalPowerCutTest {
   private static final int SEEDS = 700;
   private static final int LIVES = 6;
 
+  @InGroup(Group.SIMULATION)
   @Test
   void forcedEntriesSurviveAndTheRestIsAPrefix() {
     Counts counts = run(1, SEEDS);

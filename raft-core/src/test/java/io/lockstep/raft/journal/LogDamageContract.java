@@ -13,6 +13,8 @@ import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.journal.JournalFixture.Place;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -197,6 +199,7 @@ public abstract class LogDamageContract {
     return written;
   }
 
+  @InGroup(Group.SIMULATION)
   @Test
   void randomFlipsAreFoundOrHarmless() throws IOException {
     List<Entry> written = writeManySegments();

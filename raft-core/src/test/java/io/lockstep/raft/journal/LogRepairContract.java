@@ -17,6 +17,8 @@ import io.lockstep.raft.codec.MembershipCodec;
 import io.lockstep.raft.journal.JournalFixture.Held;
 import io.lockstep.raft.journal.JournalFixture.Place;
 import io.lockstep.raft.spi.PendingRepair;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -290,6 +292,7 @@ public abstract class LogRepairContract {
     return now || held.entries().equals(before);
   }
 
+  @InGroup(Group.SIMULATION)
   @Test
   void anyFlippedBitIsHarmlessOrRepaired() throws IOException {
     int marked = 0;

@@ -8,6 +8,8 @@ import io.lockstep.raft.EntryId;
 import io.lockstep.raft.journal.JournalFixture.Held;
 import io.lockstep.raft.storage.DataDirectory;
 import io.lockstep.raft.storage.FailingDisk;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -28,6 +30,7 @@ class LogRotTest {
 
   @TempDir private Path directory;
 
+  @InGroup(Group.SIMULATION)
   @ParameterizedTest
   @EnumSource
   void anyAlteredBitIsFoundOrHarmless(DirectoryDisk.Kind kind) throws IOException {

@@ -14,6 +14,8 @@ import io.lockstep.raft.spi.NoSpaceException;
 import io.lockstep.raft.storage.DataDirectory;
 import io.lockstep.raft.storage.Disk;
 import io.lockstep.raft.storage.FailingDisk;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -24,7 +26,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the segment stores on real file systems, with errors and full disks. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@InGroup(Group.SERVER)
 class RealDiskTest {
   @TempDir private Path directory;
 
@@ -124,10 +125,7 @@ class RealDiskTest {
       throws IOException, InterruptedException {
     Path mount = Files.createDirectory(directory.resolve("full"));
     String refusal = mountFailure(mount);
-    if (refusal != null) {
-      System.err.println("SKIPPED: a really full file system needs a mount of tmpfs: " + refusal);
-    }
-    assumeTrue(refusal == null, "tmpfs can be mounted");
+    assumeTrue(refusal == null, "needs the right to mount a tmpfs: " + refusal);
     try {
       fillAndRecover(mount, kind);
     } finally {
@@ -149,10 +147,7 @@ class RealDiskTest {
             && succeeds("truncate", "-s", "256M", image.toString())
             && succeeds("/usr/sbin/mkfs.btrfs", "-q", "--mixed", image.toString())
             && succeeds("mount", "-o", "loop", image.toString(), mount.toString());
-    if (!mounted) {
-      System.err.println("SKIPPED: needs btrfs-progs and the right to mount a loop device");
-    }
-    assumeTrue(mounted, "btrfs can be mounted");
+    assumeTrue(mounted, "needs btrfs-progs and the right to mount a loop device");
     try {
       fillBtrfsAndRecover(mount, kind);
     } finally {

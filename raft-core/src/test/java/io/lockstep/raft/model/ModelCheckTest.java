@@ -2,9 +2,9 @@ package io.lockstep.raft.model;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -18,9 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * otherwise a run without an error would prove nothing. Each run is a process on one core, in
  * parallel with other tests.
  */
-@LongRun
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@InGroup(Group.MODEL)
 class ModelCheckTest {
   private static final String SPEC = "Lockstep.tla";
 

@@ -9,6 +9,8 @@ import io.lockstep.raft.sim.PlantedBug;
 import io.lockstep.raft.sim.RaftBug;
 import io.lockstep.raft.sim.RecordedRun;
 import io.lockstep.raft.sim.RecordedStep;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -18,7 +20,6 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * otherwise the test would prove nothing. One TLC process explains all traces.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@InGroup(Group.SIMULATION)
 class TraceValidationTest {
   private static final long SEEDS = Long.getLong("sim.trace.seeds", 40);
 

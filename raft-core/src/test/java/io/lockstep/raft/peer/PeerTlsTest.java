@@ -104,7 +104,7 @@ class PeerTlsTest {
 
   @Test
   void boringSslIsAvailableOnLinux() {
-    Assumptions.assumeTrue("Linux".equals(System.getProperty("os.name")));
+    Assumptions.assumeTrue("Linux".equals(System.getProperty("os.name")), "needs Linux");
     assertTrue(OpenSsl.isAvailable(), () -> "" + OpenSsl.unavailabilityCause());
     assertEquals(SslProvider.OPENSSL, TlsProvider.of(TlsSource.of(n1).engine()));
   }

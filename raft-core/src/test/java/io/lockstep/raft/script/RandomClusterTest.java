@@ -3,11 +3,9 @@ package io.lockstep.raft.script;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.raft.core.RaftCore;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests safety during faults and progress after them, with many seeds. */
-@Tag("slow")
 class RandomClusterTest {
   @Test
   void staysSafeAndGoesOn() {

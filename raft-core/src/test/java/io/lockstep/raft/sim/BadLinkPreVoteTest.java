@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.raft.core.PlantedRules;
 import io.lockstep.raft.node.CoreFactory;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * hear the leader deposes it if it campaigns without a pre-vote.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class BadLinkPreVoteTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
@@ -39,7 +38,7 @@ class BadLinkPreVoteTest {
         }
       };
 
-  @LongRun
+  @InGroup(Group.MODEL)
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void aNodeThatWasCutOffForTenMinutesComesBackWithoutAnElection(long seed) {
@@ -47,6 +46,7 @@ class BadLinkPreVoteTest {
     assertTrue(termsWhileOneIsCutOff(seed, WITHOUT_PRE_VOTE) > 100, "the term is inflated");
   }
 
+  @InGroup(Group.SIMULATION)
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void aFlappingLinkToTheLeaderCausesNoElection(long seed) {
@@ -72,6 +72,7 @@ class BadLinkPreVoteTest {
     assertTrue(termsAround(deaf, seed, WITHOUT_PRE_VOTE) > 0, "the leader is deposed");
   }
 
+  @InGroup(Group.SIMULATION)
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void aCutLinkBetweenFollowersCausesNoElection(long seed) {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.raft.sim.check.Violation;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -20,6 +22,7 @@ class DivergenceTest {
    */
   private static final int OPERATIONS_MIN = 100;
 
+  @InGroup(Group.SIMULATION)
   @Test
   void aDivergedMemberIsFoundByTheReplicas() {
     int runs = 0;

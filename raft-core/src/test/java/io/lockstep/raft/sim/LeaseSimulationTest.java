@@ -4,19 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests that lease reads are safe within the allowed clock drift, and not beyond it. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class LeaseSimulationTest {
   private static final long SEEDS = Long.getLong("sim.lease.seeds", 30);
   private static final int THREADS = 2;
@@ -29,7 +28,7 @@ class LeaseSimulationTest {
 
   private static final int WRONG_DRIFT_SEEDS_MAX = 500;
 
-  @LongRun
+  @InGroup(Group.MODEL)
   @Test
   void withinTheBoundNoReadIsStale() {
     LeaseScenario scenario = LeaseScenario.withinTheBound();
@@ -63,6 +62,7 @@ class LeaseSimulationTest {
   }
 
   /** Without a stale read beyond the bound, the runs within the bound prove nothing. */
+  @InGroup(Group.SIMULATION)
   @Test
   void theCommandFailsWithoutAStaleReadBeyondTheBound() {
     ByteArrayOutputStream output = new ByteArrayOutputStream();

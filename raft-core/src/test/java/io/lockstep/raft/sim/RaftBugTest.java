@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the simulator finds each planted bug. A simulator that never fails proves nothing. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class RaftBugTest {
   private static final Path PAGE = Path.of("..", "docs", "internals", "simulator.md");
 
@@ -35,7 +34,7 @@ class RaftBugTest {
 
   private final Scenario scenario = new RaftScenario();
 
-  @LongRun
+  @InGroup(Group.MODEL)
   @ParameterizedTest
   @EnumSource
   void aPlantedBugIsFound(RaftBug bug) {

@@ -3,16 +3,16 @@ package io.lockstep.raft.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.util.List;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests the settings that a seed chooses. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
 class RunSettingsTest {
   @Test
   void theSettingsOfASeedDoNotChangeWithItsOwnPlan() {
@@ -22,6 +22,7 @@ class RunSettingsTest {
     }
   }
 
+  @InGroup(Group.SIMULATION)
   @Test
   void excludedFaultsDoNotOccur() {
     Scenario plain = new RaftScenario();

@@ -19,11 +19,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Crashes a process at every operation of its snapshot store, with and without a power cut. */
-@Tag("slow")
 class SnapshotCrashTest {
   private static final long SEEDS = 60;
   private static final int OPERATIONS_MAX = 100;

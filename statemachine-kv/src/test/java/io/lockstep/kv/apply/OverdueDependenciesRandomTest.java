@@ -18,6 +18,8 @@ import io.lockstep.kv.random.Profile;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,7 @@ class OverdueDependenciesRandomTest {
         });
   }
 
+  @InGroup(Group.SIMULATION)
   @Test
   void requestHasTheSameResultAsIfAllOverdueLeasesHadEnded() {
     for (int seed = 0; seed < SEEDS; seed++) {

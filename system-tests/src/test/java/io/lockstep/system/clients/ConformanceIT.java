@@ -9,7 +9,8 @@ import io.lockstep.conformance.ShardProgram;
 import io.lockstep.conformance.Suite;
 import io.lockstep.system.clients.python.Python;
 import io.lockstep.system.harness.ClientCluster;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,38 +18,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Runs the scenarios and random programs against the Java and the Python client. {@code
  * -Dscenarios=REGEX} selects some, by names such as {@code python-failover} or {@code program-7}.
  * {@code -Dseeds=FROM..TO} sets the seeds of the programs.
  */
-@Tag("clients")
+@Isolated("its scenarios run concurrently, and have short leases")
 class ConformanceIT {
   private static final Path HOME = Path.of(System.getProperty("lockstep.home"));
-  private static final boolean LONG = Boolean.getBoolean("tests.long");
 
   @TestFactory
   Stream<DynamicTest> clientsPassEachScenarioAndProgram(@TempDir Path folder) throws Exception {
-    List<Long> seeds = seeds(LONG ? RandomProgram.seeds("1..24") : RandomProgram.EVERYDAY_SEEDS);
-    List<Suite.Client> clients = new ArrayList<>();
-    clients.add(client("java-", JavaDrivers.onThisJava(), seeds));
-    Stream<DynamicTest> skipped = Stream.empty();
-    if (Python.isInstalled()) {
-      clients.add(client("python-", Python.driver(Python.interpreter()), seeds));
-    } else {
-      skipped = Stream.of(dynamicTest("python", Python::interpreter));
-    }
-    return Stream.concat(skipped, run(folder, clients));
+    return runOnJavaAndPython(folder, RandomProgram.EVERYDAY_SEEDS, s -> !s.content().slow);
   }
 
-  @LongRun
+  @InGroup(Group.CLIENT_FAULTS)
+  @TestFactory
+  Stream<DynamicTest> clientsPassTheSlowScenariosAndMorePrograms(@TempDir Path folder)
+      throws Exception {
+    return runOnJavaAndPython(folder, RandomProgram.seeds("13..24"), s -> s.content().slow);
+  }
+
+  @InGroup(Group.PLATFORMS)
   @TestFactory
   Stream<DynamicTest> clientsPassOnJava17AndTheNewestPython(
       @TempDir Path folder, @TempDir Path classes) throws Exception {
@@ -56,19 +55,32 @@ class ConformanceIT {
     return run(
         folder,
         List.of(
-            client("java-", JavaDrivers.onJava17(classes), seeds),
-            client("python-", Python.driver(Python.newest()), seeds),
+            client("java-", JavaDrivers.onJava17(classes), seeds, _ -> true),
+            client("python-", Python.driver(Python.newest()), seeds, _ -> true),
             asyncioClient(seeds)));
   }
 
   /** Omits the costly scenarios, which check only code that the blocking client runs too. */
   private static Suite.Client asyncioClient(List<Long> seeds) throws IOException {
-    Suite.Client all = client("aio-", Python.asyncioDriver(Python.newest()), seeds);
-    List<Scenario> scenarios =
-        all.scenarios().stream()
-            .filter(scenario -> !scenario.content().slow && !scenario.content().needsOwnCluster())
-            .toList();
-    return new Suite.Client(all.prefix(), all.driver(), scenarios, all.seeds());
+    return client(
+        "aio-",
+        Python.asyncioDriver(Python.newest()),
+        seeds,
+        scenario -> !scenario.content().slow && !scenario.content().needsOwnCluster());
+  }
+
+  private static Stream<DynamicTest> runOnJavaAndPython(
+      Path folder, List<Long> usualSeeds, Predicate<Scenario> chosen) throws Exception {
+    List<Long> seeds = seeds(usualSeeds);
+    List<Suite.Client> clients = new ArrayList<>();
+    clients.add(client("java-", JavaDrivers.onThisJava(), seeds, chosen));
+    Stream<DynamicTest> skipped = Stream.empty();
+    if (Python.isInstalled()) {
+      clients.add(client("python-", Python.driver(Python.interpreter()), seeds, chosen));
+    } else {
+      skipped = Stream.of(dynamicTest("python", Python::interpreter));
+    }
+    return Stream.concat(skipped, run(folder, clients));
   }
 
   private static Stream<DynamicTest> run(Path folder, List<Suite.Client> all) throws Exception {
@@ -89,16 +101,18 @@ class ConformanceIT {
     return given == null ? usual : RandomProgram.seeds(given);
   }
 
-  private static Suite.Client client(String prefix, List<String> driver, List<Long> seeds)
+  /** Returns a client with the chosen scenarios of the files, and the programs of the seeds. */
+  private static Suite.Client client(
+      String prefix, List<String> driver, List<Long> seeds, Predicate<Scenario> chosen)
       throws IOException {
     String selected = "(" + prefix + ")?(" + System.getProperty("scenarios", ".*") + ")";
     return new Suite.Client(
         prefix,
         driver,
         Stream.concat(
-                Scenario.readAll(HOME.resolve("clients/conformance/scenarios"), prefix).stream(),
+                Scenario.readAll(HOME.resolve("clients/conformance/scenarios"), prefix).stream()
+                    .filter(chosen),
                 ShardProgram.of(prefix, seeds).stream())
-            .filter(scenario -> !scenario.content().slow || LONG)
             .filter(scenario -> scenario.name().matches(selected))
             .toList(),
         seeds.stream().filter(seed -> ProgramBatch.name(prefix, seed).matches(selected)).toList());

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.ops.stall.Stalls;
 import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.Http;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("it says how soon three nodes are ready")
 class DocumentedCommandLineIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final Path README = ROOT.resolve("README.md");
   private static final String EXPECTED = "#=> ";
 
   /**
@@ -39,8 +42,18 @@ class DocumentedCommandLineIT {
    */
   private record Step(String command, List<String> expected) {}
 
+  @InGroup(Group.VERIFY)
+  @Test
+  void readmeWorksWhenPasted(@TempDir Path directory) throws Exception {
+    runOnNewCluster(directory, List.of(README));
+  }
+
   @Test
   void commandsWorkWhenPasted(@TempDir Path directory) throws Exception {
+    runOnNewCluster(directory, pages());
+  }
+
+  private static void runOnNewCluster(Path directory, List<Path> pages) throws Exception {
     prepareBuild(directory);
     Path data = directory.resolve("data");
     int base = Ports.freeWithPeers(3);
@@ -66,7 +79,7 @@ class DocumentedCommandLineIT {
       long millis = (System.nanoTime() - started) / 1_000_000;
       assertTrue(up.isAlive(), () -> read(upLog));
       runJavaOfReadme(directory, base);
-      for (Path page : pages()) {
+      for (Path page : pages) {
         runPage(page, Files.createTempDirectory(directory, "page"), base, data);
       }
       up.destroy();
@@ -96,7 +109,7 @@ class DocumentedCommandLineIT {
   /** The tutorial comes last, because it kills a node. */
   private static List<Path> pages() throws IOException {
     Path tutorial = ROOT.resolve("docs/tutorial.md");
-    List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
+    List<Path> pages = new ArrayList<>(List.of(README));
     try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
       files
           .filter(file -> file.toString().endsWith(".md") && !file.equals(tutorial))
@@ -109,8 +122,7 @@ class DocumentedCommandLineIT {
   }
 
   private static void runJavaOfReadme(Path directory, int base) throws Exception {
-    Matcher block =
-        Pattern.compile("(?s)```java\\n(.*?)```").matcher(read(ROOT.resolve("README.md")));
+    Matcher block = Pattern.compile("(?s)```java\\n(.*?)```").matcher(read(README));
     assertTrue(block.find(), "the README has Java");
     Path source =
         Files.writeString(

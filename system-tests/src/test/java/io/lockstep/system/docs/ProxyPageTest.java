@@ -7,17 +7,18 @@ import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.MonitoredNode;
 import io.lockstep.system.harness.ProcessCertificates;
 import io.lockstep.system.harness.Tools;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the configurations of HAProxy and nginx in the documentation. */
-@Tag("slow")
+@InGroup(Group.SERVER)
 class ProxyPageTest {
   private static final Path PAGE = Path.of("..", "docs", "how-to", "put-a-proxy-in-front.md");
   private static final Path ETCDCTL = Path.of("/opt/lockstep-tests/etcd-3.5/bin/etcdctl");
@@ -55,7 +56,7 @@ class ProxyPageTest {
   void nginxCarriesHttpGrpcAndTheConsole() throws Exception {
     Tools.require("nginx", "nginx-light");
     if (!Files.isExecutable(ETCDCTL)) {
-      Tools.skip("needs " + ETCDCTL + ", which .ci/run installs");
+      Tools.skip("needs " + ETCDCTL);
     }
     try (MonitoredNode node = new MonitoredNode(directory)) {
       int port = Ports.free();

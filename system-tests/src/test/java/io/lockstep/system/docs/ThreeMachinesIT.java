@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.ops.stall.Stalls;
 import io.lockstep.system.harness.hosts.Network;
 import io.lockstep.system.harness.hosts.NetworkHost;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * members" and "Back up and restore" verbatim. The first line of each block names the machine that
  * runs it.
  */
-@LongRun
+@InGroup(Group.PACKAGING)
 class ThreeMachinesIT {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final String RUN = "run-on-three-machines.md";

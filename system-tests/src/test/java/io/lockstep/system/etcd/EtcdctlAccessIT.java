@@ -6,17 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Program;
-import io.lockstep.testing.LongRun;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An unchanged etcdctl against three nodes with TLS. Only etcdctl creates the users and roles. */
-@LongRun
-@Tag("clients")
 class EtcdctlAccessIT {
   private static final String DENIED = "etcdserver: permission denied";
 

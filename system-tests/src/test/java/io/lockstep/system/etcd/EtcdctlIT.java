@@ -9,7 +9,8 @@ import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.Program;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An unchanged etcdctl against three nodes. */
+@InGroup(Group.SERVER)
 class EtcdctlIT {
   @TempDir static Path folder;
   private static Cluster cluster;
@@ -169,7 +171,7 @@ class EtcdctlIT {
   }
 
   /** As with etcd, the command ends if its node has no leader, which depends on timing. */
-  @LongRun
+  @InGroup(Group.ETCD)
   @Test
   void watchMissesNoEventWhenTheLeaderIsKilled() throws Exception {
     String command = "watch events/ --prefix --rev=" + revision(etcdctl.json("put events/a 1"));

@@ -28,7 +28,8 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Program;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An unchanged jetcd against three nodes. */
 @Timeout(180)
+@InGroup(Group.SERVER)
 class JetcdIT {
   @TempDir static Path folder;
   private static Cluster cluster;
@@ -95,7 +97,7 @@ class JetcdIT {
         bytes("first"), second.getGetResponses().getFirst().getKvs().getFirst().getValue());
   }
 
-  @LongRun
+  @InGroup(Group.ETCD)
   @Test
   void leaseWithoutRenewalsExpiresAndDeletesItsKey() throws Exception {
     long lease = lease(10);
@@ -124,6 +126,7 @@ class JetcdIT {
     assertInstanceOf(NoLeaderException.class, failure.getCause());
   }
 
+  @InGroup(Group.VERIFY)
   @Test
   void leaseLockElectionAndWatchContinueWhenTheLeaderIsKilled() throws Exception {
     long lease = lease(30);

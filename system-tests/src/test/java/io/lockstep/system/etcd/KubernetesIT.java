@@ -12,7 +12,6 @@ import io.lockstep.ops.metrics.Scrape;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.Program;
-import io.lockstep.testing.LongRun;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,15 +22,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** An unchanged Kubernetes control plane on three nodes with TLS and permissions. */
-@LongRun
 @Timeout(300)
-@Tag("clients")
+@Isolated("the API server fills both processors")
 class KubernetesIT {
   private static final String MAPS = CORE + "configmaps";
   private static final String WATCH = MAPS + "?watch=true&fieldSelector=metadata.name%3Dwatched";

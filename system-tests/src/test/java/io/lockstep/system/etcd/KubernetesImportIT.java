@@ -13,22 +13,20 @@ import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.EtcdServer;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.Program;
-import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A Kubernetes control plane moves from etcd to three nodes with {@code lockstep import-etcd}. */
-@LongRun
 @Timeout(600)
-@Tag("clients")
+@Isolated("the API server fills both processors")
 class KubernetesImportIT {
   private static final Path ETCD = Program.ETCD.resolve("etcd");
   private static final List<String> COLLECTIONS =

@@ -8,7 +8,6 @@ import io.lockstep.system.harness.HttpWatchReader;
 import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +45,6 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Patroni uses its configured nodes instead of those that Lockstep lists. The test prints how long
  * each failover took.
  */
-@LongRun
 @Isolated("with its shortest times, Patroni waits only one second for a response")
 class PatroniIT {
   private static final int ROUNDS = Integer.getInteger("patroni.rounds", 1);

@@ -10,7 +10,8 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,11 +22,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Contract (Durability and availability): if one link of five nodes is bad, writes continue, and
- * the leader changes at most once in a phase. {@code -Dtests.long -Dstories.seconds=300
- * -Dstories.rate=500} runs phases of full length, and also checks the times of writes.
+ * the leader changes at most once in a phase. {@code -Dstories.seconds=300 -Dstories.rate=500} runs
+ * phases of full length, and also checks the times of writes.
  */
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(5)
+@InGroup(Group.SERVER)
 class BadLinkIT {
   private static final Duration PHASE = Duration.ofSeconds(Long.getLong("stories.seconds", 4));
   private static final int WRITES_PER_SECOND = Integer.getInteger("stories.rate", 100);
@@ -53,14 +55,14 @@ class BadLinkIT {
         });
   }
 
+  @InGroup(Group.FAULTS)
   @Test
-  @LongRun
   void theLinkToOneFollowerFlaps(FaultyCluster cluster) throws Exception {
     phase(cluster, "flapping link", List.of(), () -> LinkFaults.flappingLink(cluster));
   }
 
+  @InGroup(Group.FAULTS)
   @Test
-  @LongRun
   void theLinkToOneFollowerFailsInOneDirection(FaultyCluster cluster) throws Exception {
     TestNodeProcess leader = cluster.leader();
     TestNodeProcess follower = anotherThan(cluster, leader);
@@ -82,7 +84,7 @@ class BadLinkIT {
         });
   }
 
-  @LongRun
+  @InGroup(Group.FAULTS)
   @Test
   void twoFollowersCannotReachEachOther(FaultyCluster cluster) throws Exception {
     List<TestNodeProcess> followers = cluster.some(2, cluster.local.except(cluster.leader()));

@@ -8,6 +8,8 @@ import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.harness.links.HostLinks;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -29,10 +30,10 @@ import org.junit.jupiter.api.parallel.Isolated;
  * of the leader, its peers see refused connections. After SIGSTOP, they can only time out.
  *
  * <p>{@code -Dfailover.trials=20} runs more trials than the build does; the gaps are printed.
- * {@code -Dfailover.hosts=true} runs each node on its own host, with TLS, and also pulls the
- * leader's cable.
+ * {@code -Dfailover.hosts=true} gives each node its own host, with TLS, in all tests.
  */
 @Isolated("gaps are measured")
+@InGroup(Group.SERVER)
 class FailoverIT {
   private static final int TRIALS = Integer.getInteger("failover.trials", 3);
   private static final int WRITES_PER_SECOND = 200;
@@ -46,14 +47,12 @@ class FailoverIT {
    */
   private static final Duration TWO_TIMEOUTS = Duration.ofSeconds(2);
 
-  private static final String HOSTS = "failover.hosts";
-
   private static LocalCluster cluster;
   private static @Nullable FaultyCluster onHosts;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws IOException {
-    if (Boolean.getBoolean(HOSTS)) {
+    if (Boolean.getBoolean("failover.hosts")) {
       onHosts = FaultyCluster.onHosts(3, directory, 1);
       onHosts.start();
       cluster = onHosts.local;
@@ -75,6 +74,7 @@ class FailoverIT {
   void aKilledLeaderIsReplacedWithoutWaitingForATimeout() throws Exception {
     List<Duration> gaps =
         measure(
+            cluster,
             leader -> {
               leader.kill9();
               return leader::start;
@@ -88,6 +88,7 @@ class FailoverIT {
   void aStoppedLeaderIsReplacedAfterATimeout() throws Exception {
     List<Duration> gaps =
         measure(
+            cluster,
             leader -> {
               leader.signal("STOP");
               return () -> leader.signal("CONT");
@@ -98,18 +99,22 @@ class FailoverIT {
     assertTrue(gaps.getLast().compareTo(TWO_TIMEOUTS.multipliedBy(2)) < 0, () -> "" + gaps);
   }
 
+  @InGroup(Group.FAULTS)
   @Test
-  @EnabledIfSystemProperty(named = HOSTS, matches = "true")
-  void aDisconnectedLeaderIsReplacedAfterATimeout() throws Exception {
-    HostLinks hosts = onHosts.hosts();
-    List<Duration> gaps =
-        measure(
-            leader -> {
-              hosts.unplug(leader);
-              return () -> hosts.plug(leader);
-            });
-    report("a pulled cable", gaps);
-    assertTrue(gaps.get(gaps.size() / 2).compareTo(TWO_TIMEOUTS) < 0, () -> "" + gaps);
+  void aDisconnectedLeaderIsReplacedAfterATimeout(@TempDir Path directory) throws Exception {
+    try (FaultyCluster own = FaultyCluster.onHosts(3, directory, 1)) {
+      own.start();
+      HostLinks hosts = own.hosts();
+      List<Duration> gaps =
+          measure(
+              own.local,
+              leader -> {
+                hosts.unplug(leader);
+                return () -> hosts.plug(leader);
+              });
+      report("a pulled cable", gaps);
+      assertTrue(gaps.get(gaps.size() / 2).compareTo(TWO_TIMEOUTS) < 0, () -> "" + gaps);
+    }
   }
 
   /** Stops or isolates the leader, and returns an action that undoes this. */
@@ -121,19 +126,19 @@ class FailoverIT {
     void back() throws Exception;
   }
 
-  private static List<Duration> measure(Strike strike) throws Exception {
+  private static List<Duration> measure(LocalCluster cluster, Strike strike) throws Exception {
     List<TestNodeProcess> there = new CopyOnWriteArrayList<>(cluster.nodes);
     List<Duration> gaps = new ArrayList<>();
     try (SteadyWrites writes = new SteadyWrites(WRITES_PER_SECOND, () -> there)) {
       for (int trial = 0; trial < TRIALS; trial++) {
-        await(writes, WRITES_PER_SECOND / 2);
+        await(cluster, writes, WRITES_PER_SECOND / 2);
         TestNodeProcess leader = cluster.leader();
         there.remove(leader);
-        await(writes, 20);
+        await(cluster, writes, 20);
         long from = System.nanoTime();
         Return back = strike.on(leader);
         long to = System.nanoTime();
-        await(writes, WRITES_PER_SECOND);
+        await(cluster, writes, WRITES_PER_SECOND);
         gaps.add(writes.acknowledged().longestGap(from - 50_000_000, to + 2_000_000_000));
         try (Elections elections = Elections.watch(there, RaftOptions.LAN)) {
           back.back();
@@ -147,7 +152,7 @@ class FailoverIT {
     return gaps;
   }
 
-  private static void await(SteadyWrites writes, long more) {
+  private static void await(LocalCluster cluster, SteadyWrites writes, long more) {
     long goal = writes.count() + more;
     try {
       Awaitility.await("writes go on")

@@ -3,7 +3,6 @@ package io.lockstep.system.faults;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.harness.FaultyCluster;
-import io.lockstep.testing.LongRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +17,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * observer. {@link HostFaultsIT} has the faults of links. The build runs a few kinds; {@code
  * bin/lockstep-faults} runs all of them for longer.
  */
-@LongRun
 class FaultSuiteIT {
   private static final Duration LENGTH = Duration.ofSeconds(Long.getLong("faults.seconds", 3));
   private static final long SEED = Long.getLong("faults.seed", 1);

@@ -3,7 +3,6 @@ package io.lockstep.system.faults;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.harness.FaultyCluster;
-import io.lockstep.testing.LongRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +16,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Faults of the network between hosts, with TLS. Like {@link FaultSuiteIT}, but each node has its
  * own network namespace. {@code bin/lockstep-faults --hosts} runs all kinds for longer.
  */
-@LongRun
 class HostFaultsIT {
   private static final Duration LENGTH = Duration.ofSeconds(Long.getLong("faults.seconds", 1));
   private static final long SEED = Long.getLong("faults.seed", 1);

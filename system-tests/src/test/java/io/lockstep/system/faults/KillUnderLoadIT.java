@@ -8,6 +8,8 @@ import io.lockstep.system.harness.FaultyCluster;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -16,11 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Nodes are killed at random moments under load. No acknowledged write is lost, and every restart
- * succeeds. {@code -Dkills=1000} for the long run.
+ * The leader and then random nodes are killed under load. No acknowledged write is lost, and every
+ * restart succeeds. {@code -Dkills=1000} for the long run.
  */
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(3)
+@InGroup(Group.VERIFY)
 class KillUnderLoadIT {
   private static final int KILLS = Integer.getInteger("kills", 2);
   private static final int WRITES_BETWEEN_KILLS = 50;
@@ -33,7 +36,8 @@ class KillUnderLoadIT {
     try (AckedWriters writers = new AckedWriters(cluster, 6, 20)) {
       for (int kill = 1; kill <= KILLS; kill++) {
         awaitProgress(writers, kill, cluster);
-        TestNodeProcess victim = cluster.nodes.get(random.nextInt(3));
+        TestNodeProcess victim =
+            kill == 1 ? cluster.leader() : cluster.nodes.get(random.nextInt(3));
         victim.kill9();
         awaitProgress(writers, kill, cluster);
         victim.start().awaitReady(Duration.ofSeconds(30));

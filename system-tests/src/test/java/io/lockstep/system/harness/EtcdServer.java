@@ -33,7 +33,7 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   private EtcdServer(Path program, Path folder, boolean tls) throws IOException {
-    assumeTrue(Files.isExecutable(program), "etcd is not installed");
+    assumeTrue(Files.isExecutable(program), "needs " + program);
     List<String> command = new ArrayList<>(List.of(program.toString(), "--data-dir=etcd"));
     command.add("--listen-client-urls=" + url + (tls ? "," + tlsUrl : ""));
     command.add("--advertise-client-urls=" + url);
@@ -55,7 +55,7 @@ public final class EtcdServer implements AutoCloseable {
    * ca.crt}, and the certificates {@code rsa} and {@code ec} with keys in PKCS #1 and SEC 1.
    */
   public static EtcdServer withTls(Path folder) throws Exception {
-    assumeTrue(Files.isExecutable(OPENSSL), "openssl is not installed");
+    assumeTrue(Files.isExecutable(OPENSSL), "needs openssl");
     openssl(folder, "ecparam -genkey -name prime256v1 -out ca.key");
     openssl(folder, "req -x509 -key ca.key -subj /O=authority -out ca.crt");
     openssl(folder, "genrsa -traditional -out rsa.key 2048");

@@ -47,10 +47,7 @@ public final class Program implements AutoCloseable {
   /** Skips the test if the program is missing. */
   public static void assumeInstalled(Path program) {
     if (!Files.isExecutable(program)) {
-      String reason = program + " is missing; .ci/run installs it";
-      // Maven reports nothing if an assumption fails before the first test of a class.
-      System.out.println("Skipping tests: " + reason);
-      abort(reason);
+      abort("needs " + program);
     }
   }
 
@@ -65,9 +62,7 @@ public final class Program implements AutoCloseable {
         }
       }
     }
-    // Maven does not print the reason of a skipped test.
-    System.out.println("Skipping tests on Java 17: install it in " + installed);
-    return abort("Java 17 is missing");
+    return abort("needs Java 17 in " + installed);
   }
 
   public static void until(String expectation, Callable<Boolean> condition) {

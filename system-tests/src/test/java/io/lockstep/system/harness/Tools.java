@@ -27,7 +27,6 @@ public final class Tools {
   }
 
   public static void skip(String reason) {
-    System.err.println("SKIPPED, and so NOT TESTED here: " + reason);
     Assumptions.abort(reason);
   }
 

@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.harness.Launcher;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Checks the class cache that the build creates before the process tests. */
+@InGroup(Group.SERVER)
 class ClassCacheIT {
   /** Machine code in the cache ends the JVM with SIGILL on a processor with fewer features. */
   @Test

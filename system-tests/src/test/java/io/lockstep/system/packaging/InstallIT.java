@@ -16,7 +16,6 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.harness.Tools;
-import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
@@ -38,7 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Assembles {@code dist/} from the output of the running build, and installs each of its files as a
  * user would. The projects of that user are in {@code src/test/resources/install}.
  */
-@LongRun
 class InstallIT {
   private static final Path GRADLE = Path.of("/opt/lockstep-tests/gradle-9/bin/gradle");
   private static final Path JDK = Path.of(System.getProperty("java.home"));

@@ -9,7 +9,8 @@ import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.TestJvmOptions;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * name has a space and an umlaut. Runs it as a user who can write neither to that folder nor to a
  * home directory.
  */
+@InGroup(Group.SERVER)
 class PackageIT {
   /** Its groups are the artifact, its version, and the file with its license. */
   private static final Pattern NOTICE_ENTRY =
@@ -70,7 +72,7 @@ class PackageIT {
       exec "${user[@]}" "$program" "$@"
       """;
 
-  @LongRun
+  @InGroup(Group.PACKAGING)
   @Test
   void packageRunsForAUserWhoCannotWriteToIt(@TempDir Path directory) throws Exception {
     String unpacked =

@@ -1,6 +1,5 @@
 package io.lockstep.system.packaging;
 
-import static io.lockstep.system.packaging.Checkout.TOOLS;
 import static io.lockstep.system.packaging.Checkout.TOP;
 import static io.lockstep.system.packaging.Checkout.VERSION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockstep.kv.command.Level;
-import io.lockstep.system.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the workflows, the scripts of a release, and the files that repeat the version. */
+/** Checks the files that repeat the version, and the script that records the commit. */
 class ReleaseFilesTest {
   private static final Pattern DEPENDENCY =
       Pattern.compile(
@@ -74,18 +72,5 @@ class ReleaseFilesTest {
     List<String> lines = new NewUser(folder).set("TOP", TOP).run(script).lines().toList();
     String head = lines.get(1);
     assertEquals(List.of("", head, head, head, head + "-dirty"), lines);
-  }
-
-  @Test
-  void actionlintAndShellcheckAreSilent() throws Exception {
-    Program.assumeInstalled(TOOLS.resolve("actionlint"));
-    String script =
-        """
-        cd "$TOP"
-        "$TOOLS/actionlint" -shellcheck "$TOOLS/shellcheck" .github/workflows/*.yml
-        cd packaging
-        "$TOOLS/shellcheck" -x -P SCRIPTDIR release assemble sign write-commit debian/build
-        """;
-    assertEquals("", new NewUser(folder).set("TOP", TOP).set("TOOLS", TOOLS).run(script));
   }
 }

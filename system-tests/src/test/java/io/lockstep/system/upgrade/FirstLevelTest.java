@@ -1,9 +1,10 @@
 package io.lockstep.system.upgrade;
 
 import io.lockstep.kv.random.Profile;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * -Dlevel.seeds=1} runs one seed.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@InGroup(Group.UPGRADE)
 class FirstLevelTest {
   private static final long FIRST_SEED = Long.getLong("level.seed", 1);
   private static final long SEEDS = Long.getLong("level.seeds", 1);

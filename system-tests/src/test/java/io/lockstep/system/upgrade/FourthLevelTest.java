@@ -15,6 +15,8 @@ import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.command.WorkerOptions;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * -Dlevel.seeds=1} runs one seed.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@InGroup(Group.UPGRADE)
 class FourthLevelTest {
   /** Enough for the replicas to exchange a snapshot. */
   private static final int LAST_ENTRIES = 250;

@@ -16,6 +16,8 @@ import io.lockstep.ops.stall.FailOnStall;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.peer.PeerAddress;
 import io.lockstep.raft.peer.Ports;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -27,7 +29,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -42,7 +43,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @ExtendWith(FailOnStall.class)
-@Tag("slow")
+@InGroup(Group.UPGRADE)
 class ReleasedDataTest {
   static final NodeId N1 = new NodeId("n1");
   private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.ops.node.Curl;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,15 +15,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Members of a release are upgraded to this version one by one under load, and downgraded again.
- * Responses follow the contract, and all members have the same state after each step. {@code
- * -Dupgrade.orders=all} runs every order.
+ * Responses follow the contract, and all members have the same state after each step.
  */
-@LongRun
 class RollingUpgradeIT {
   private static final boolean RELEASE = true;
   private static final boolean THIS_VERSION = false;
@@ -176,8 +174,8 @@ class RollingUpgradeIT {
     return Credentials.enforceWithAdministrator(node.data);
   }
 
+  @InGroup(Group.FAULTS)
   @Test
-  @EnabledIfSystemProperty(named = "upgrade.orders", matches = "all")
   void membersAreUpgradedAndDowngradedInEveryOrder(@TempDir Path directory) throws Exception {
     try (MixedCluster cluster = MixedCluster.of(Release.FIRST, directory)) {
       List<TestNodeProcess> nodes = cluster.local.nodes;
@@ -192,8 +190,8 @@ class RollingUpgradeIT {
     }
   }
 
+  @InGroup(Group.FAULTS)
   @Test
-  @EnabledIfSystemProperty(named = "upgrade.orders", matches = "all")
   void membersOfBothVersionsJoinAndLeave(@TempDir Path directory) throws Exception {
     try (MixedCluster cluster = MixedCluster.of(Release.FIRST, directory)) {
       TestNodeProcess n1 = cluster.local.nodes.get(0);

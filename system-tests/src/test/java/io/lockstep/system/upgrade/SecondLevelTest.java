@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.random.Profile;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * -Dlevel.seed=N -Dlevel.seeds=1} runs one seed.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@InGroup(Group.UPGRADE)
 class SecondLevelTest {
   static final List<Profile> PROFILES = List.of(Profile.EVERYTHING, Profile.CLIENTS, Profile.LOCKS);
 

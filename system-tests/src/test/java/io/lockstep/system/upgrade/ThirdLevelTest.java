@@ -3,10 +3,11 @@ package io.lockstep.system.upgrade;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.random.Profile;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * one seed.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@InGroup(Group.UPGRADE)
 class ThirdLevelTest {
   static final List<Profile> PROFILES = List.of(Profile.EVERYTHING, Profile.CLIENTS, Profile.LOCKS);
 

@@ -13,14 +13,12 @@ import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command begins only if a guard watches it and the grant is safe. */
 @Timeout(120)
-@Tag("slow")
 class GuardTest {
   private static final Duration TTL = Duration.ofHours(1);
 

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a segment whose pages have left the page cache before they are written to. */
 @EnabledOnOs(OS.LINUX)
-@Tag("slow")
 class EvictedSegmentTest {
   private static final int APPENDS = 2_000;
   private static final int APPEND_BYTES = 1_600;

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The clients keep every line of the lists in {@code clients/api}, which describe the last release.
  * The test is in this module because only this one has all artifacts on its class path.
  */
-@Tag("slow")
 class ReleasedApiTest {
   private static final Path RELEASED = Path.of("..", "clients", "api");
   private static final Path CURRENT = Path.of("target", "api");

@@ -18,7 +18,6 @@ import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -185,7 +184,6 @@ class AdministrationIT {
     }
   }
 
-  @LongRun
   @Test
   void javaClientPromotesAndRemovesAnObserver(@TempDir Path work) throws Exception {
     String leader = cluster.endpoints().get(cluster.leader()).toString();
@@ -260,7 +258,6 @@ class AdministrationIT {
   }
 
   /** The page changes the mode of permissions, so it cannot share a cluster with other pages. */
-  @LongRun
   @Test
   void commandsOfThePageOnAccessPrintTheDocumentedOutput(@TempDir Path work) throws Exception {
     String page = Files.readString(LAUNCHER.resolveSibling("../docs/how-to/control-access.md"));

@@ -12,7 +12,8 @@ import io.lockstep.conformance.Cluster;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.harness.ClientCluster;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,14 +28,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code lockstep check} against nodes, and against proxies that change their responses. */
 @ExtendWith(LockstepExtension.class)
-@Tag("clients")
 class CheckIT {
   private final String endpoint;
 
@@ -98,8 +97,8 @@ class CheckIT {
     assertTrue(CliRun.of(endpoint, "check", "--rate=0").failed(2).contains("10 to 10000"));
   }
 
+  @InGroup(Group.CLIENT_FAULTS)
   @Test
-  @LongRun
   void killedLeaderCausesErrorsAndNoViolation(@TempDir Path folder) throws Exception {
     try (Cluster cluster = ClientCluster.start(folder, 3)) {
       String all = cluster.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.conformance.FaultProxy;
 import io.lockstep.system.harness.ClientCluster;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,8 +18,8 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -26,8 +27,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * In each round a command holds a lock, a second one waits for it, and a fault strikes. The second
  * command fails if a process of the first is left. {@code -Drounds=100} gives a long run.
  */
-@LongRun
-@Tag("clients")
+@InGroup(Group.CLIENT_FAULTS)
+@Isolated("its commands have short leases")
 class CommandOverlapIT {
   private static final int ROUNDS = Integer.getInteger("rounds", 2);
   private static final String TTL = "5s";

@@ -20,12 +20,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(LockstepExtension.class)
-@Tag("clients")
 class GrantCommandsIT {
   private final String endpoint;
   private final Lockstep client;

@@ -8,7 +8,8 @@ import io.lockstep.conformance.FaultProxy;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.clients.cli.Job.Role;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The command ends before its grant, whichever process of {@code lockstep} fails. */
 @ExtendWith(LockstepExtension.class)
-@Tag("clients")
 class GuardIT {
   private static final String STUBBORN =
       "trap '' TERM; (setsid cat <&8 &); setsid cat <&8 & echo started; cat <&8";
@@ -55,8 +54,8 @@ class GuardIT {
     }
   }
 
+  @InGroup(Group.CLIENT_FAULTS)
   @Test
-  @LongRun
   void stoppedGuardStillEndsTheCommandWhenTheNetworkFails() throws Exception {
     try (FaultProxy proxy = FaultProxy.start(List.of(URI.create(endpoint)));
         Job job = holder(proxy.endpoints().getFirst().toString(), "guard/stopped", "4s")) {
@@ -68,9 +67,9 @@ class GuardIT {
     }
   }
 
+  @InGroup(Group.CLIENT_FAULTS)
   @ParameterizedTest
   @EnumSource(names = {"LAUNCHER", "PARENT", "GUARD"})
-  @LongRun
   void stoppedProcessDoesNotKeepTheLockAfterTheCommand(Role role) throws Exception {
     try (Job job = holder(endpoint, "guard/finished", "1h")) {
       job.signal(role, "STOP");
@@ -85,7 +84,7 @@ class GuardIT {
    * The guard reads no process that is older than the command, unless the ids have wrapped around
    * and pass it. Two scans then read its two files.
    */
-  @LongRun
+  @InGroup(Group.CLIENT_FAULTS)
   @Test
   void workOfTheGuardDoesNotGrowWithTheProcessesOfTheHost() throws Exception {
     String sleepers = "for i in $(seq $1); do cat <&8 & done 8< pipe; echo started; wait";

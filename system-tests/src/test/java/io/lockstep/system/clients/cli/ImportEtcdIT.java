@@ -10,7 +10,8 @@ import io.lockstep.client.internal.Request;
 import io.lockstep.client.internal.ResponseStream;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.harness.EtcdServer;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -87,7 +88,7 @@ class ImportEtcdIT {
     assertTrue(revisions < 20, revisions + " revisions for 600 changes");
   }
 
-  @LongRun
+  @InGroup(Group.ETCD)
   @Test
   void largeValuesAfterSmallOnesAreCopied() {
     etcd.putAll(IntStream.range(0, 16).mapToObj("large/a%d"::formatted).toList());
@@ -244,7 +245,7 @@ class ImportEtcdIT {
     }
   }
 
-  @LongRun
+  @InGroup(Group.ETCD)
   @Test
   void certificatesAndPasswordOfEtcdAreUsed(@TempDir Path files) throws Exception {
     try (EtcdServer secure = EtcdServer.withTls(files);

@@ -30,13 +30,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @ExtendWith(LockstepExtension.class)
-@Tag("clients")
+@Isolated("it expects that only it changes the shared node")
 class KeyCommandsIT {
   private final String endpoint;
   private final Lockstep client;

@@ -7,12 +7,12 @@ import io.lockstep.client.Grant;
 import io.lockstep.client.Lockstep;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,10 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Names, keys, values and paths are the caller's bytes in every locale. */
-@LongRun
 @ExtendWith(LockstepExtension.class)
 @SuppressWarnings("try") // grants are held for the time of a block
-@Tag("clients")
+@InGroup(Group.PLATFORMS)
 class LocaleIT {
   /** The variable u is a word in UTF-8, and l is the same word in Latin-1. */
   private static final String START = "set -e; u=$'b\\xc3\\xbcro' l=$'b\\xfcro'\n";

@@ -8,14 +8,12 @@ import io.lockstep.junit.LockstepNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code examples/nightly-backup.sh} as three hosts would. */
 @ExtendWith(LockstepExtension.class)
-@Tag("clients")
 class NightlyBackupIT {
   @TempDir private Path folder;
 

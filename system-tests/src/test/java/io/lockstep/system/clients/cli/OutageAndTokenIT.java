@@ -5,16 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command under a grant outlasts an outage at its start, and the end of its token. */
-@Tag("clients")
 class OutageAndTokenIT {
   @TempDir private static Path folder;
   private static Cluster cluster;
@@ -46,7 +45,7 @@ class OutageAndTokenIT {
   }
 
   /** Cron mails all output, so a slow acquire of a free lock prints nothing. */
-  @LongRun
+  @InGroup(Group.CLIENT_FAULTS)
   @Test
   void waitCoversAnOutageAndIsSilentForAFreeLock() throws Exception {
     String lock = "lockstep lock jobs/boot --auth-token-file $1 --timeout 2s ";

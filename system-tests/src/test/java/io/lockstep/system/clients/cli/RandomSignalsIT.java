@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +29,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dshell.seeds=100} gives a long run.
  */
 @ExtendWith(LockstepExtension.class)
-@Tag("clients")
 class RandomSignalsIT {
   private static final Map<String, Integer> NUMBERS =
       Map.of("HUP", 1, "INT", 2, "KILL", 9, "USR1", 10, "TERM", 15);

@@ -10,6 +10,8 @@ import io.lockstep.conformance.FaultProxy;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.harness.Http;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests {@code lock}, {@code elect}, {@code semaphore} and {@code once}. */
 @ExtendWith(LockstepExtension.class)
 @SuppressWarnings("try") // grants are held for the time of a block
-@Tag("clients")
 class RunCommandsIT {
   private static final String BLOCK = "echo started; cat <&8";
 
@@ -42,6 +42,7 @@ class RunCommandsIT {
     lockstep = client;
   }
 
+  @InGroup(Group.VERIFY)
   @ParameterizedTest
   @ValueSource(strings = {"lock", "elect --wait=0", "semaphore --limit=1", "once --period=p"})
   void commandGetsNameAndTokenAndExcludesOthers(String kind) throws Exception {
@@ -134,6 +135,7 @@ class RunCommandsIT {
     run("lock run/daemon -- true").ok();
   }
 
+  @InGroup(Group.VERIFY)
   @Test
   void forcedReleaseKillsTheCommand() throws Exception {
     try (Job job =

@@ -9,7 +9,6 @@ import io.lockstep.client.Lockstep;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +16,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code lockstep shards}, and shards in the other commands. */
 @ExtendWith(LockstepExtension.class)
-@Tag("clients")
 class ShardCommandsIT {
   private String endpoint;
 

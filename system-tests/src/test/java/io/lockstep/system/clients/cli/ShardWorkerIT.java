@@ -9,14 +9,14 @@ import io.lockstep.conformance.FaultProxy;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.clients.cli.Job.Role;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code lockstep shard} ends the processes of each shard before the shard moves. */
 @ExtendWith(LockstepExtension.class)
-@Tag("clients")
 class ShardWorkerIT {
   /** All processes of a shard inherit a lock on a file, so the kernel detects an overlap. */
   private static final String EXCLUSIVE =
@@ -72,8 +71,8 @@ class ShardWorkerIT {
     }
   }
 
+  @InGroup(Group.CLIENT_FAULTS)
   @Test
-  @LongRun
   void childrenThatOutliveTheCommandAreKilledBeforeTheMove() throws Exception {
     String script = "trap '' TERM; " + CHILDREN + "trap - TERM; " + PLAIN;
     try (Job first = awaitStarts(worker(script, "--ttl=1h"), 2);
@@ -84,9 +83,9 @@ class ShardWorkerIT {
   }
 
   /** A ttl of one hour shows that the worker leaves, and its lease does not expire. */
+  @InGroup(Group.CLIENT_FAULTS)
   @ParameterizedTest
   @CsvSource({"LAUNCHER, 1h, 137", "PARENT, 1h, 76", "GUARD, 1h, 76", "JVM, 4s, 76"})
-  @LongRun
   void deathOfOneProcessKillsAllCommands(Role role, String ttl, int status) throws Exception {
     try (Job first = awaitStarts(worker(STUBBORN, "--ttl=" + ttl), 2);
         Job second = successor()) {
@@ -96,9 +95,9 @@ class ShardWorkerIT {
     }
   }
 
+  @InGroup(Group.CLIENT_FAULTS)
   @ParameterizedTest
   @EnumSource(names = {"LAUNCHER", "JVM"})
-  @LongRun
   void pausedWorkerLosesItsCommandsAndJoinsAgain(Role role) throws Exception {
     try (Job first = awaitStarts(worker(STUBBORN, "--ttl=4s"), 2);
         Job second = successor()) {
@@ -112,8 +111,8 @@ class ShardWorkerIT {
     }
   }
 
+  @InGroup(Group.CLIENT_FAULTS)
   @Test
-  @LongRun
   void stoppedGuardStillEndsTheCommandsWhenTheNetworkFails() throws Exception {
     try (FaultProxy proxy = FaultProxy.start(List.of(URI.create(endpoint)));
         Job first =
@@ -128,8 +127,8 @@ class ShardWorkerIT {
     }
   }
 
+  @InGroup(Group.CLIENT_FAULTS)
   @Test
-  @LongRun
   void commandThatIgnoresTheMoveKeepsItsShardUntilTheWorkerIsRemoved() throws Exception {
     try (Job first = awaitStarts(worker(STUBBORN, "--ttl=5s", "--worker=slow"), 2);
         Job second = successor()) {

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.clients.cli.Job.Role;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares what a probe inherits under flock(1) and under {@code lockstep}. */
 @ExtendWith(LockstepExtension.class)
-@Tag("clients")
 class TransparencyIT {
   /** Unlike a shell, Perl changes no variable and no signal mask at its start. */
   private static final String PROBE =
@@ -158,8 +157,8 @@ class TransparencyIT {
   }
 
   /** Bash loses the status of a child if a trap interrupts {@code wait} as the child exits. */
+  @InGroup(Group.CLIENT_FAULTS)
   @Test
-  @LongRun
   void exitStatusSurvivesAFloodOfSignals() throws Exception {
     String script =
         """

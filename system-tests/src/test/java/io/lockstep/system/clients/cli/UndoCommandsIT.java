@@ -22,14 +22,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests {@code kv history}, {@code changes}, {@code --at}, and the commands that undo changes. */
 @ExtendWith(LockstepExtension.class)
-@Tag("clients")
+@Isolated("it expects that only it changes the shared node")
 class UndoCommandsIT {
   private static final String STAMP = "\\d+ +2\\S+\\+05:30 +anonymous +";
 

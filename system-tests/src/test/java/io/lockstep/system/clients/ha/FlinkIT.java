@@ -9,7 +9,6 @@ import io.lockstep.client.Json;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.Tools;
-import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -21,14 +20,13 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs standalone clusters of Flink with CountingJob of the module {@code clients/flink}. */
-@LongRun
-@Tag("clients")
+@Isolated("Flink fills both processors")
 class FlinkIT {
   /** Flink's scripts pass this option. */
   private static final String OPEN_PACKAGE = "--add-opens=java.base/java.util=ALL-UNNAMED";

@@ -7,7 +7,6 @@ import io.lockstep.client.Json;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.Program;
-import io.lockstep.testing.LongRun;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -16,16 +15,15 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Runs a standalone cluster of Spark, with SummingApplication of the module {@code clients/spark}.
  */
-@LongRun
-@Tag("clients")
+@Isolated("Spark fills both processors")
 class SparkIT {
   private static final String CONFIGURATION =
       """

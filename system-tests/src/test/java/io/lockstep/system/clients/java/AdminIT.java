@@ -34,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -42,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Uses a node of its own, because the tests change limits and the mode of permissions. */
 @Timeout(120)
-@Tag("clients")
 class AdminIT {
   private static final Duration LONG = Duration.ofMinutes(1);
 

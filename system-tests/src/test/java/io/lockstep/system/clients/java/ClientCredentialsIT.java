@@ -28,14 +28,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Java client against a node with TLS, on which alice may use only locks. */
 @Timeout(120)
-@Tag("clients")
 class ClientCredentialsIT {
   @TempDir static Path root;
   private static Cluster cluster;

@@ -10,10 +10,8 @@ import java.io.File;
 import java.util.Collections;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("clients")
 class ClientJarIT {
   /** So no version of HttpCore in an application can clash with the client's. */
   @Test

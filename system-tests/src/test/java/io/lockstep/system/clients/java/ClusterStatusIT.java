@@ -9,14 +9,14 @@ import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @ExtendWith(LockstepExtension.class)
 @Timeout(120)
-@Tag("clients")
+@Isolated("it expects no warning from the shared node")
 class ClusterStatusIT {
   @Test
   void singleNodeReportsItselfAsLeader(Lockstep ls, LockstepNode node) {

@@ -22,6 +22,8 @@ import io.lockstep.client.internal.Client;
 import io.lockstep.client.internal.Request;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,7 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.function.Executable;
 
 @ExtendWith(LockstepExtension.class)
 @Timeout(120)
-@Tag("clients")
+@InGroup(Group.VERIFY)
 class GrantsIT {
   private static final Duration LONG = Duration.ofMinutes(1);
 

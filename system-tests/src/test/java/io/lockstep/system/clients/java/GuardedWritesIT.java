@@ -26,7 +26,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.function.Executable;
 /** No grant of these tests is renewed, so only a refused write can show its loss. */
 @ExtendWith(LockstepExtension.class)
 @Timeout(120)
-@Tag("clients")
 class GuardedWritesIT {
   private static final Duration HOUR = Duration.ofHours(1);
 

@@ -39,15 +39,15 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @ExtendWith(LockstepExtension.class)
 @Timeout(120)
-@Tag("clients")
+@Isolated("it expects that only it changes the shared node")
 class KeyValuesIT {
   private static final Duration LONG = Duration.ofMinutes(5);
 

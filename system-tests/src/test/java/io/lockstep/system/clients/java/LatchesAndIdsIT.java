@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.function.Executable;
 
 @ExtendWith(LockstepExtension.class)
 @Timeout(120)
-@Tag("clients")
 class LatchesAndIdsIT {
   private static final Duration LONG = Duration.ofMinutes(5);
 

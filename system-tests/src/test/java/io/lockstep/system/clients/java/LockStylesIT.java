@@ -32,16 +32,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The ways to take a lock besides {@code acquire}: re-entrant, with a task, and as a future. */
 @ExtendWith(LockstepExtension.class)
 @Timeout(120)
-@Tag("clients")
 @SuppressWarnings("LockNotBeforeTry") // The tests check the order of locking and unlocking.
+@Isolated("it counts the entries in the log of the shared node")
 class LockStylesIT {
   private static final Duration LONG = Duration.ofMinutes(1);
 

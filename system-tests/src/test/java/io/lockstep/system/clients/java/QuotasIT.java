@@ -12,14 +12,12 @@ import io.lockstep.junit.LockstepExtension;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(LockstepExtension.class)
 @Timeout(120)
-@Tag("clients")
 class QuotasIT {
   /** The budget for history refills between two reports. */
   private static Quotas.Usage withoutHistory(Quotas.Usage usage) {

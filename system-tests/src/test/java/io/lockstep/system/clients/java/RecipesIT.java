@@ -33,7 +33,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -41,7 +40,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Updates of keys, observers of elections, and registrations. */
 @ExtendWith(LockstepExtension.class)
 @Timeout(120)
-@Tag("clients")
 class RecipesIT {
   private static final Duration LONG = Duration.ofMinutes(1);
 

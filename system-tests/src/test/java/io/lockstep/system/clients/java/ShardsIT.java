@@ -27,6 +27,8 @@ import io.lockstep.client.ShardHistory;
 import io.lockstep.client.Transaction;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -39,7 +41,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -47,7 +48,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Groups of shards on a real node. The conformance suite adds the faults. */
 @ExtendWith(LockstepExtension.class)
 @Timeout(180)
-@Tag("clients")
+@InGroup(Group.VERIFY)
 class ShardsIT {
   private static final Duration LONG = Duration.ofMinutes(10);
 

@@ -27,14 +27,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @ExtendWith(LockstepExtension.class)
 @Timeout(120)
-@Tag("clients")
+@Isolated("it expects that only it changes the shared node")
 class WatchIT {
   private static final Duration LONG = Duration.ofSeconds(60);
 

@@ -9,10 +9,8 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("clients")
 class LockstepNodeIT {
   @Test
   void nodeIsReadyAfterStartAndGoneAfterClose() throws IOException {

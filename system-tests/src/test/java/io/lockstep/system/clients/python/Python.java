@@ -110,9 +110,6 @@ public final class Python {
   }
 
   private static Path skip(String missing) {
-    String reason = missing + " is missing; put it on the PATH, or let .ci/run install it";
-    // Maven does not print the reason of a skipped test.
-    System.out.println("Skipping a check of the Python client: " + reason);
-    return abort(reason);
+    return abort("needs " + missing + " on the PATH");
   }
 }

@@ -8,26 +8,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.harness.Program;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the tests and linters of the Python client, and installs it. */
+/** Runs the tests of the Python client, and installs it. */
 @ExtendWith(LockstepExtension.class)
-@Tag("clients")
 class PythonClientIT {
-  private static final String EXAMPLES = HOME.resolve("examples").toString();
-  private static final String BENCHMARK = HOME.resolve("benchmarks/src/main/python").toString();
-
   @TempDir Path folder;
+
+  @InGroup(Group.VERIFY)
+  @Test
+  void testsOfGrantsPass(LockstepNode node) throws Exception {
+    runTests(Python.interpreter(), node, "test_grants.py");
+  }
 
   /** The page's examples list prefixes, so they need a node without the keys of other tests. */
   @Test
@@ -38,36 +40,13 @@ class PythonClientIT {
   }
 
   /** From Python 3.11 on, a task counts its cancellations, and the client uses that count. */
+  @InGroup(Group.PLATFORMS)
   @Test
-  @LongRun
   void asyncioTestsPassOnTheNewestPython() throws Exception {
     Path python = Python.newest();
     try (LockstepNode node = LockstepNode.start()) {
       runTests(python, node, "test_aio*.py");
     }
-  }
-
-  @Test
-  void ruffAcceptsAllCode() throws Exception {
-    run(Python.tool("ruff"), "check", "--no-cache", CLIENT.toString(), EXAMPLES, BENCHMARK);
-    run(
-        Python.tool("ruff"),
-        "format",
-        "--no-cache",
-        "--diff",
-        CLIENT.toString(),
-        EXAMPLES,
-        BENCHMARK);
-  }
-
-  @Test
-  void mypyAcceptsTheSourceAndTheExample() throws Exception {
-    run(
-        Python.tool("mypy"),
-        "--config-file=" + CLIENT.resolve("pyproject.toml"),
-        "--cache-dir=" + HOME.resolve("system-tests/target/mypy"),
-        CLIENT + "/src",
-        EXAMPLES + "/worker.py");
   }
 
   @Test
@@ -87,7 +66,7 @@ class PythonClientIT {
     checkInstallation(node, "python/wheel");
   }
 
-  @LongRun
+  @InGroup(Group.PACKAGING)
   @Test
   void gitUrlInstalls(LockstepNode node) throws Exception {
     Python.assumeWheelBuilder();

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.conformance.Cluster;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Program;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -15,12 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs two instances of {@code examples/worker.py} against three nodes. */
-@Tag("clients")
 class PythonWorkerIT {
   /** The first job that finds the file {@code pause} stops its worker, and stores its pid. */
   private static final String JOB =
@@ -28,8 +27,8 @@ class PythonWorkerIT {
 
   @TempDir Path folder;
 
+  @InGroup(Group.CLIENT_FAULTS)
   @Test
-  @LongRun
   void jobRunsOncePerIntervalAndPausedWorkerCannotWrite() throws Exception {
     Python.interpreter();
     try (Cluster cluster = ClientCluster.start(folder.resolve("nodes"), 3);

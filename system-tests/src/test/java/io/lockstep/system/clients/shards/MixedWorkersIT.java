@@ -12,7 +12,8 @@ import io.lockstep.system.clients.cli.CliRun;
 import io.lockstep.system.clients.shards.WorkerProcess.Name;
 import io.lockstep.system.harness.ClientCluster;
 import io.lockstep.system.harness.Program;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -25,13 +26,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Five workers in three languages share 64 shards on three nodes, while processes fail. */
-@Tag("clients")
-@LongRun
+@InGroup(Group.CLIENT_FAULTS)
 class MixedWorkersIT {
   /** No lease ends while the test counts moves, however slow the machine is. */
   private static final int LONG_TTL_SECONDS = 3600;

@@ -9,7 +9,8 @@ import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant;
 import io.lockstep.client.Lockstep;
 import io.lockstep.junit.LockstepNode;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,15 +19,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a new project with Spring Boot 3.5, ShedLock 6 and Spring Integration 6. */
-@LongRun
 @Timeout(600)
-@Tag("clients")
+@InGroup(Group.PLATFORMS)
 class Boot3IT {
   @TempDir Path folder;
 

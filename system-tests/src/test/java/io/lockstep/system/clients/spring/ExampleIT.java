@@ -8,7 +8,8 @@ import io.lockstep.conformance.Cluster;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.harness.ClientCluster;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the application in {@code examples/spring-boot}. */
 @ExtendWith(LockstepExtension.class)
 @Timeout(600)
-@Tag("clients")
 class ExampleIT {
   @TempDir Path folder;
 
@@ -42,8 +41,8 @@ class ExampleIT {
     }
   }
 
+  @InGroup(Group.CLIENT_FAULTS)
   @Test
-  @LongRun
   void pausedInstanceAndKilledLeaderCauseNoSecondRunAndNoLateWrite() throws Exception {
     try (Cluster cluster = ClientCluster.start(folder, 3);
         Lockstep client =

@@ -30,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -45,7 +44,6 @@ import org.springframework.integration.support.locks.DistributedLock;
 @ExtendWith(LockstepExtension.class)
 @Timeout(300)
 @SuppressWarnings("LockNotBeforeTry") // The tests check each unlock, and the node ends with them.
-@Tag("clients")
 class LockRegistryIT {
   private static final Duration LONG = Duration.ofMinutes(10);
 

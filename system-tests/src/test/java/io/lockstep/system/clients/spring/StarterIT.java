@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -53,7 +52,6 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 @ExtendWith(LockstepExtension.class)
 @Timeout(300)
-@Tag("clients")
 class StarterIT {
   private final ApplicationContextRunner withoutEndpoints =
       new ApplicationContextRunner()

@@ -339,7 +339,6 @@ public final class Network implements AutoCloseable {
   }
 
   private static void skip(String reason) {
-    System.err.println("SKIPPED, and so NOT TESTED here: " + reason);
     Assumptions.abort(reason);
   }
 }

@@ -7,7 +7,8 @@ import io.lockstep.ops.node.Curl;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that may change nothing cannot use up the stored answers of other users. */
-@LongRun
+@InGroup(Group.LIMITS)
 class UnknownClientsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(40);
 

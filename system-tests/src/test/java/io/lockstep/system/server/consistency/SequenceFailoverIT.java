@@ -11,7 +11,8 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +28,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * while a follower that is three seconds behind could become leader. {@code -Dstories.rounds=20}
  * for the full length.
  */
-@LongRun
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(5)
+@InGroup(Group.FAULTS)
 class SequenceFailoverIT {
   private static final int ROUNDS = Integer.getInteger("stories.rounds", 1);
   private static final int BATCH = 1_000;

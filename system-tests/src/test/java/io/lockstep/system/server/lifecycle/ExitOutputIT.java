@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A library that is still initializing fails when the JVM begins to exit. Its stack trace must not
  * hide why the node ended.
  */
-@LongRun
+@InGroup(Group.FAULTS)
 class ExitOutputIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

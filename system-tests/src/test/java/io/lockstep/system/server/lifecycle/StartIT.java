@@ -8,7 +8,8 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestJvmOptions;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ class StartIT {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
   private static final Duration LONG = Duration.ofSeconds(60);
 
-  @LongRun
+  @InGroup(Group.FAULTS)
   @Test
   void aStartingNodeIsAliveAndReportsWhatItWaitsFor(@TempDir Path directory) throws Exception {
     try (LocalCluster cluster = LocalCluster.of(3, directory)) {

@@ -10,7 +10,8 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.SharedThreads;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -139,7 +140,7 @@ class LargeLeaseIT {
     assertSimilarCost(() -> renewInBulk(small), () -> renewInBulk(large));
   }
 
-  @LongRun
+  @InGroup(Group.LIMITS)
   @Test
   void renewalsOfALeaseWithManySharedLocksAreCheap() throws Exception {
     String small = leaseOfLock("alone");

@@ -16,7 +16,8 @@ import io.lockstep.system.harness.HttpWatchReader;
 import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Recurring;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Contract (Leases): a lease survives the failure of every node, but not of its client. The wall
  * clocks of the nodes differ by hours.
  */
-@LongRun
+@InGroup(Group.FAULTS)
 class LeaseFailoverIT {
   private static final String TTL = "5s";
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -8,7 +8,8 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many leases have one deadline, so they end in steps. The leader fails between two steps. */
-@LongRun
+@InGroup(Group.LIMITS)
 class MassExpiryIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 

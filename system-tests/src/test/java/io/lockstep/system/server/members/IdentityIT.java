@@ -8,7 +8,8 @@ import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +80,7 @@ class IdentityIT {
     giveBack(wiped, kept);
   }
 
-  @LongRun
+  @InGroup(Group.FAULTS)
   @Test
   void aNodeOfAnotherClusterIsRejected(@TempDir Path directory) throws Exception {
     // n1 of the second cluster takes the place of n1 of the first one.
@@ -101,7 +102,7 @@ class IdentityIT {
     }
   }
 
-  @LongRun
+  @InGroup(Group.FAULTS)
   @Test
   void anInterruptedFirstStartContinuesLater(@TempDir Path directory) throws Exception {
     try (LocalCluster cluster = LocalCluster.of(3, directory)) {
@@ -115,8 +116,8 @@ class IdentityIT {
     }
   }
 
+  @InGroup(Group.FAULTS)
   @Test
-  @LongRun
   void anEmptiedNodeDoesNotStopAHealthyOne() throws Exception {
     for (TestNodeProcess node : cluster.nodes) {
       node.kill9();
@@ -134,8 +135,8 @@ class IdentityIT {
     giveBack(wiped, kept);
   }
 
+  @InGroup(Group.FAULTS)
   @Test
-  @LongRun
   void theDenialOfOnePeerDoesNotStopANode() throws Exception {
     assertEquals(201, put(cluster.leader(), "before-the-word"));
     for (TestNodeProcess node : cluster.nodes) {

@@ -13,7 +13,8 @@ import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * Contract (Durability and availability), with snapshots: a new node joins under load over a bad
  * link, a stopped node returns late, and a node is killed repeatedly while it catches up. {@code
- * -Dtests.long -Dstories.rate=1000 -Dstories.rounds=50} for the full length.
+ * -Dstories.rate=1000 -Dstories.rounds=50} for the full length.
  */
 @Execution(ExecutionMode.SAME_THREAD)
 class LateFollowerIT {
@@ -121,8 +122,8 @@ class LateFollowerIT {
     return Figures.of(cluster.leader(), "lockstep_raft_last_index");
   }
 
+  @InGroup(Group.FAULTS)
   @Test
-  @LongRun
   void aNewNodeJoinsUnderLoadAndNoWriteFails() throws Exception {
     TestNodeProcess joiner = cluster.joiner(cluster.newName());
     LinkProxy entrance = cluster.proxy(cluster.leader(), joiner);
@@ -174,7 +175,7 @@ class LateFollowerIT {
         .until(() -> new File(node.data.toFile(), "snapshots/receiving.new").length() > 1 << 20);
   }
 
-  @LongRun
+  @InGroup(Group.FAULTS)
   @Test
   void aLateNodeGetsASnapshotAndLogsStayBounded() throws Exception {
     TestNodeProcess away = cluster.some(1, cluster.local.except(cluster.leader())).getFirst();
@@ -214,8 +215,8 @@ class LateFollowerIT {
     return 1 + (int) ((long) writes * VALUE_BYTES / (SEGMENT_MEBIBYTES << 20));
   }
 
+  @InGroup(Group.FAULTS)
   @Test
-  @LongRun
   void aNodeKilledWhileItCatchesUpStartsAgain() throws Exception {
     TestNodeProcess victim = cluster.some(1, cluster.local.except(cluster.leader())).getFirst();
     Path snapshots = victim.data.resolve("snapshots");

@@ -14,7 +14,8 @@ import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.harness.Tools;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -25,9 +26,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * A learner with a slow disk answers reads as correctly as a voter, and its watches miss nothing.
  * It becomes a voter only after it has caught up.
  */
-@LongRun
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(3)
+@InGroup(Group.FAULTS)
 class LearnerReadsIT {
   /** Longer than a catch-up round may take. */
   private static final int FORCE_MICROS = 700_000;

@@ -14,7 +14,8 @@ import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,8 +65,8 @@ class MembersIT {
     }
   }
 
+  @InGroup(Group.FAULTS)
   @Test
-  @LongRun
   void fromThreeToFiveToThreeUnderLoadWithLeaderCrashes(@TempDir Path directory) throws Exception {
     try (LocalCluster cluster = LocalCluster.started(3, directory);
         AckedWriters writers = new AckedWriters(cluster, 4, 50)) {
@@ -128,8 +129,8 @@ class MembersIT {
   }
 
   /** Only the log lists the members that joined later, and reading it takes a while. */
+  @InGroup(Group.FAULTS)
   @Test
-  @LongRun
   void afterARestartOfAllNobodyIsTurnedAwayWhileLogsAreRead(@TempDir Path directory)
       throws Exception {
     try (LocalCluster cluster = LocalCluster.of(3, directory)) {
@@ -220,7 +221,7 @@ class MembersIT {
     assertEquals(200, Http.get(again.uri("/v1/kv/before?raw"), ANSWER).status());
   }
 
-  @LongRun
+  @InGroup(Group.FAULTS)
   @Test
   void anObserverServesReadsAndANewNodeReplacesAVoter() throws Exception {
     LocalCluster cluster = ofThree();

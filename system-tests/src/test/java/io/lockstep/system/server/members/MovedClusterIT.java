@@ -9,7 +9,8 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.ProcessCertificates;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The move in {@code docs/how-to/run-on-three-machines.md}, with a founder and a member that joined
  * later. Addresses stand for machines.
  */
-@LongRun
+@InGroup(Group.FAULTS)
 class MovedClusterIT {
   private static final Duration START = Duration.ofMinutes(2);
   private static final Duration ANSWER = Duration.ofSeconds(10);

@@ -11,7 +11,8 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * All three nodes are killed after permissions were enforced, and only one of them starts again.
  */
-@LongRun
+@InGroup(Group.FAULTS)
 class RestartWithoutMajorityIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String EARLY = "/v1/kv/early?consistency=stale&raw";

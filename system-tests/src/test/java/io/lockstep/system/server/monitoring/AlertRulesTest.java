@@ -7,6 +7,8 @@ import io.lockstep.ops.metrics.Scrape;
 import io.lockstep.ops.stall.FailOnStall;
 import io.lockstep.system.harness.MonitoredNode;
 import io.lockstep.system.harness.Tools;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,14 +17,13 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the Prometheus alert rules against a running node and the runbook. */
 @ExtendWith(FailOnStall.class)
-@Tag("slow")
+@InGroup(Group.SERVER)
 class AlertRulesTest {
   private static final Path RULES =
       Path.of("..", "ops", "src", "main", "prometheus", "lockstep.rules.yml");

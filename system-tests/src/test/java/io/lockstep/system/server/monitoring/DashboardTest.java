@@ -11,6 +11,8 @@ import io.lockstep.raft.peer.Ports;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.MonitoredNode;
 import io.lockstep.system.harness.Tools;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.net.URI;
@@ -22,14 +24,13 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends the queries of the Grafana dashboard to a Prometheus that scrapes a node. */
 @ExtendWith(FailOnStall.class)
-@Tag("slow")
+@InGroup(Group.SERVER)
 class DashboardTest {
   private static final Path DASHBOARD =
       Path.of("..", "ops", "src", "main", "grafana", "lockstep.json");

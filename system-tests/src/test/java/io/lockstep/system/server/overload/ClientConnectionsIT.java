@@ -8,6 +8,8 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes continue to serve despite many, slow or disconnected clients. */
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(3)
+@InGroup(Group.SERVER)
 class ClientConnectionsIT {
   private static final int KEYS = 20_000;
   private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -9,7 +9,6 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,11 +26,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One node serves clients that read slowly or not at all, and a lock with many holders. */
-@LongRun
 class CrowdedNodeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final int KEYS = 28;
@@ -66,9 +63,8 @@ class CrowdedNodeIT {
     }
   }
 
-  /** With the default timeouts this takes 85 s: {@code -Dstories.slow=true}. */
+  /** With the default timeouts this takes 85 s. */
   @Test
-  @EnabledIfSystemProperty(named = "stories.slow", matches = "true")
   void onlyTheClientThatStallsIsCut() throws Exception {
     try (Socket stalled = ask("/v1/kv/big/?prefix");
         Socket watch = ask("/v1/watch/small");

@@ -3,7 +3,6 @@ package io.lockstep.system.server.overload;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.lockstep.testing.LongRun;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.parallel.Isolated;
  *   <li>{@code largest.only}: lines of {@code base-requests.txt}
  * </ul>
  */
-@LongRun
 @Isolated("it fills both processors and measures CPU time")
 class LargestRequestsIT {
   @Test

@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.server.overload.SocketClient.Response;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Requests that are too large for the log or the heap leave all three nodes running. */
 @Isolated("thousands of clients fill both processors")
 @Execution(ExecutionMode.SAME_THREAD)
+@InGroup(Group.SERVER)
 class OverloadIT {
   private static final int ANSWER_MILLIS = 90_000;
   private static final String KEY = "k".repeat(1_024);
@@ -126,7 +128,7 @@ class OverloadIT {
     }
   }
 
-  @LongRun
+  @InGroup(Group.LIMITS)
   @Test
   void manyBulkRenewalsDoNotExhaustTheHeap() throws Exception {
     String lease = send(leader, "POST", "/v1/leases", "{\"ttl\":\"1h\"}").fields().text("id");

@@ -8,7 +8,6 @@ import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A node with a small heap continues to serve while clients request large ranges and read nothing.
  */
-@LongRun
 class SlowReadersIT {
   private static final int HEAP_MIB = 192;
   private static final int STALLED = 100;

@@ -11,6 +11,8 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestJvmOptions;
 import io.lockstep.system.harness.TestNodeProcess;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node reports its stalls, and the report fails the test that started the node. */
+@InGroup(Group.SERVER)
 class StallIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String OBSERVE = "{\"mode\":\"observe\"}";

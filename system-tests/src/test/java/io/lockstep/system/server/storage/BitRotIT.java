@@ -10,7 +10,8 @@ import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -30,8 +31,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * The disk of a stopped node is damaged while the others serve. The node then recovers from its
  * peers or refuses to start, and no acknowledged write is lost.
  */
-@LongRun
 @Execution(ExecutionMode.SAME_THREAD)
+@InGroup(Group.FAULTS)
 class BitRotIT {
   private static final int SNAPSHOT_ENTRIES = 400;
 

@@ -10,7 +10,8 @@ import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.harness.Tools;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +70,7 @@ class DiskFaultIT {
     }
   }
 
-  @LongRun
+  @InGroup(Group.FAULTS)
   @Test
   void aFullDiskRefusesGrowthAndLosesNothing(@TempDir Path directory) throws Exception {
     Tools.require("mount", "mount");

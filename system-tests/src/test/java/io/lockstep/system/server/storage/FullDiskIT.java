@@ -13,7 +13,8 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Pause;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Contract (Durability and availability), without snapshots: a node that was stopped for a while
- * catches up from the log. A full disk stops its node, but not the cluster. {@code -Dtests.long
+ * catches up from the log. A full disk stops its node, but not the cluster. {@code
  * -Dstories.rate=1000 -Dstories.seconds=60} for the full length.
  */
 @Execution(ExecutionMode.SAME_THREAD)
@@ -76,8 +77,8 @@ class FullDiskIT {
         .until(() -> DiskFaults.room(node) == 0);
   }
 
+  @InGroup(Group.FAULTS)
   @Test
-  @LongRun
   void aStoppedNodeCatchesUpFromTheLog() throws Exception {
     TestNodeProcess away = cluster.some(1, cluster.local.except(cluster.leader())).getFirst();
     long had = Kv.at(away).appliedRevision();
@@ -95,8 +96,8 @@ class FullDiskIT {
     assertEquals(0, Figures.sum(there, "lockstep_snapshot_sent_total"));
   }
 
+  @InGroup(Group.FAULTS)
   @Test
-  @LongRun
   void theClusterServesWhileTheDiskOfAFollowerIsFull() throws Exception {
     TestNodeProcess follower = cluster.some(1, cluster.local.except(cluster.leader())).getFirst();
     cluster.disk(follower).fill();

@@ -13,7 +13,8 @@ import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two of three nodes run for a while without the third, and are then lost permanently. The data of
  * the third becomes a new cluster that begins above all revisions, ids and tokens of the old one.
  */
-@LongRun
+@InGroup(Group.FAULTS)
 class RecoverIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int SNAPSHOT_ENTRIES = 100;

@@ -8,7 +8,8 @@ import io.lockstep.system.harness.Kv;
 import io.lockstep.system.harness.Launcher;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * those of the old one, including those after the backup. A second restore of the same backup is
  * another cluster.
  */
-@LongRun
+@InGroup(Group.FAULTS)
 class RestoreNumbersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

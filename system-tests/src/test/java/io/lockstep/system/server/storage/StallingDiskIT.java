@@ -11,7 +11,8 @@ import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.SharedCluster;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.harness.Tools;
-import io.lockstep.testing.LongRun;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,10 +22,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Real nodes whose disks hang again and again. */
-@LongRun
 @Isolated("each write must succeed in time, although strace slows all nodes")
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(3)
+@InGroup(Group.FAULTS)
 class StallingDiskIT {
   private static final int RATE = 200;
   private static final String TRANSFER = "/v1/cluster:transfer-leadership";

@@ -1,4 +1,4 @@
-/** Annotations for the tests of all modules. */
+/** Decides which tests a run includes, and reports on the run. */
 @NullMarked
 package io.lockstep.testing;
 

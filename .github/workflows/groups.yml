@@ -1,0 +1,37 @@
+name: Groups
+
+# Runs every group of tests. The nightly workflow and the one for a release call it.
+on:
+  workflow_call:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  group:
+    name: ${{ matrix.group }}
+    strategy:
+      fail-fast: false
+      matrix:
+        group: [verify, server, clients, upgrade, simulation, faults, client-faults, limits, etcd, model, platforms, ha, packaging]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    # .ci/run needs root on Debian 12. Its tests create network namespaces and mount disk images.
+    container:
+      image: buildpack-deps:bookworm
+      options: --privileged --init --shm-size 1g --volume /dev:/dev
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+      - run: .ci/run ${{ matrix.group }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports-${{ matrix.group }}
+          path: |
+            **/target/surefire-reports
+            **/target/failsafe-reports
