@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import io.lockstep.client.Lockstep;
-import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import java.io.File;
 import java.io.IOException;
@@ -19,11 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the Java examples of all pages under docs as one Java 17 program. */
-@ExtendWith(LockstepExtension.class)
 public class ReferenceExamplesIT {
   private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
@@ -50,9 +47,15 @@ public class ReferenceExamplesIT {
       }
       """;
 
+  /** The examples print lists, so they need a node without the objects of other tests. */
   @Test
-  void examplesRunWithOnlyTheClientAndJackson(LockstepNode node, @TempDir Path folder)
-      throws Exception {
+  void examplesRunWithOnlyTheClientAndJackson(@TempDir Path folder) throws Exception {
+    try (LockstepNode node = LockstepNode.start()) {
+      runExamples(node, folder);
+    }
+  }
+
+  private static void runExamples(LockstepNode node, Path folder) throws Exception {
     Path source = Files.writeString(folder.resolve("Examples.java"), program());
     Path output = folder.resolve("output");
     Path errors = folder.resolve("errors");
