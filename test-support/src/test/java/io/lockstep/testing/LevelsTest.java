@@ -28,6 +28,8 @@ class LevelsTest {
   private static final Pattern TEST =
       Pattern.compile(
           "(?m)^\\s*@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|ArchTest)\\b");
+  private static final Pattern INHERITED_TESTS =
+      Pattern.compile("class \\w+\\s+(extends|implements)\\s+\\w+(Contract|TestBase)\\b");
   private static final Pattern OTHER_SWITCH = Pattern.compile("(?m)^\\s*@(Tag|EnabledIf\\w*)\\(");
   private static final Pattern MARKER = Pattern.compile("@InGroup\\((?:Group\\.)?(\\w+)\\)");
 
@@ -50,6 +52,7 @@ class LevelsTest {
   @ParameterizedTest
   @CsvSource({
     "ops, ops/StartTests, @Test, test-support, end its name",
+    "ops, ops/LogTests, class A extends Log" + "Contract, test-support, end its name",
     "ops, ops/StartTest, @Test, '', add test-support",
     "ops, ops/StartTest, @Tag(\"slow\"), test-support, use @InGroup",
     "ops, ops/StartTest, @EnabledIfSystemProperty(x), test-support, use @InGroup",
@@ -88,7 +91,7 @@ class LevelsTest {
     }
     String type = file.replaceAll(".*" + SOURCES + "|\\.java$", "").replace('/', '.');
     String simpleName = type.substring(type.lastIndexOf('.') + 1);
-    if (!TEST.matcher(source).find()
+    if (!(TEST.matcher(source).find() || INHERITED_TESTS.matcher(source).find())
         || Pattern.compile("(abstract class|interface) " + simpleName + "\\b")
             .matcher(source)
             .find()) {

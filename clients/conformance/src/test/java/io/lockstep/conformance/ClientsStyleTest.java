@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the style of all client modules, so that they need no test classes of the server. */
+/** Checks the style of the modules that do not depend on the test classes of the server. */
 class ClientsStyleTest {
   @ParameterizedTest
   @ValueSource(
@@ -20,7 +20,8 @@ class ClientsStyleTest {
         "shedlock",
         "spring-integration",
         "spring-boot",
-        "../examples/spring-boot"
+        "../examples/spring-boot",
+        "../test-support"
       })
   void sourcesKeepTheRules(String module) {
     SourceStyle.check(Path.of("..", module));
