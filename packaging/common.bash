@@ -29,7 +29,7 @@ make_work_folder() {
   trap 'rm -rf "$work"' EXIT
 }
 
-# Sets `python` to an interpreter that can build a wheel. The last candidate is that of .ci/run.
+# Sets `python` to an interpreter that can build a wheel. The last candidate is that of .ci/install.
 find_python() {
   for python in "${PYTHON:-python3}" /opt/lockstep-tests/python-3.10/bin/python3; do
     ! "$python" -c 'import setuptools.command.bdist_wheel' 2> /dev/null || return 0

@@ -12,8 +12,6 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.PathProxy;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Waiting;
-import io.lockstep.testing.Group;
-import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -246,7 +244,6 @@ class ConsoleChangesTest extends ConsoleTestBase {
     page.click("Save");
   }
 
-  @InGroup(Group.SERVER)
   @Test
   void consoleBehindAProxyWritesOnlyIfItsOriginIsAllowedAndElseNamesTheOption() throws IOException {
     try (PathProxy proxy = new PathProxy();

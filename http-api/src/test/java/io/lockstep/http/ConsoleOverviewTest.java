@@ -12,8 +12,6 @@ import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
 import io.lockstep.service.HostInfo;
-import io.lockstep.testing.Group;
-import io.lockstep.testing.InGroup;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Duration;
@@ -150,7 +148,6 @@ class ConsoleOverviewTest extends ConsoleTestBase {
         browser.run(script).lines().toList());
   }
 
-  @InGroup(Group.SERVER)
   @Test
   void headerNamesLostMembersAndEachViewWorksWithoutALeader() throws IOException {
     try (Trio own = new Trio()) {

@@ -10,8 +10,6 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
-import io.lockstep.testing.Group;
-import io.lockstep.testing.InGroup;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -230,7 +228,6 @@ class ConsoleTest extends ConsoleTestBase {
         });
   }
 
-  @InGroup(Group.SERVER)
   @Test
   void eachViewFitsLongNamesAndFollowsTheColorScheme() throws IOException {
     String name = "wide".repeat(60);
@@ -275,7 +272,6 @@ class ConsoleTest extends ConsoleTestBase {
     return IntStream.range(from, from + count).mapToObj(element).collect(Collectors.joining(","));
   }
 
-  @InGroup(Group.SERVER)
   @Test
   void largeStateCostsOnePageOfRowsAndOneRequestForEachList() throws IOException {
     try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {

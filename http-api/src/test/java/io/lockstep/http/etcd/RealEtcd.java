@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class RealEtcd implements AutoCloseable {
   static final Path BINARY = Path.of("/usr/bin/etcd");
 
-  /** Debian 13's etcd, where {@code .ci/run} unpacks it. */
+  /** Debian 13's etcd, where {@code .ci/install} unpacks it. */
   static final Path BINARY_3_5 = Path.of("/opt/lockstep-tests/etcd-3.5/bin/etcd");
 
   private final Process process;

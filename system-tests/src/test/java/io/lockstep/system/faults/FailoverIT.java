@@ -29,8 +29,8 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Measures how long writers wait for a new leader, at a steady 200 writes/s. After {@code kill -9}
  * of the leader, its peers see refused connections. After SIGSTOP, they can only time out.
  *
- * <p>{@code -Dfailover.trials=20} runs more trials than the build does; the gaps are printed.
- * {@code -Dfailover.hosts=true} gives each node its own host, with TLS, in all tests.
+ * <p>{@code -Dfailover.trials=20} runs more trials than the default; the gaps are printed. {@code
+ * -Dfailover.hosts=true} gives each node its own host, with TLS, in all tests.
  */
 @Isolated("gaps are measured")
 @InGroup(Group.SERVER)

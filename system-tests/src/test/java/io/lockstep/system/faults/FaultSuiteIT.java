@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs real nodes with faults, and checks all responses that clients received. One node is an
- * observer. {@link HostFaultsIT} has the faults of links. The build runs a few kinds; {@code
+ * observer. {@link HostFaultsIT} has the faults of links. These tests run a few kinds; {@code
  * bin/lockstep-faults} runs all of them for longer.
  */
 class FaultSuiteIT {

@@ -12,7 +12,7 @@ final class Checkout {
       Path.of(System.getProperty("lockstep.home", "..")).toAbsolutePath().normalize();
   static final String VERSION = property("revision");
 
-  /** The folder into which {@code .ci/run} installs twine. */
+  /** The folder into which {@code .ci/install} installs twine. */
   static final Path TOOLS = Path.of("/opt/lockstep-tests/release-tools/bin");
 
   private Checkout() {}

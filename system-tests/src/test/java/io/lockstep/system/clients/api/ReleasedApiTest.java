@@ -30,7 +30,7 @@ class ReleasedApiTest {
   private static final Path RELEASED = Path.of("..", "clients", "api");
   private static final Path CURRENT = Path.of("target", "api");
 
-  /** The place where {@code .ci/run} installs Python. */
+  /** The place where {@code .ci/install} installs Python. */
   private static final Path INSTALLED_PYTHON =
       Path.of("/opt/lockstep-tests/python-3.10/bin/python3");
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds Python and its tools: where {@code .ci/run} installs them, or else on the PATH. */
+/** Finds Python and its tools: where {@code .ci/install} installs them, or else on the PATH. */
 public final class Python {
   static final Path HOME =
       Path.of(System.getProperty("lockstep.home")).toAbsolutePath().normalize();
