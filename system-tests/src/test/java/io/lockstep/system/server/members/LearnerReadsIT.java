@@ -21,6 +21,7 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A learner with a slow disk answers reads as correctly as a voter, and its watches miss nothing.
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(3)
 @InGroup(Group.FAULTS)
+@Isolated("each write must succeed in time, and other classes fill the disk")
 class LearnerReadsIT {
   /** Longer than a catch-up round may take. */
   private static final int FORCE_MICROS = 700_000;
