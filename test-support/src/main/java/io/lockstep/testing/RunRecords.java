@@ -11,6 +11,7 @@ import java.util.Optional;
 /** The folder in which all test JVMs of a run leave the facts for its {@link RunSummary}. */
 public final class RunRecords {
   private static final String SKIPPED = "skipped";
+  private static final String FAILED = "failed";
   private static final String NODES = "nodes-";
 
   private final Path folder;
@@ -49,6 +50,15 @@ public final class RunRecords {
         .map(line -> line.split("\t", 2))
         .map(fields -> new Skip(fields[0], fields[1]))
         .toList();
+  }
+
+  void addFailure(String test, String cause) {
+    append(FAILED, group + ": " + test + ": " + cause.replaceAll("\\s+", " "));
+  }
+
+  /** Returns a line for each failed test of all groups that have used the folder. */
+  List<String> failures() {
+    return read(FAILED);
   }
 
   /** A short append is atomic, so several JVMs can share a file. */

@@ -11,14 +11,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Ends a run: prints its numbers of node processes and its skipped tests. The argument is the
- * folder of the {@link RunRecords}.
+ * Ends a run: prints its numbers of node processes, and its skipped and failed tests. The argument
+ * is the folder of the {@link RunRecords}.
  */
 public final class RunSummary {
   /** Keeps {@code mvn verify} short. Unlike a time, a count is the same on every machine. */
   static final int NODE_PROCESSES_MAX = 25;
 
   private static final int NAMES_PER_REASON_MAX = 4;
+  private static final int FAILURES_MAX = 10;
 
   private RunSummary() {}
 
@@ -36,6 +37,9 @@ public final class RunSummary {
     }
     RunRecords verify = new RunRecords(folder, Group.VERIFY.toString());
     printSkips(verify.skips(), out);
+    verify.failures().stream()
+        .limit(FAILURES_MAX)
+        .forEach(line -> out.println("Failed in " + line));
     if (verify.nodeProcesses() > NODE_PROCESSES_MAX) {
       out.printf(
           "mvn verify may start at most %d node processes: let the new test share a node,"

@@ -3,6 +3,7 @@ package io.lockstep.testing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
@@ -50,7 +51,7 @@ class RunSummaryTest {
   }
 
   @Test
-  void skippedMethodsAndClassesAreListedByReason() {
+  void skippedTestsAreListedByReasonAndFailedOnesWithTheirPlace() {
     LauncherFactory.create(
             LauncherConfig.builder()
                 .enablePostDiscoveryFilterAutoRegistration(false)
@@ -60,14 +61,15 @@ class RunSummaryTest {
             LauncherDiscoveryRequestBuilder.request()
                 .selectors(selectClass(SkippedMethod.class), selectClass(SkippedClass.class))
                 .build(),
-            new SkipListener(Optional.of(new RunRecords(folder, "server"))));
+            new OutcomeListener(Optional.of(new RunRecords(folder, "server"))));
 
     assertTrue(print());
-    assertEquals(
+    assertLinesMatch(
         List.of(
             "These tests were skipped:",
             "  needs example-a: SkippedMethod#skipped",
-            "  needs example-b: SkippedClass"),
+            "  needs example-b: SkippedClass",
+            "Failed in server: SkippedMethod#failed: .*Error at RunSummaryTest.java:.*"),
         lines());
   }
 
