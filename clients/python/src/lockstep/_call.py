@@ -38,9 +38,9 @@ class Call:
         now = self._scope.start_of_call(self._clock())
         total = (request.timeout or transport.settings.timeout) + request.wait
         self._wait_end = now + request.wait
-        self._end = min(
-            now + (min(total, _KEYED_CALL_MAX) if request.needs_key else total), request.deadline
-        )
+        self._timeout_end = self._end = min(now + total, request.deadline)
+        if request.needs_key:
+            self._end = min(self._end, now + _KEYED_CALL_MAX)
         leader = transport.leader.get() if request.needs_leader else None
         self._route = leader or transport.routes.current
         self._round: set[Route] = set()
@@ -53,6 +53,8 @@ class Call:
     def run(self, read: Reader[T]) -> T:
         while True:
             self._check()
+            if self._request.needs_key and not self._receipt.maybe_applied:
+                self._end = min(self._timeout_end, self._clock() + _KEYED_CALL_MAX)
             if self._clock() >= self._end:
                 raise self._timed_out()
             attempt = self._next_attempt()

@@ -33,11 +33,13 @@ final class Call {
   private final Request request;
   private final Clock clock;
   private final long share;
-  private final long end;
+  private final long timeoutEnd;
+  private final long outageEnd;
   private final Map<String, String> headers;
   private final Failures failures = new Failures();
   private final Authentication authentication;
   private final long waitEnd;
+  private volatile long end;
   private Route route;
   private boolean patient;
   private boolean retrying;
@@ -49,17 +51,26 @@ final class Call {
     Settings settings = api.settings();
     long timeout = (request.timeout == null ? settings.timeout() : request.timeout).toNanos();
     long total = timeout + request.wait.toNanos();
-    total = request.retry == Retry.KEYED ? Math.min(total, KEYED_MAX) : total;
     this.api = api;
     this.request = request;
     this.clock = settings.clock();
     this.share = request.attemptTimeout == null ? timeout / 3 : request.attemptTimeout.toNanos();
-    this.end = clock.nanos() + Math.max(total, request.outageMax.toNanos());
+    this.timeoutEnd = clock.nanos() + total;
+    this.outageEnd = clock.nanos() + request.outageMax.toNanos();
+    this.end = nextEnd();
     this.headers = new LinkedHashMap<>(request.headers);
     this.route = api.routes.current();
     this.waitEnd = clock.nanos() + request.wait.toNanos();
     this.patient = !request.wait.isZero() || !request.outageMax.isZero();
     this.authentication = new Authentication(api, share, this::timeLeft);
+  }
+
+  /** The end of the call if the cluster may apply the next attempt. */
+  private long nextEnd() {
+    long now = clock.nanos();
+    long left = timeoutEnd - now;
+    left = request.retry == Retry.KEYED ? Math.min(left, KEYED_MAX) : left;
+    return now + Math.max(left, outageEnd - now);
   }
 
   /** Makes the call. After an interrupt, the caller may continue a call without a key. */
@@ -215,6 +226,9 @@ final class Call {
 
   /** Checks that the call may make another attempt, and returns the credentials for it. */
   private Credentials.Used prepare() throws InterruptedException {
+    if (!maybeApplied) {
+      end = nextEnd();
+    }
     if (!isStopped() && Thread.interrupted()) {
       throw new InterruptedException();
     } else if (timeLeft() <= 0) {
@@ -239,6 +253,9 @@ final class Call {
   private void awaitRate(LockstepException problem) throws InterruptedException {
     long spread = ThreadLocalRandom.current().nextLong(10L << Math.min(rateRefusals++, 6));
     long pause = (problem.problem().number("retry_after_ms", 0) + spread) * MILLISECOND;
+    if (!maybeApplied) {
+      end = nextEnd();
+    }
     if (timeLeft() <= pause) {
       throw failure();
     }

@@ -90,7 +90,7 @@ class RetriesTest {
 
     api.call(write());
     assertEquals(first.seen.getFirst().key(), first.seen.getLast().key());
-    assertEquals("rate-limited", failure(write()).code());
+    assertEquals("rate-limited", failure(write().timeout(Duration.ofMinutes(1))).code());
     assertEquals(5, first.seen.size());
     assertEquals(List.of(), second.seen);
   }
@@ -135,7 +135,18 @@ class RetriesTest {
     first.script = _ -> after(30, NO_LEADER);
     second.script = first.script;
 
-    assertEquals(Outcome.NOT_APPLIED, failure(write()).outcome());
+    assertEquals(Outcome.NOT_APPLIED, failure(write().timeout(Duration.ofMinutes(2))).outcome());
+  }
+
+  @Test
+  void writeThatNoNodeHasAppliedIsRetriedBeyondAMinute() {
+    first.script = _ -> now.get() < SECONDS.toNanos(80) ? after(20, NO_LEADER) : Reply.DROP;
+    second.script = _ -> after(20, NO_LEADER);
+
+    LockstepException failure = failure(write());
+
+    assertEquals(Outcome.UNKNOWN, failure.outcome());
+    assertEquals(SECONDS.toNanos(80 + 60), now.get(), "a minute after the lost response");
   }
 
   @Test
