@@ -33,7 +33,9 @@ public interface Election {
    * other leader, each new value, and nothing when the election becomes vacant. It runs on the
    * observer's thread, whose handler of uncaught exceptions gets its exceptions.
    */
-  LeaderObserver observe(Consumer<Optional<Leader>> listener) throws InterruptedException;
+  default LeaderObserver observe(Consumer<Optional<Leader>> listener) throws InterruptedException {
+    throw Defaults.unsupported(this, "observe");
+  }
 
   /** Follows the leader without campaigning, for {@link LeaderObserver#leader}. */
   default LeaderObserver observe() throws InterruptedException {
@@ -69,5 +71,7 @@ public interface Election {
    * Campaigns on a thread of its own, again after each term, until you close the candidacy. It
    * keeps trying while the cluster is unreachable.
    */
-  Candidacy start(Candidacy.Listener listener);
+  default Candidacy start(Candidacy.Listener listener) {
+    throw Defaults.unsupported(this, "start");
+  }
 }

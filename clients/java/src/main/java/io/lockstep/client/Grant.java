@@ -15,7 +15,7 @@ import java.util.List;
  * loss of one grant run one after the other.
  */
 public interface Grant extends AutoCloseable {
-  /** The kind of object that a grant is for. */
+  /** The kind of object that a grant is for. Later releases may add kinds. */
   enum Kind {
     /** One or several locks. */
     LOCK,

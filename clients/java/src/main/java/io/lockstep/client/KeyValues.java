@@ -23,7 +23,9 @@ public interface KeyValues {
    * Condition#ifHeld} for this grant. Its other reads have no guard. A revert cannot have one
    * either, so {@code previewRevert} of the view throws {@link UnsupportedOperationException}.
    */
-  KeyValues guardedBy(Grant grant);
+  default KeyValues guardedBy(Grant grant) {
+    throw Defaults.unsupported(this, "guardedBy");
+  }
 
   /** Reads a key. The result is empty if the key does not exist. */
   Optional<KeyValue> get(Bytes key);
@@ -122,7 +124,9 @@ public interface KeyValues {
    * @param guards conditions on grants
    * @throws ConflictException if the conflicts last for the client's timeout
    */
-  Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> function, Condition... guards);
+  default Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> function, Condition... guards) {
+    throw Defaults.unsupported(this, "update");
+  }
 
   /** Calls {@link #update(Bytes, Function, Condition...)} with text. */
   default String update(

@@ -35,7 +35,13 @@ public interface LockBuilder {
   Optional<Grant> tryAcquire();
 
   /** As {@link #acquire}, but the result is empty when the wait is over. */
-  Optional<Grant> tryAcquire(Duration wait) throws InterruptedException;
+  default Optional<Grant> tryAcquire(Duration wait) throws InterruptedException {
+    try {
+      return Optional.of(acquire(wait));
+    } catch (LockstepException e) {
+      return Defaults.emptyIfBusy(e);
+    }
+  }
 
   /**
    * Acquires the lock for a fixed time, without waiting. The client does not renew it, and ignores
@@ -61,7 +67,9 @@ public interface LockBuilder {
    * false, the future may have a grant, which you must close. Cancelling a dependent future does
    * not end the wait.
    */
-  CompletableFuture<Grant> acquireAsync(Duration wait);
+  default CompletableFuture<Grant> acquireAsync(Duration wait) {
+    throw Defaults.unsupported(this, "acquireAsync");
+  }
 
   /**
    * Acquires the lock, runs the task, and releases the lock when the task has ended. If the lock
@@ -84,14 +92,22 @@ public interface LockBuilder {
   }
 
   /** As {@link #run}, and returns the result of the task. */
-  <T> T call(Duration wait, Computation<T> task) throws InterruptedException;
+  default <T> T call(Duration wait, Computation<T> task) throws InterruptedException {
+    throw Defaults.unsupported(this, "call");
+  }
 
   /** Returns the lock as a re-entrant {@link java.util.concurrent.locks.Lock}. */
-  FencedLock asLock();
+  default FencedLock asLock() {
+    throw Defaults.unsupported(this, "asLock");
+  }
 
   /** Returns the shared and the exclusive side of the lock. It needs a builder with one name. */
-  FencedReadWriteLock asReadWriteLock();
+  default FencedReadWriteLock asReadWriteLock() {
+    throw Defaults.unsupported(this, "asReadWriteLock");
+  }
 
   /** Reads the holders and the queue of the lock. It needs a builder with one name. */
-  LockStatus status();
+  default LockStatus status() {
+    throw Defaults.unsupported(this, "status");
+  }
 }

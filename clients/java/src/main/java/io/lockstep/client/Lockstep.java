@@ -57,10 +57,14 @@ public interface Lockstep extends AutoCloseable {
   Once once(String name, String period);
 
   /** Describes a group of 1 to 10,000 shards. All its workers must give the same count. */
-  ShardGroup shards(String group, int count);
+  default ShardGroup shards(String group, int count) {
+    throw Defaults.unsupported(this, "shards");
+  }
 
   /** Describes an existing group of shards, whatever its count. */
-  ShardGroup shards(String group);
+  default ShardGroup shards(String group) {
+    throw Defaults.unsupported(this, "shards");
+  }
 
   /** Returns the operations on leases. */
   Leases leases();
@@ -88,14 +92,18 @@ public interface Lockstep extends AutoCloseable {
    * Writes a key that exists until you close the registration, or for at most the ttl (1 s to 24 h)
    * after this client has ended. It needs the permission {@code lease write}.
    */
-  Registration register(String key, String value, Duration ttl);
+  default Registration register(String key, String value, Duration ttl) {
+    throw Defaults.unsupported(this, "register");
+  }
 
   /**
    * Calls the listener with the state of the connection, and then with each change. While a
    * listener exists, the client checks the connection once a second. All listeners run on the
    * thread that checks, so they should return quickly.
    */
-  Subscription onConnectionChange(Consumer<ConnectionState> listener);
+  default Subscription onConnectionChange(Consumer<ConnectionState> listener) {
+    throw Defaults.unsupported(this, "onConnectionChange");
+  }
 
   /** Returns the latch of this name. */
   Latch latch(String name);
@@ -113,10 +121,14 @@ public interface Lockstep extends AutoCloseable {
   ClientStatistics statistics();
 
   /** Returns the operations for administrators, and the lists of locks, elections and leases. */
-  Admin admin();
+  default Admin admin() {
+    throw Defaults.unsupported(this, "admin");
+  }
 
   /** Returns the calls for any route of the HTTP API. */
-  HttpApi http();
+  default HttpApi http() {
+    throw Defaults.unsupported(this, "http");
+  }
 
   /** Returns the quotas of prefixes and users, and their usage. */
   Quotas quotas();
@@ -203,7 +215,8 @@ public interface Lockstep extends AutoCloseable {
 
     /**
      * Sets the time for one call with all its retries, 10 s by default. The time that a call waits
-     * for a grant is added. The client retries a write for at most 60 s.
+     * for a grant is added. Once the cluster may have applied a write, the client retries it for at
+     * most 60 s.
      */
     public Builder timeout(Duration timeout) {
       settings.timeout(timeout);

@@ -11,6 +11,7 @@ import java.util.Map;
 public interface Quotas {
   /**
    * A limit. The first two apply to a prefix, {@link #HISTORY_BYTES} to both, the others to a user.
+   * Later releases may add limits.
    */
   enum Limit {
     KEYS,
@@ -22,7 +23,7 @@ public interface Quotas {
     WATCHES,
     /** Each node counts its own requests. A report has no usage for this limit. */
     REQUESTS_PER_SECOND,
-    /** The history that writes may create in ten minutes. A prefix has a default. */
+    /** The history that writes may create in ten minutes. */
     HISTORY_BYTES,
     /** The size of sequences, fences, latches, finished periods and pools of worker ids. */
     OBJECT_BYTES,
@@ -34,7 +35,8 @@ public interface Quotas {
    * The usage of one prefix or user.
    *
    * @param name the prefix, or the name of the user
-   * @param used the present usage
+   * @param used the present usage. The map lists {@link Limit#HISTORY_BYTES} and later limits only
+   *     if they are set, but {@code get} finds {@code HISTORY_BYTES} for each quota
    * @param quota the limits that are set
    */
   record Usage(Bytes name, Map<Limit, Long> used, Map<Limit, Long> quota) {}

@@ -16,7 +16,13 @@ public interface SemaphoreBuilder {
   Optional<Grant> tryAcquire();
 
   /** As {@link #acquire}, but the result is empty when the wait is over. */
-  Optional<Grant> tryAcquire(Duration wait) throws InterruptedException;
+  default Optional<Grant> tryAcquire(Duration wait) throws InterruptedException {
+    try {
+      return Optional.of(acquire(wait));
+    } catch (LockstepException e) {
+      return Defaults.emptyIfBusy(e);
+    }
+  }
 
   /**
    * Acquires the permits, and waits for up to this time if too few are free.
@@ -29,5 +35,7 @@ public interface SemaphoreBuilder {
   Grant acquire(Duration wait) throws InterruptedException;
 
   /** Starts {@link #acquire}, as {@link LockBuilder#acquireAsync} does. */
-  CompletableFuture<Grant> acquireAsync(Duration wait);
+  default CompletableFuture<Grant> acquireAsync(Duration wait) {
+    throw Defaults.unsupported(this, "acquireAsync");
+  }
 }

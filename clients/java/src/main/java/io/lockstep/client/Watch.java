@@ -53,6 +53,8 @@ public interface Watch extends AutoCloseable {
      * @throws IllegalStateException without {@link #initial} or {@link #from}, because the watch
      *     would miss the changes before its first connection
      */
-    Watch openInBackground();
+    default Watch openInBackground() {
+      throw Defaults.unsupported(this, "openInBackground");
+    }
   }
 }

@@ -67,10 +67,12 @@ record QuotaClient(Api api) implements Quotas {
   }
 
   private static List<Usage> rows(List<Json> rows, String nameField) {
-    return rows.stream()
-        .map(
-            row -> new Usage(KeyJson.name(row, nameField), numbers(row), numbers(row.get("quota"))))
-        .toList();
+    return rows.stream().map(row -> usageOf(row, nameField)).toList();
+  }
+
+  private static Usage usageOf(Json row, String nameField) {
+    Map<Limit, Long> quota = numbers(row.get("quota"));
+    return new Usage(KeyJson.name(row, nameField), new UsedLimits(numbers(row), quota), quota);
   }
 
   private static Map<Limit, Long> numbers(Json json) {

@@ -2,9 +2,6 @@ package io.lockstep.system.clients.api;
 
 import static java.util.stream.Collectors.joining;
 
-import io.lockstep.client.Candidacy;
-import io.lockstep.client.Election;
-import io.lockstep.client.ShardGroup;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -28,12 +25,15 @@ import java.util.stream.Stream;
 
 /**
  * Lists the public API of an artifact, without its {@code internal} packages. Each line is a fact
- * that a user's program can depend on, so a compatible change only adds lines.
+ * that a user's program can depend on, so a compatible change only adds lines. The exceptions are
+ * the lines with {@link #ABSTRACT} and {@link #CONSTANT}: a new one can break a program.
  */
 final class JavaApi {
-  /** A new abstract method in one of these interfaces breaks the classes of users. */
-  private static final Set<Class<?>> IMPLEMENTED_BY_USERS =
-      Set.of(Candidacy.Listener.class, Election.Task.class, ShardGroup.Task.class);
+  /** Marks a method that each implementation of an interface must have. */
+  static final String ABSTRACT = "needs the method ";
+
+  /** Marks a constant that each switch over an enum must handle. */
+  static final String CONSTANT = "has the constant ";
 
   /** Every class has these methods, whether it overrides them or not. */
   private static final Set<String> OBJECT_METHODS = Set.of("equals", "hashCode", "toString");
@@ -86,8 +86,12 @@ final class JavaApi {
     if (!Modifier.isFinal(type.getModifiers()) && !type.isSealed()) {
       facts.add("is neither final nor sealed");
     }
-    if (IMPLEMENTED_BY_USERS.contains(type)) {
-      facts.add("users implement only " + abstractMethods(type));
+    if (type.isInterface() && !type.isSealed() && !type.isAnnotation()) {
+      abstractMethods(type).forEach(method -> facts.add(ABSTRACT + method));
+    }
+    if (type.isEnum()) {
+      Stream.of(type.getEnumConstants())
+          .forEach(constant -> facts.add(CONSTANT + ((Enum<?>) constant).name()));
     }
     withSupertypes(type)
         .flatMap(JavaApi::visibleParents)

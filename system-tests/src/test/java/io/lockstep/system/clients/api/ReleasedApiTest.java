@@ -14,9 +14,12 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +46,56 @@ class ReleasedApiTest {
     "spring-boot, io.lockstep.spring.boot.LockstepProperties"
   })
   void artifactKeepsItsReleasedSignatures(String list, Class<?> member) throws Exception {
-    assertKeepsReleasedLines(list, JavaApi.ofArtifactWith(member));
+    SortedSet<String> current = JavaApi.ofArtifactWith(member);
+    assertKeepsReleasedLines(list, current);
+    assertEquals(
+        List.of(),
+        breakingAdditions(
+            Files.readAllLines(RELEASED.resolve(list + ".txt")),
+            current,
+            Files.readString(Path.of("..", "CHANGELOG.md")).split("\n## ", -1)[1]),
+        "Give each new method a default, and list each new constant as `Type.CONSTANT` in the"
+            + " newest section of the changelog");
+  }
+
+  /** The new abstract methods of released types, and their new constants that are not announced. */
+  private static List<String> breakingAdditions(
+      List<String> released, Collection<String> current, String changelog) {
+    Set<String> lines = Set.copyOf(released);
+    Set<String> types = released.stream().map(ReleasedApiTest::typeOf).collect(Collectors.toSet());
+    return current.stream()
+        .filter(line -> types.contains(typeOf(line)) && !lines.contains(line))
+        .filter(
+            line ->
+                line.contains(JavaApi.ABSTRACT)
+                    || line.contains(JavaApi.CONSTANT) && !changelog.contains(constantOf(line)))
+        .toList();
+  }
+
+  private static String typeOf(String line) {
+    return line.substring(0, line.indexOf(": "));
+  }
+
+  private static String constantOf(String line) {
+    String type = typeOf(line).replaceFirst(".*\\.", "").replace('$', '.');
+    return "`" + type + "." + line.substring(line.lastIndexOf(' ') + 1) + "`";
+  }
+
+  @Test
+  void newAbstractMethodAndUnlistedConstantOfAReleasedTypeAreBreaks() {
+    String method = "a.Lock: " + JavaApi.ABSTRACT + "status()";
+    String constant = "a.Lock$Kind: " + JavaApi.CONSTANT + "FAIR";
+    List<String> current =
+        List.of(
+            method,
+            constant,
+            "a.Lock$Kind: " + JavaApi.CONSTANT + "SHARED",
+            "a.Tree: " + JavaApi.ABSTRACT + "root()");
+
+    assertEquals(
+        List.of(method, constant),
+        breakingAdditions(
+            List.of("a.Lock: public", "a.Lock$Kind: public"), current, "`Lock.Kind.SHARED`"));
   }
 
   @Test
@@ -95,6 +147,7 @@ class ReleasedApiTest {
     List<String> missing = new ArrayList<>(Files.readAllLines(RELEASED.resolve(list + ".txt")));
     assertFalse(missing.isEmpty(), "the released list is empty");
     missing.removeAll(current);
+    missing.removeIf(line -> line.contains(JavaApi.ABSTRACT)); // A method may gain a default.
     assertTrue(
         missing.isEmpty(),
         "These released parts of the API were removed or changed. Restore them, and add new forms"

@@ -1,17 +1,16 @@
 package io.lockstep.system.clients.java;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.Quotas;
 import io.lockstep.junit.LockstepExtension;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -19,13 +18,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(LockstepExtension.class)
 @Timeout(120)
 class QuotasIT {
-  /** The budget for history refills between two reports. */
-  private static Quotas.Usage withoutHistory(Quotas.Usage usage) {
-    Map<Quotas.Limit, Long> used = new TreeMap<>(usage.used());
-    assertNotNull(used.remove(Quotas.Limit.HISTORY_BYTES));
-    return new Quotas.Usage(usage.name(), used, usage.quota());
-  }
-
   @Test
   void quotaOfAPrefixRefusesAPutUntilItIsRemoved(Lockstep ls) {
     Map<Quotas.Limit, Long> oneKey = Map.of(Quotas.Limit.KEYS, 1L);
@@ -39,9 +31,11 @@ class QuotasIT {
     Quotas.Usage usage = ls.quotas().usage("quota/").prefixes().getFirst();
     assertEquals(oneKey, usage.quota());
     assertEquals(1, usage.used().get(Quotas.Limit.KEYS));
-    assertEquals(
-        List.of(withoutHistory(usage)),
-        ls.quotas().list().prefixes().stream().map(QuotasIT::withoutHistory).toList());
+    assertTrue(ls.quotas().list().prefixes().contains(usage));
+    assertEquals(Set.of(Quotas.Limit.KEYS, Quotas.Limit.BYTES), usage.used().keySet());
+    assertEquals(0, usage.used().get(Quotas.Limit.HISTORY_BYTES));
+    ls.quotas().setForPrefix("quota/team/", Map.of(Quotas.Limit.HISTORY_BYTES, 1L << 20));
+    assertEquals(3, ls.quotas().usage("quota/").prefixes().getFirst().used().size());
 
     ls.quotas().removeForPrefix("quota/team/");
     ls.quotas().removeForUser("nobody");

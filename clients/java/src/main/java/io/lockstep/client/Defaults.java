@@ -1,0 +1,21 @@
+package io.lockstep.client;
+
+import java.util.Optional;
+
+/** The shared parts of the default methods. The client's own classes override those methods. */
+final class Defaults {
+  private Defaults() {}
+
+  static UnsupportedOperationException unsupported(Object implementation, String method) {
+    return new UnsupportedOperationException(
+        implementation.getClass().getName() + " does not implement " + method + ". Override it.");
+  }
+
+  /** Throws the failure of an acquire, unless it says that the wait is over. */
+  static Optional<Grant> emptyIfBusy(LockstepException failure) {
+    if (!failure.code().equals("lock-held")) {
+      throw failure;
+    }
+    return Optional.empty();
+  }
+}
