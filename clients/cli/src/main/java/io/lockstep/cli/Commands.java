@@ -209,10 +209,11 @@ final class Commands {
   }
 
   private static String text(String argument) {
-    if (!CallerBytes.isUtf8(argument)) {
+    String text = CallerBytes.text(argument);
+    if (text == null) {
       throw new TypeConversionException("it has bytes that are not UTF-8, so convert it to UTF-8");
     }
-    return argument;
+    return text;
   }
 
   private static Duration duration(String text) {

@@ -23,6 +23,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    NetworkProperties.apply();
     skipUnusedPicocliFeatures();
     System.exit(run(Invocation.ofProcess(), CallerBytes.arguments(arguments)));
   }

@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
  *
  * @param written the text before quotes and comments are removed
  * @param origin the variable, or the file and line, for messages
+ * @param isLiteral whether quotes and comments are part of the value
  */
-public record Setting(String written, String origin) {
+public record Setting(String written, String origin, boolean isLiteral) {
   private static final String BLANK = "[\\s\\p{Z}\\uFEFF\\u200B]";
   private static final Pattern AROUND = Pattern.compile("^" + BLANK + "+|" + BLANK + "+$");
   private static final Pattern COMMENT = Pattern.compile("(^|" + BLANK + ")#.*", Pattern.DOTALL);
@@ -17,8 +18,16 @@ public record Setting(String written, String origin) {
       Pattern.compile(
           "(\"([^\"]*)\"|'([^']*)'|“([^”]*)”|‘([^’]*)’)" + BLANK + "*(#.*)?", Pattern.DOTALL);
 
+  /** A value that may have quotes and a comment. */
+  public Setting(String written, String origin) {
+    this(written, origin, false);
+  }
+
   /** The value without its quotes, surrounding blanks, and the comment after it. */
   public String value() {
+    if (isLiteral) {
+      return written;
+    }
     String text = strip(written);
     Matcher quoted = QUOTED.matcher(text);
     if (quoted.matches()) {

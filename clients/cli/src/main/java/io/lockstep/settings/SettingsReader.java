@@ -11,7 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a file of settings: lines of {@code name=value} in the syntax of {@link Properties}. Each
@@ -27,9 +29,12 @@ public final class SettingsReader {
 
   private final Path path;
   private final Collection<String> names;
+  private final BiPredicate<String, String> namesFile;
   private final Map<String, Setting> settings = new TreeMap<>();
 
-  private SettingsReader(Path path, Collection<String> names) {
+  private SettingsReader(
+      Path path, Collection<String> names, BiPredicate<String, String> namesFile) {
+    this.namesFile = namesFile;
     this.path = path;
     this.names = names;
   }
@@ -41,7 +46,18 @@ public final class SettingsReader {
    * @throws IllegalArgumentException if the file has an error
    */
   public static Map<String, Setting> read(Path path, Collection<String> names) throws IOException {
-    SettingsReader reader = new SettingsReader(path, names);
+    return read(path, names, (name, value) -> false);
+  }
+
+  /**
+   * As {@link #read(Path, Collection)}, but takes a path as it is written if only that file exists.
+   *
+   * @param namesFile whether the setting with this name and value is the path of an existing file
+   */
+  public static Map<String, Setting> read(
+      Path path, Collection<String> names, BiPredicate<String, String> namesFile)
+      throws IOException {
+    SettingsReader reader = new SettingsReader(path, names, namesFile);
     reader.readLines(reader.text());
     return reader.settings;
   }
@@ -81,16 +97,47 @@ public final class SettingsReader {
         while (CONTINUED.matcher(lines[i]).matches() && i + 1 < lines.length) {
           logicalLine.append('\n').append(lines[++i]);
         }
-        readLine(number, logicalLine.toString());
+        if (readLiteralPath(number, lines[number - 1], logicalLine.toString())) {
+          i = number - 1;
+        } else {
+          readLine(number, logicalLine.toString());
+        }
       }
     }
   }
 
-  private void readLine(int number, String line) {
+  /** Returns whether the text after the equals sign names a file, and the parsed line does not. */
+  private boolean readLiteralPath(int number, String line, String logicalLine) {
+    int equals = line.indexOf('=');
+    String name = plainName(line.substring(0, Math.max(0, equals)));
+    Setting literal = new Setting(line.substring(equals + 1).strip(), origin(number), true);
+    if (!namesFile.test(name, literal.value())) {
+      return false;
+    }
+    Properties parsed = parse(logicalLine);
+    if (parsed != null
+        && parsed.values().stream()
+            .anyMatch(value -> namesFile.test(name, new Setting((String) value, "").value()))) {
+      return false;
+    }
+    add(number, name, literal);
+    return true;
+  }
+
+  /** Returns null if the line has a wrong Unicode escape. */
+  private static @Nullable Properties parse(String line) {
     Properties parsed = new Properties();
     try {
       parsed.load(new StringReader(line));
+      return parsed;
     } catch (IOException | IllegalArgumentException malformed) {
+      return null;
+    }
+  }
+
+  private void readLine(int number, String line) {
+    Properties parsed = parse(line);
+    if (parsed == null) {
       throw wrong(number, "\\u begins a Unicode escape: write \\\\ for a backslash");
     }
     for (String written : parsed.stringPropertyNames()) {
@@ -102,20 +149,26 @@ public final class SettingsReader {
                 .map(known -> "'" + written + "' is not an option; did you mean '" + known + "'?")
                 .orElse("the name is not an option; there are " + String.join(", ", names)));
       }
-      Setting setting = new Setting(parsed.getProperty(written), path + ", line " + number);
-      if (setting.value().indexOf('\uFFFD') >= 0) {
-        throw wrong(
-            number, "the file is not encoded as UTF-8 (it may be Latin-1): save it as UTF-8");
-      }
-      Setting before = settings.putIfAbsent(name, setting);
-      if (before != null && !before.value().equals(setting.value())) {
-        throw wrong(
-            number, "'" + name + "' is given twice, with another value in " + before.origin());
-      }
+      add(number, name, new Setting(parsed.getProperty(written), origin(number)));
     }
   }
 
+  private void add(int number, String name, Setting setting) {
+    if (setting.value().indexOf('\uFFFD') >= 0) {
+      throw wrong(number, "the file is not encoded as UTF-8 (it may be Latin-1): save it as UTF-8");
+    }
+    Setting before = settings.putIfAbsent(name, setting);
+    if (before != null && !before.value().equals(setting.value())) {
+      throw wrong(
+          number, "'" + name + "' is given twice, with another value in " + before.origin());
+    }
+  }
+
+  private String origin(int line) {
+    return path + ", line " + line;
+  }
+
   private IllegalArgumentException wrong(int line, String cause) {
-    return new IllegalArgumentException(path + ", line " + line + ": " + cause);
+    return new IllegalArgumentException(origin(line) + ": " + cause);
   }
 }

@@ -77,7 +77,7 @@ class MainTest {
           kv put key -hs3cret                    | put it after --
           kv put key -os3cret                    | put it after --
           kv put key --password=s3cret           | no option --password
-          kv get key --revision=0546             | looks like a time
+          kv get key --revision=05:46            | not a revision
           watch key --from=s3cret                | not a revision
           kv put key my s3cret                   | too many arguments
           kv put -- key s3cret --ttl=1m          | put the options before --

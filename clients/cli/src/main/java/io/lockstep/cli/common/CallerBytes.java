@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 
 /**
@@ -26,7 +29,7 @@ public final class CallerBytes {
 
   private CallerBytes() {}
 
-  /** Lets an argument have any bytes. Other arguments of the type String must be UTF-8. */
+  /** Lets an argument have any bytes. Other arguments of the type String must be {@link #text}. */
   public static final class Any implements ITypeConverter<String> {
     @Override
     public String convert(String argument) {
@@ -90,7 +93,44 @@ public final class CallerBytes {
     return bytes.toByteArray();
   }
 
-  public static boolean isUtf8(String text) {
+  /**
+   * Returns an argument as text. One that is not UTF-8 is converted from the character set of the
+   * caller's locale. Returns null if that fails too.
+   */
+  public static @Nullable String text(String argument) {
+    if (isUtf8(argument)) {
+      return argument;
+    }
+    try {
+      return localeCharset().newDecoder().decode(ByteBuffer.wrap(encode(argument))).toString();
+    } catch (CharacterCodingException e) {
+      return null;
+    }
+  }
+
+  /** The bytes of the argument from which {@link #text} has made {@code text}. */
+  public static byte[] original(String text) {
+    Charset charset = localeCharset();
+    if (!charset.equals(UTF_8)) {
+      for (String argument : entries("/proc/self/cmdline")) {
+        if (text.equals(text(argument))) {
+          return encode(argument);
+        }
+      }
+    }
+    return text.getBytes(UTF_8);
+  }
+
+  /** The launcher names the character set if an argument is not ASCII. */
+  private static Charset localeCharset() {
+    try {
+      return Charset.forName(System.getProperty("lockstep.callerCharset", "UTF-8"));
+    } catch (IllegalArgumentException unknown) {
+      return UTF_8;
+    }
+  }
+
+  private static boolean isUtf8(String text) {
     return UTF_8.newEncoder().canEncode(text);
   }
 

@@ -15,6 +15,8 @@ final class SettingsFile {
   private static final List<String> NAMES =
       List.of("endpoints", "certs", "auth-token-file", "timeout");
 
+  private static final List<String> PATHS = List.of("certs", "auth-token-file");
+
   private final Path file;
   private final @Nullable String home;
   private final Map<String, Setting> values = new HashMap<>();
@@ -41,7 +43,7 @@ final class SettingsFile {
 
   private void read() {
     try {
-      values.putAll(SettingsReader.read(file, NAMES));
+      values.putAll(SettingsReader.read(file, NAMES, this::namesFile));
     } catch (IOException e) {
       throw CommandException.usage(
           "cannot read the settings in " + file + ": " + Failures.of(e).getMessage());
@@ -59,9 +61,14 @@ final class SettingsFile {
   /** A relative path starts at the directory of the file, and {@code ~/} at the home directory. */
   @Nullable Path path(String name) {
     String value = get(name);
-    if (value == null) {
-      return null;
-    }
+    return value == null ? null : resolve(value);
+  }
+
+  private boolean namesFile(String name, String value) {
+    return PATHS.contains(name) && !value.isEmpty() && Files.exists(resolve(value));
+  }
+
+  private Path resolve(String value) {
     return value.startsWith("~/") && home != null
         ? CallerBytes.path(home + value.substring(1))
         : file.resolveSibling(CallerBytes.path(value));

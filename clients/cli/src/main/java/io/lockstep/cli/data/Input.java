@@ -30,9 +30,10 @@ final class Input {
     return Files.newInputStream(path);
   }
 
-  /** Encodes an argument that may have any bytes, and refuses one that is not UTF-8. */
-  static Bytes argument(String text, String remedy) {
-    if (!CallerBytes.isUtf8(text)) {
+  /** Encodes an argument that may have any bytes, and refuses one that is not text. */
+  static Bytes argument(String argument, String remedy) {
+    String text = CallerBytes.text(argument);
+    if (text == null) {
       throw CommandException.usage("an argument has bytes that are not UTF-8: " + remedy);
     }
     return Bytes.of(text);

@@ -1,8 +1,8 @@
 package io.lockstep.cli.run;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.CommandException;
 import java.io.BufferedReader;
 import java.io.File;
@@ -150,7 +150,7 @@ final class Guard implements AutoCloseable {
    * @param variables further variables as {@code NAME=NUMBER}, separated by spaces
    */
   void startCommand(long command, Path pipe, String name, long token, String variables) {
-    String escapedName = HexFormat.of().withPrefix("\\x").formatHex(name.getBytes(UTF_8));
+    String escapedName = HexFormat.of().withPrefix("\\x").formatHex(CallerBytes.original(name));
     String text = token + " " + id + "." + command + " " + escapedName + " " + variables;
     send("start " + command + " " + pipe + " " + text);
   }

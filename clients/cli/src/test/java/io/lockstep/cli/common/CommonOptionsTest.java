@@ -113,6 +113,23 @@ class CommonOptionsTest {
     assertEquals(Duration.ofSeconds(20), settings().timeout());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"a\\b", "team #1", "#1", "CORP\\users", "end\\", "'quoted'"})
+  void pathIsTakenAsWrittenIfOnlyThatFileExists(String name) throws Exception {
+    write("client.properties", "auth-token-file = " + name + "\ntimeout=3s");
+    write(name, "literal");
+    assertEquals("literal", settings().token());
+    assertEquals(Duration.ofSeconds(3), settings().timeout());
+  }
+
+  @Test
+  void syntaxDecidesIfBothFilesExist() throws Exception {
+    write("client.properties", "auth-token-file=token # mine");
+    write("token # mine", "literal");
+    write("token", "parsed");
+    assertEquals("parsed", settings().token());
+  }
+
   @Test
   void missingTokenFileIsNamed() throws Exception {
     write("client.properties", "auth-token-file=missing");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Names, keys, values and paths are the caller's bytes in every locale. */
+/** Names, keys, values and paths mean the same in every locale. */
 @ExtendWith(LockstepExtension.class)
 @SuppressWarnings("try") // grants are held for the time of a block
 @InGroup(Group.PLATFORMS)
@@ -69,7 +69,11 @@ class LocaleIT {
         """;
     try (Grant holder = client.lock("locale/büro").acquire(Duration.ZERO)) {
       String output = run(setting, script);
-      String expected = "(?s).*'locale/büro' is busy.*status 75\n.*NAME.* not UTF-8.*status 2\n";
+      String expected =
+          "(?s).*'locale/büro' is busy.*status 75\n"
+              + (setting == Setting.LATIN_1
+                  ? ".*'locale/büro' is busy.*status 75\n"
+                  : ".*NAME.* not UTF-8.*status 2\n");
       assertTrue(output.matches(expected), output);
     }
   }
@@ -91,6 +95,17 @@ class LocaleIT {
     String prefix = "locale-" + setting;
     assertEquals("büro " + prefix + "/büro\n", run(setting, script.replace("KEY", prefix)));
     assertEquals("büro", CliRun.of(endpoint, "kv", "get", prefix + "/büro").ok());
+  }
+
+  @Test
+  void argumentsInTheCharacterSetOfTheLocaleAreConverted() throws Exception {
+    String script =
+        """
+        lockstep kv put "converted/$l" "$l" > /dev/null
+        lockstep lock "converted/$l" -- sh -c 'test "$LOCKSTEP_LOCK_NAME" = "converted/$0"' "$l"
+        """;
+    run(Setting.LATIN_1, script);
+    assertEquals("büro", CliRun.of(endpoint, "kv", "get", "converted/büro").ok());
   }
 
   @Test

@@ -123,6 +123,9 @@ class UndoCommandsIT {
       assertTrue(run((command + " 20261228").split(" ")).failed(2).contains("write '2026-12-28'"));
     }
     run("kv", "undo", "0546").failed(2);
+    long revision = kv.put("un/a", "1");
+    kv.put("un/a", "2");
+    assertEquals("1", run("kv", "get", "un/a", "--revision=%04d".formatted(revision)).ok());
     assertTrue(
         run("status").ok().matches("(?s).*\nHistory +from revision \\d+ of 2\\S+, \\w+ ago\n.*"));
   }
