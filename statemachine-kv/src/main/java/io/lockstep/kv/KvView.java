@@ -4,9 +4,11 @@ import io.lockstep.kv.access.AccessTable;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.apply.InitialStateReader;
 import io.lockstep.kv.apply.LockResults;
+import io.lockstep.kv.apply.ReadOnlyTransactions;
 import io.lockstep.kv.apply.Removals;
 import io.lockstep.kv.apply.ReplayedAnswer;
 import io.lockstep.kv.apply.State;
+import io.lockstep.kv.apply.UndoSteps;
 import io.lockstep.kv.apply.Usage;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
@@ -18,6 +20,7 @@ import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Sequence;
 import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.key.KeyListing;
 import io.lockstep.kv.key.RangePage;
 import io.lockstep.kv.lease.LeaseListing;
@@ -141,6 +144,16 @@ public final class KvView {
 
   public Usage usage() {
     return new Usage(state, knownMillis());
+  }
+
+  /** The steps that undo a readable revision. */
+  public UndoSteps undoSteps(long revision) {
+    return state.undoSteps(revision);
+  }
+
+  /** See {@link ReadOnlyTransactions#run}. */
+  public Result read(Transaction transaction) {
+    return ReadOnlyTransactions.run(state, transaction);
   }
 
   /** See {@link Removals#hasTarget}. */

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.command.AccessChange;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyRange;
@@ -290,5 +291,39 @@ class ContractShardsTest {
           new Failure.LevelTooLow(Level.FOURTH),
           new LeaseUsers(third).apply(Principal.NODES, command));
     }
+  }
+
+  private static Command.JoinGroup create(String name) {
+    return new Command.JoinGroup(TestMachine.b(name), 1, "w", DEFAULT, TTL, 1);
+  }
+
+  @Test
+  void onlyTheFourthLevelLimitsTheNumberOfGroups() {
+    TestMachine old = new TestMachine();
+    old.apply(new Command.RaiseLevel(Level.FOURTH));
+    for (int i = 0; i < 10_000; i++) {
+      old.apply(Result.GroupJoined.class, create("run-" + i));
+    }
+    assertEquals(new Failure.TooManyGroups(10_000), old.apply(create("other")));
+    old.apply(new Command.RaiseLevel(Level.FIFTH));
+    old.apply(Result.GroupJoined.class, create("other"));
+  }
+
+  @Test
+  void creatorDeletesItsGroupWithoutAdminAlsoAfterARestore() {
+    LeaseUsers users = new LeaseUsers(cluster);
+    users.role("worker", LeaseUsers.write(ObjectKind.SHARD, ""));
+    users.user("ann", List.of("worker"));
+    users.user("bob", List.of("worker"));
+    users.change(new AccessChange.SetMode(AuthMode.ENFORCE));
+    assertInstanceOf(Result.GroupJoined.class, users.apply("ann", create("run")));
+    Command delete = new Command.DeleteGroup(TestMachine.b("run"));
+    assertEquals(new Failure.NameInUse(1, 0), users.apply("ann", delete));
+
+    LeaseUsers restored = new LeaseUsers(cluster.restored(0));
+
+    assertInstanceOf(Failure.Forbidden.class, restored.apply("bob", delete));
+    assertEquals(new Result.Done(), restored.apply("ann", delete));
+    assertEquals(new Failure.GroupNotFound(), restored.apply("ann", delete));
   }
 }

@@ -4,6 +4,7 @@ import static io.lockstep.kv.TestMachine.b;
 import static io.lockstep.kv.TestMachine.delete;
 import static io.lockstep.kv.TestMachine.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.lockstep.kv.command.AccessChange;
@@ -13,16 +14,22 @@ import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Limit;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Permission;
+import io.lockstep.kv.command.Quota;
+import io.lockstep.kv.command.QuotaLimit;
+import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Result.Reverted;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.command.Verb;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -114,5 +121,71 @@ class ContractUndoTest {
     assertEquals(new Reverted(10_000, 0, 0, 0), cluster.apply(new Command.Undo(write(deleteAll))));
     long larger = write(put("many/more", "1"), deleteAll);
     assertEquals(new Failure.RevertTooLarge(10_000), cluster.apply(new Command.Undo(larger)));
+  }
+
+  /** Puts 25,000 keys, deletes them, and returns the revision of the delete. */
+  private long deleteMany() {
+    for (int i = 100_000; i < 125_000; i += 250) {
+      write(putAll("1", IntStream.range(i, i + 250).mapToObj(n -> "many/" + n).toList()));
+    }
+    return write(new Command.DeletePrefix(b("many/"), 0, List.of()));
+  }
+
+  private Result step(long revision, int from) {
+    cluster.after(60_000).tick();
+    cluster.apply(new Command.Compact(cluster.view().compactionTarget()));
+    return cluster.apply(new Command.Undo(revision, from));
+  }
+
+  @Test
+  void stepsSkipChangedKeysAndARepetitionContinuesThem() {
+    long deleted = deleteMany();
+    write(put("many/100007", "newer"));
+
+    assertEquals(new Reverted(9_999, 0, 0, 1, 10_000), step(deleted, 0));
+    assertEquals(new Reverted(0, 0, 0, 1, 10_000), step(deleted, 0));
+    assertEquals(new Reverted(10_000, 0, 0, 0, 20_000), step(deleted, 10_000));
+    assertEquals(new Reverted(5_000, 0, 0, 0), step(deleted, 20_000));
+    assertEquals(new Reverted(0, 0, 0, 0), step(deleted, Integer.MAX_VALUE));
+    assertEquals(25_000, cluster.view().metrics().keys());
+    assertEquals("newer", cluster.value("many/100007"));
+  }
+
+  @Test
+  void stepEndsBeforeSixteenMebibytes() {
+    for (int i = 10; i < 50; i++) {
+      write(put("large/" + i, "x".repeat(500_000)));
+    }
+    long deleted = write(new Command.DeletePrefix(b("large/"), 0, List.of()));
+
+    assertEquals(new Reverted(33, 0, 0, 0, 33), step(deleted, 0));
+    assertEquals(new Reverted(7, 0, 0, 0), step(deleted, 33));
+  }
+
+  @Test
+  void deleteAboveTheShareOfTheHistoryStaysForAnHourAndNoBudgetStopsItsUndo() {
+    cluster.setLimit(Limit.QUOTA_BYTES, 20 << 20);
+    long deleted = deleteMany();
+    Map<QuotaLimit, Long> tiny = Map.of(QuotaLimit.HISTORY_BYTES, 10_000L);
+    write(new Command.SetQuota(new Quota(QuotaSubject.prefix(b("many/")), new TreeMap<>(tiny))));
+
+    for (int from = 0; from < 25_000; from += 10_000) {
+      assertInstanceOf(Reverted.class, step(deleted, from));
+    }
+    assertEquals(25_000, cluster.view().metrics().keys());
+    write(put("many/next", "1"));
+    assertEquals(deleted - 1, cluster.view().compactionTarget());
+    assertEquals(deleted, cluster.view().at(cluster.now + 3_600_000).compactionTarget());
+  }
+
+  @Test
+  void stepThatWouldPushItsRevisionOutIsRefusedUntilTheQuotaIsRaised() {
+    cluster.setLimit(Limit.QUOTA_BYTES, 13 << 20);
+    long deleted = deleteMany();
+
+    assertInstanceOf(Reverted.class, step(deleted, 0));
+    assertInstanceOf(Failure.QuotaExceeded.class, step(deleted, 10_000));
+    cluster.setLimit(Limit.QUOTA_BYTES, 20 << 20);
+    assertEquals(new Reverted(10_000, 0, 0, 0, 20_000), step(deleted, 10_000));
   }
 }

@@ -99,7 +99,7 @@ final class RandomRun {
     lastLevel = profile.shards() || seed / 2 % 2 == 0 ? fourthOrNewest : Level.THIRD;
     generator = new CommandGenerator(seed, profile);
     if (profile.equals(Profile.CLIENTS)) {
-      generator.withUndo();
+      generator.withUndoInSteps();
     }
     this.resultCounts = resultCounts;
     members = new MemberGenerator(new SplittableRandom(seed));

@@ -21,6 +21,8 @@ import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.ShardToken;
+import io.lockstep.kv.command.WorkerOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A team with a quota cannot push the recent history of another team out. */
+/** A team with a budget cannot push the recent history of another team out. */
 class SharedHistoryTest {
   private static final String LARGE = "x".repeat(400_000);
   private static final QuotaSubject PREFIX = QuotaSubject.prefix(b("greedy/"));
@@ -87,7 +89,9 @@ class SharedHistoryTest {
 
   /** Makes a mistake, runs the loop for ten minutes, and returns the result of the revert. */
   private static Result revertAfter(TwoTeams teams, Consumer<TwoTeams> loop) {
-    teams.quota(PREFIX, Map.of(QuotaLimit.BYTES, 1L << 20));
+    boolean needsBudget = teams.cluster.view().level() >= Level.FIFTH;
+    teams.quota(
+        PREFIX, Map.of(needsBudget ? QuotaLimit.HISTORY_BYTES : QuotaLimit.BYTES, 1L << 20));
     teams.quota(QuotaSubject.prefix(b("modest/")), Map.of(QuotaLimit.BYTES, 1L << 20));
     teams.apply(MODEST, put("modest/a", LARGE));
     long good = teams.cluster.revision();
@@ -104,6 +108,71 @@ class SharedHistoryTest {
   void modestTeamCanUndoItsMistakeTenMinutesLater(Consumer<TwoTeams> loop) {
     assertEquals(new Result.Reverted(1, 0, 0, 0), revertAfter(teams, loop));
     assertEquals(0, cluster.view().historyShortfallMillis());
+  }
+
+  @ParameterizedTest
+  @MethodSource("greedyLoops")
+  void defaultBudgetOfTheFourthLevelKeepsTheHistory(Consumer<TwoTeams> loop) {
+    assertEquals(new Result.Reverted(1, 0, 0, 0), revertAfter(new TwoTeams(Level.FOURTH), loop));
+  }
+
+  @Test
+  void raiseToTheFifthLevelEndsTheDefaultBudget() {
+    TwoTeams old = new TwoTeams(Level.FOURTH);
+    old.quota(PREFIX, Map.of(QuotaLimit.KEYS, 10L));
+    Command write = put("greedy/a", LARGE);
+    repeat(10, () -> old.apply(GREEDY, write));
+    assertRefused(QuotaLimit.HISTORY_BYTES, old.apply(GREEDY, write));
+
+    old.cluster.apply(new Command.RaiseLevel(Level.FIFTH));
+
+    repeat(100, () -> assertPassed(old.apply(GREEDY, write)));
+    assertEquals(0, old.cluster.view().usage().of(PREFIX, QuotaLimit.HISTORY_BYTES));
+  }
+
+  @Test
+  void putCostsTheBytesThatItAddsToTheState() {
+    teams.limitUsers(QuotaLimit.HISTORY_BYTES, 1 << 20);
+    long before = cluster.view().usedBytes();
+    for (String key : List.of("a", "b", "a")) {
+      assertPassed(teams.apply(GREEDY, put(key, "value")));
+    }
+    assertEquals(cluster.view().usedBytes() - before, teams.usedByGreedy(QuotaLimit.HISTORY_BYTES));
+  }
+
+  @Test
+  void joinCostsAboutTheHistoryOfItsGrantsAndTheirEnd() {
+    teams.limitUsers(QuotaLimit.HISTORY_BYTES, 4 << 20);
+    Result.GroupJoined joined = (Result.GroupJoined) teams.apply(GREEDY, join(10_000, "a"));
+    long charged = teams.usedByGreedy(QuotaLimit.HISTORY_BYTES);
+    repeat(10, cluster::tick);
+    assertPassed(teams.apply(GREEDY, new Command.LeaseRevoke(joined.lease())));
+
+    long created = cluster.view().events().weightBytes();
+    assertTrue(Math.abs(charged - created) < created / 20, charged + " for " + created);
+    assertPassed(teams.apply(GREEDY, put("greedy/a", "1")));
+  }
+
+  @Test
+  void releaseOfShardsIsChargedButNeverRefused() {
+    Result.GroupJoined first = (Result.GroupJoined) teams.apply(GREEDY, join(2, "a"));
+    ShardToken moving = new ShardToken(1, cluster.revision());
+    assertPassed(teams.apply(MODEST, join(2, "b")));
+    teams.limitUsers(QuotaLimit.HISTORY_BYTES, 1);
+    assertPassed(teams.apply(GREEDY, put("greedy/a", "1")));
+    long used = teams.usedByGreedy(QuotaLimit.HISTORY_BYTES);
+    long history = cluster.view().events().weightBytes();
+
+    assertEquals(
+        new Result.ShardsReleased(1),
+        teams.apply(GREEDY, new Command.ReleaseShards(b("g"), first.lease(), List.of(moving))));
+    assertEquals(
+        cluster.view().events().weightBytes() - history,
+        teams.usedByGreedy(QuotaLimit.HISTORY_BYTES) - used);
+  }
+
+  private static Command join(int count, String worker) {
+    return new Command.JoinGroup(b("g"), count, worker, WorkerOptions.DEFAULT, 60_000, 1);
   }
 
   @ParameterizedTest
@@ -153,9 +222,10 @@ class SharedHistoryTest {
   }
 
   @Test
-  void largerBudgetReplacesTheDefault() {
-    teams.quota(PREFIX, Map.of(QuotaLimit.HISTORY_BYTES, QuotaLimit.VALUE_MAX));
-    repeat(40, () -> assertPassed(teams.apply(GREEDY, put("greedy/a", LARGE))));
+  void largerBudgetReplacesTheDefaultOfTheFourthLevel() {
+    TwoTeams old = new TwoTeams(Level.FOURTH);
+    old.quota(PREFIX, Map.of(QuotaLimit.HISTORY_BYTES, QuotaLimit.VALUE_MAX));
+    repeat(40, () -> assertPassed(old.apply(GREEDY, put("greedy/a", LARGE))));
   }
 
   @Test

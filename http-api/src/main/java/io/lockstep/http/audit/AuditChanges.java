@@ -44,8 +44,9 @@ public final class AuditChanges {
       begin(json, "compact").field("revision", revision).end();
     } else if (command instanceof Command.Revert revert) {
       begin(json, "revert").field("revision", revert.toRevision()).end();
-    } else if (command instanceof Command.Undo(long revision)) {
-      begin(json, "undo").field("revision", revision).end();
+    } else if (command instanceof Command.Undo undo) {
+      begin(json, "undo").field("revision", undo.revision());
+      (undo.isStep() ? json.field("from", undo.from()) : json).end();
     } else if (command instanceof Command.RaiseRevision(long revision)) {
       begin(json, "raise_revision").field("revision", revision).end();
     } else if (command instanceof Command.SetLeaderZone(String zone)) {

@@ -7,7 +7,9 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
-/** The totals of all groups of shards. They have no label, because there can be 10,000 groups. */
+/**
+ * The totals of all groups of shards. They have no label, because only the quota limits the groups.
+ */
 final class ShardMeters {
   private ShardMeters() {}
 

@@ -1,16 +1,17 @@
 package io.lockstep.kv.apply;
 
-import io.lockstep.kv.access.AccessState;
 import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.lease.Lease;
+import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Consumer;
@@ -21,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class Authorization {
-  private final AccessState access;
+  private final State state;
+  private final String principal;
   private final Rights rights;
   private final WorkMeter meter;
   private final LeaseAuthorization leases;
 
   private Authorization(State state, String principal, long clusterTimeMillis, WorkMeter meter) {
-    this.access = state.access();
-    this.rights = access.table().rights(principal, clusterTimeMillis);
+    this.state = state;
+    this.principal = principal;
+    this.rights = state.access().table().rights(principal, clusterTimeMillis);
     this.meter = meter;
     // Caches differ between members, so each entry pays for combining the roles.
     meter.change(rights.permissionCount());
@@ -64,12 +67,12 @@ public final class Authorization {
    */
   public boolean isEnforced(Need need) {
     boolean onUsers = need instanceof Need.OnRange range && range.on() == ObjectKind.USER;
-    return onUsers || access.table().mode() == AuthMode.ENFORCE;
+    return onUsers || state.access().table().mode() == AuthMode.ENFORCE;
   }
 
   /** The first permission that the client needs for {@code command} and does not have, or null. */
   public @Nullable Need missing(Command command) {
-    if (rights.isUnlimited()) {
+    if (rights.isUnlimited() || deletesOwnGroup(command)) {
       return null;
     }
     FirstMissing first = new FirstMissing();
@@ -81,6 +84,20 @@ public final class Authorization {
       return leases.missingToExtend(renew.renewal());
     }
     return command instanceof Command.Renew renew ? missingToExtend(renew) : null;
+  }
+
+  /**
+   * The creator of a group needs only {@code write} to delete it. A missing group counts as the
+   * client's own, so that a retry gets the answer to its first attempt.
+   */
+  private boolean deletesOwnGroup(Command command) {
+    if (state.level() < Level.FIFTH || !(command instanceof Command.DeleteGroup(Bytes name))) {
+      return false;
+    }
+    meter.search(name);
+    ShardGroup group = state.shards().groups().get(name);
+    return (group == null || group.creator().equals(Principal.parse(principal).user()))
+        && rights.allows(ObjectKind.SHARD, Verb.WRITE, name);
   }
 
   private @Nullable Need missingToExtend(Command.Renew renew) {

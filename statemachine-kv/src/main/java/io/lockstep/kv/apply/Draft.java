@@ -202,6 +202,11 @@ final class Draft {
     return log;
   }
 
+  /** The steps that undo a revision of the history. */
+  UndoSteps undoSteps(long revision) {
+    return new UndoSteps(log.at(revision).events(), limits.keysOfRevertMax(level));
+  }
+
   /** The oldest revision that etcd's API can read. */
   long oldestRevision() {
     return log.oldestForEtcd();
@@ -427,6 +432,17 @@ final class Draft {
     long used = usedBytes();
     return used - spareHistoryBytes() + bytes > limits.quotaBytes()
         ? new QuotaExceeded(used, limits.quotaBytes())
+        : null;
+  }
+
+  /**
+   * Checks whether the pending changes and {@code bytes} more fit into the quota while the history
+   * keeps {@code revision}. Returns null if they do.
+   */
+  @Nullable Failure refusalToKeep(long revision, long bytes) {
+    long needed = usedBytes() - log.weightBefore(revision) + pendingBytes + bytes;
+    return limits.quotaBytes() > 0 && needed > limits.quotaBytes()
+        ? new QuotaExceeded(needed, limits.quotaBytes())
         : null;
   }
 

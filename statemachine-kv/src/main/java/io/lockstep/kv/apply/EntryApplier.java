@@ -173,7 +173,7 @@ public final class EntryApplier {
       case Add add -> KeyCommands.add(draft, add);
       case Txn txn -> Transactions.run(draft, txn);
       case Command.Revert revert -> RevertCommands.revert(draft, revert, request.principal());
-      case Command.Undo undo -> RevertCommands.undo(draft, undo.revision(), request.principal());
+      case Command.Undo undo -> RevertCommands.undo(draft, undo, request.principal());
       case LeaseGrant grant -> LeaseCommands.grant(draft, grant);
       case NamedLeaseGrant grant -> LeaseCommands.grant(draft, grant);
       case Renew renew -> LeaseCommands.renew(draft, renew);

@@ -3,6 +3,7 @@ package io.lockstep.kv.apply;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyRecord;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaLimit;
@@ -18,8 +19,11 @@ import org.jspecify.annotations.Nullable;
  * Limits the rate at which a prefix or a user with a quota creates history, so that it cannot push
  * the recent history of others out. See docs/adr/0031-history-budget.md.
  *
- * <p>A write pays in advance for the delete, release or expiry that ends it, because those cannot
- * be refused.
+ * <p>A put pays for its record, which enters the history when the key is replaced or deleted. A
+ * grant pays for its end too, because that cannot be refused.
+ *
+ * <p>Only {@link Level#FOURTH} gives each prefix with a quota a default budget, and charges for a
+ * separate revision for the end of each key and shard.
  */
 final class HistoryBudget {
   private static final long PERIOD_MILLIS_MAX = 600_000;
@@ -29,19 +33,26 @@ final class HistoryBudget {
 
   private static final long EVENT_BYTES = 100;
 
+  /** The size of a shard's number in an event. */
+  private static final long SHARD_BYTES = 20;
+
   private HistoryBudget() {}
 
   /** The part of its budget that a subject has used at the cluster time {@code now}. */
-  static long used(QuotaTable quotas, QuotaSubject subject, Limits limits, long now) {
+  static long used(QuotaTable quotas, QuotaSubject subject, Limits limits, int level, long now) {
     Quota quota = quotas.get(subject);
-    return quota == null
+    return quota == null || level >= Level.FIFTH && !hasBudget(quota)
         ? 0
         : quotas.historyOf(subject).bytesAt(now, budgetOf(quota, limits), periodMillis(limits));
   }
 
-  /** The cost of one put. A new key also pays for the revision that will delete it. */
-  static long costOfPut(KeyRecord record) {
-    return EVENT_BYTES + record.weightBytes() + (record.meta().version() == 1 ? REVISION_BYTES : 0);
+  private static long used(Draft draft, Quota quota) {
+    return used(draft.access.quotas(), quota.subject(), draft.limits, draft.level, draft.now);
+  }
+
+  static long costOfPut(KeyRecord record, int level) {
+    boolean paysForDelete = level < Level.FIFTH && record.meta().version() == 1;
+    return EVENT_BYTES + record.weightBytes() + (paysForDelete ? REVISION_BYTES : 0);
   }
 
   /** The cost of a revision whose puts cost {@code putBytes}. */
@@ -59,7 +70,7 @@ final class HistoryBudget {
     draft.closeRevision();
     long added = draft.log().weightBytes() - before.log().weightBytes();
     if (command instanceof Command.OfShards shards && added > 0) {
-      return 2 * added + (REVISION_BYTES + EVENT_BYTES) * shardsToMove(draft, before, shards);
+      return 2 * added + costOfLaterMoves(draft, shardsToMove(draft, before, shards));
     }
     if (command instanceof Command.LockAcquire acquire
         && draft.locks.waiters() > before.locks().waiters()) {
@@ -71,7 +82,16 @@ final class HistoryBudget {
         : added;
   }
 
-  /** The shards that a join or a resize assigns. The release of each can take a revision. */
+  /** The cost of the shards that do not fit into the first step of rebalancing. */
+  private static long costOfLaterMoves(Draft draft, int shards) {
+    if (draft.level < Level.FIFTH) {
+      return (REVISION_BYTES + EVENT_BYTES) * shards;
+    }
+    int later = Math.max(0, shards - draft.rules.shardStep());
+    return 2 * SHARD_BYTES * later + REVISION_BYTES * Math.ceilDiv(later, draft.rules.shardStep());
+  }
+
+  /** The shards that a join or a resize assigns. */
   private static int shardsToMove(Draft draft, State before, Command.OfShards command) {
     ShardGroup group = draft.shards.groups().require(command.group());
     if (command instanceof Command.JoinGroup join) {
@@ -87,24 +107,50 @@ final class HistoryBudget {
    */
   static @Nullable Failure charge(Draft draft, Quota quota, long cost) {
     draft.meter.change(quota.subject().name());
-    boolean isDefault = quota.max(QuotaLimit.HISTORY_BYTES) == Quota.UNLIMITED;
-    if (cost == 0 || isDefault && !isDefaultCharged(draft, quota)) {
+    if (cost == 0 || !hasBudget(quota) && !isDefaultCharged(draft, quota)) {
       return null;
     }
-    QuotaTable quotas = draft.access.quotas();
     long budget = budgetOf(quota, draft.limits);
-    long used = used(quotas, quota.subject(), draft.limits, draft.now);
+    long used = used(draft, quota);
     if (used > 0 && used + cost > budget) {
       return new Failure.QuotaReached(quota.subject(), QuotaLimit.HISTORY_BYTES, budget, used);
     }
-    draft.access =
-        draft.access.with(quotas.with(quota.subject(), new HistoryCharge(used + cost, draft.now)));
+    setUsed(draft, quota, used + cost);
     return null;
+  }
+
+  /** Charges a release of shards to its user, even above the budget. Closes its revision. */
+  static void chargeRelease(Draft draft, State before, String user) {
+    Quota quota = draft.access.quotas().get(QuotaSubject.user(user));
+    draft.closeRevision();
+    long added = draft.log().weightBytes() - before.log().weightBytes();
+    if (quota != null && hasBudget(quota) && added > 0) {
+      draft.meter.change(quota.subject().name());
+      setUsed(draft, quota, used(draft, quota) + added);
+    }
+  }
+
+  /** Whether a command is a step of a large undo, which a budget must not stop halfway. */
+  static boolean isExempt(State before, Command command) {
+    return command instanceof Command.Undo undo
+        && undo.isStep()
+        && before.log().contains(undo.revision())
+        && before.undoSteps(undo.revision()).areSeveral();
+  }
+
+  private static void setUsed(Draft draft, Quota quota, long bytes) {
+    HistoryCharge charge = new HistoryCharge(bytes, draft.now);
+    draft.access = draft.access.with(draft.access.quotas().with(quota.subject(), charge));
+  }
+
+  private static boolean hasBudget(Quota quota) {
+    return quota.limits().containsKey(QuotaLimit.HISTORY_BYTES);
   }
 
   /** Users have no default, because it would limit their locks to a few each second. */
   private static boolean isDefaultCharged(Draft draft, Quota quota) {
-    return quota.subject().kind() != QuotaSubject.Kind.USER
+    return draft.level < Level.FIFTH
+        && quota.subject().kind() != QuotaSubject.Kind.USER
         && recentBytes(draft) >= defaultBudget(draft.limits);
   }
 

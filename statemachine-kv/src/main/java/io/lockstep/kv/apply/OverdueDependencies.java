@@ -111,7 +111,7 @@ final class OverdueDependencies {
       case Command.Add add -> key(add.key());
       case Command.Txn txn -> transaction(txn.transaction());
       case Command.Revert revert -> revert(revert);
-      case Command.Undo undo -> undo(undo.revision());
+      case Command.Undo undo -> undo(undo);
       case Command.NamedLeaseGrant grant -> lease(new LeaseId(0, grant.name()));
       case Command.Renew renew -> renew.renewals().forEach(this::renewal);
       case Command.LeaseRevoke revoke -> lease(revoke.lease());
@@ -167,11 +167,12 @@ final class OverdueDependencies {
     }
   }
 
-  private void undo(long revision) {
-    if (!readsRanges || !draft.log().contains(revision)) {
+  private void undo(Command.Undo undo) {
+    if (!readsRanges || !draft.log().contains(undo.revision())) {
       return;
     }
-    List<Event> events = draft.log().at(revision).events();
+    UndoSteps steps = draft.undoSteps(undo.revision());
+    List<Event> events = undo.isStep() ? steps.eventsFrom(undo.from()) : steps.events();
     for (int i = 0; i < events.size() && mayExamine(1); i++) {
       if (events.get(i) instanceof Event.OfKey change) {
         KeyRecord previous = change.previous();

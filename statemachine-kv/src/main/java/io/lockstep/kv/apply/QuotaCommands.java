@@ -60,7 +60,12 @@ final class QuotaCommands {
         command instanceof Command.OfIds
             || command instanceof Command.OfLatchesAndPeriods
             || command instanceof Command.DeleteGroup;
-    return !draft.access.quotas().isEmpty() && (grows(command) || changesObject);
+    return !draft.access.quotas().isEmpty()
+        && (grows(command) || changesObject || isChargedRelease(draft, command));
+  }
+
+  private static boolean isChargedRelease(Draft draft, Command command) {
+    return draft.level >= Level.FIFTH && command instanceof Command.ReleaseShards;
   }
 
   private static boolean grows(Command command) {
@@ -77,13 +82,19 @@ final class QuotaCommands {
    *     there is none
    */
   static @Nullable Failure refusal(Draft draft, State before, Request request) {
+    if (isChargedRelease(draft, request.command())) {
+      HistoryBudget.chargeRelease(draft, before, request.author());
+      return null;
+    }
     Failure refusal = ObjectBudget.charge(draft, before, request);
     if (refusal != null || !grows(request.command())) {
       return refusal;
     }
     List<Cost> costs = costs(draft, before, request);
     refusal = usageRefusal(draft, before, costs);
-    for (int i = 0; draft.level >= Level.FOURTH && refusal == null && i < costs.size(); i++) {
+    boolean pays =
+        draft.level >= Level.FOURTH && !HistoryBudget.isExempt(before, request.command());
+    for (int i = 0; pays && refusal == null && i < costs.size(); i++) {
       refusal = HistoryBudget.charge(draft, costs.get(i).quota(), costs.get(i).historyBytes());
     }
     return refusal;
@@ -100,7 +111,7 @@ final class QuotaCommands {
     for (Bytes key : draft.keysPut()) {
       draft.meter.search(key);
       KeyRecord record = draft.keys.get(key);
-      long bytes = record == null ? 0 : HistoryBudget.costOfPut(record);
+      long bytes = record == null ? 0 : HistoryBudget.costOfPut(record, draft.level);
       allPuts += bytes;
       for (Quota quota : quotas.covering(key, draft.meter)) {
         ofPrefixes.merge(quota, bytes, Long::sum);
@@ -123,7 +134,8 @@ final class QuotaCommands {
 
   private static @Nullable Failure usageRefusal(Draft draft, State before, List<Cost> costs) {
     Usage earlier = new Usage(before);
-    Usage now = new Usage(draft.keys, draft.access, draft.requests, draft.limits, draft.now);
+    Usage now =
+        new Usage(draft.keys, draft.access, draft.requests, draft.limits, draft.level, draft.now);
     for (Cost cost : costs) {
       Quota quota = cost.quota();
       for (QuotaLimit limit : quota.limits().keySet()) {

@@ -1,6 +1,7 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.Revert;
 import io.lockstep.kv.command.Failure;
@@ -47,14 +48,26 @@ final class RevertCommands {
     return apply(draft, new KeyDifferences(target, draft.keys, revert.prefix()), principal);
   }
 
-  static Result undo(Draft draft, long revision, String principal) {
+  static Result undo(Draft draft, Command.Undo undo, String principal) {
     EventLog log = draft.log();
-    if (!log.contains(revision)) {
-      return new RevertOutOfHistory(revision, log.compacted() + 1, draft.revision());
+    if (!log.contains(undo.revision())) {
+      return new RevertOutOfHistory(undo.revision(), log.compacted() + 1, draft.revision());
     }
     boolean isEnforced = draft.access.table().mode() == AuthMode.ENFORCE;
     Authorization client = isEnforced ? Authorization.of(draft, principal) : null;
-    return apply(draft, UndoneKeys.toChange(log, revision, client, draft.meter), principal);
+    int next = undo.isStep() ? draft.undoSteps(undo.revision()).next(undo.from()) : 0;
+    Draft.Savepoint before = draft.savepoint();
+    Result result = apply(draft, UndoneKeys.toChange(draft, undo, client), principal);
+    if (next == 0 || !(result instanceof Result.Reverted totals)) {
+      return result;
+    }
+    // A full quota would compact the revision, which the next step needs.
+    Failure refusal = draft.refusalToKeep(undo.revision(), UndoSteps.STEP_BYTES);
+    if (refusal != null) {
+      draft.rollBack(before);
+      return refusal;
+    }
+    return totals.withNext(next);
   }
 
   private static Result apply(Draft draft, Differences differences, String principal) {

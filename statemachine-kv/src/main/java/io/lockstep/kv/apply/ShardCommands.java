@@ -3,6 +3,7 @@ package io.lockstep.kv.apply;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.ShardLimits;
 import io.lockstep.kv.command.ShardToken;
@@ -45,10 +46,11 @@ final class ShardCommands {
   }
 
   private static Result create(Draft draft, Command.JoinGroup join) {
-    if (draft.shards.groups().size() >= ShardLimits.GROUPS_MAX) {
+    if (draft.level < Level.FIFTH && draft.shards.groups().size() >= ShardLimits.GROUPS_MAX) {
       return new Failure.TooManyGroups(ShardLimits.GROUPS_MAX);
     }
-    ShardGroup group = ShardGroup.empty(join.group(), join.count());
+    String creator = draft.level < Level.FIFTH ? "" : draft.author;
+    ShardGroup group = ShardGroup.empty(join.group(), creator, join.count());
     Failure refusal = leaseRefusal(draft, join, group.weightBytes() + ShardWorker.WEIGHT_BYTES);
     if (refusal != null) {
       return refusal;

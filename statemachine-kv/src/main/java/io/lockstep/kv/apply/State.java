@@ -60,6 +60,9 @@ public record State(
   /** Kubernetes compacts every five minutes, up to the revision of five minutes earlier. */
   private static final long ETCD_HISTORY_MILLIS = 600_000;
 
+  /** The time for which the history keeps a large revision beside its share of the quota. */
+  private static final long LARGE_REVISION_MILLIS = 3_600_000;
+
   /** An empty cluster. */
   public static final State EMPTY =
       new State(
@@ -171,7 +174,28 @@ public record State(
             log.floorByWeight(Math.max(kept, recentHistoryBytesMax())),
             Math.min(log.floorByWeight(kept), recent));
     long byAge = log.floorByAge(now - limits.historyMillisMax());
-    return Math.max(Math.min(byWeight, floorForEtcd(now)), Math.min(byAge, floorByCount()));
+    long needed = Math.min(floorForEtcd(now), floorForUndo(now));
+    return Math.max(Math.min(byWeight, needed), Math.min(byAge, floorByCount()));
+  }
+
+  /**
+   * The last revision that an undo in steps does not need. A large delete can exceed the history's
+   * share alone, and the first step of its undo would push it out. So it stays until the later
+   * revisions fill the share, or the quota is full.
+   */
+  private long floorForUndo(long now) {
+    long oldest = log.floorByWeight(limits.historyBytesMax());
+    boolean isKept =
+        level >= Level.FIFTH
+            && log.contains(oldest)
+            && now - log.at(oldest).clusterTimeMillis() < LARGE_REVISION_MILLIS
+            && undoSteps(oldest).areSeveral();
+    return isKept ? oldest - 1 : revision();
+  }
+
+  /** The steps that undo a revision of the history. */
+  public UndoSteps undoSteps(long revision) {
+    return new UndoSteps(log.at(revision).events(), limits.keysOfRevertMax(level));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.lockstep.kv.apply;
 
+import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.KeysChanged;
 import io.lockstep.kv.command.KeyRecord;
@@ -20,13 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that one revision has changed, in the order of its events. The client needs its
- * permissions on all of them, and all must still be as the revision left them.
+ * permissions on all of them. All must still be as the revision left them, except in a step.
  */
 public final class UndoneKeys implements Differences {
   private final List<Event> events;
   private final KeySpace after;
   private final KeySpace current;
   private final @Nullable Authorization client;
+  private final boolean isStep;
   private final boolean writes;
   private final WorkMeter meter;
   private final SortedSet<Bytes> seen = new TreeSet<>();
@@ -35,12 +37,14 @@ public final class UndoneKeys implements Differences {
 
   private UndoneKeys(
       EventLog log,
-      long revision,
+      Command.Undo undo,
+      UndoSteps steps,
       @Nullable Authorization client,
       boolean writes,
       WorkMeter meter) {
-    this.events = log.at(revision).events();
-    this.after = log.keysAt(revision, meter);
+    this.events = undo.isStep() ? steps.eventsFrom(undo.from()) : steps.events();
+    this.after = log.keysAt(undo.revision(), meter);
+    this.isStep = undo.isStep();
     this.current = log.keys();
     this.client = client;
     this.writes = writes;
@@ -52,14 +56,15 @@ public final class UndoneKeys implements Differences {
    *
    * @param client null if permissions are not enforced
    */
-  public static UndoneKeys toRead(EventLog log, long revision, @Nullable Authorization client) {
-    return new UndoneKeys(log, revision, client, false, new WorkMeter());
+  public static UndoneKeys toRead(
+      EventLog log, Command.Undo undo, UndoSteps steps, @Nullable Authorization client) {
+    return new UndoneKeys(log, undo, steps, client, false, new WorkMeter());
   }
 
   /** As {@link #toRead}, for the command. */
-  static UndoneKeys toChange(
-      EventLog log, long revision, @Nullable Authorization client, WorkMeter meter) {
-    return new UndoneKeys(log, revision, client, true, meter);
+  static UndoneKeys toChange(Draft draft, Command.Undo undo, @Nullable Authorization client) {
+    UndoSteps steps = draft.undoSteps(undo.revision());
+    return new UndoneKeys(draft.log(), undo, steps, client, true, draft.meter);
   }
 
   @Override
@@ -77,13 +82,14 @@ public final class UndoneKeys implements Differences {
     meter.search(key);
     KeyRecord record = current.get(key);
     refusal = forbidden(key);
-    if (refusal == null && modRevision(record) != modRevision(after.get(key))) {
+    boolean hasChanged = modRevision(record) != modRevision(after.get(key));
+    if (refusal == null && hasChanged && !isStep) {
       refusal = new KeysChanged(key);
     }
     // The first event of a key has its record before the revision.
     boolean isCovered =
         refusal == null && seen.add(key) && (record != null || change.previous() != null);
-    return isCovered ? new Difference(key, change.previous(), record) : null;
+    return isCovered ? new Difference(key, change.previous(), record, hasChanged) : null;
   }
 
   @Override

@@ -18,6 +18,7 @@ public final class Usage {
   private final AccessState access;
   private final RequestTable requests;
   private final Limits limits;
+  private final int level;
   private final long now;
 
   public Usage(State state) {
@@ -26,14 +27,21 @@ public final class Usage {
 
   /** The usage at the cluster time {@code now}, which is not before that of the state. */
   public Usage(State state, long now) {
-    this(state.keys(), state.access(), state.requests(), state.limits(), now);
+    this(state.keys(), state.access(), state.requests(), state.limits(), state.level(), now);
   }
 
-  Usage(KeySpace keys, AccessState access, RequestTable requests, Limits limits, long now) {
+  Usage(
+      KeySpace keys,
+      AccessState access,
+      RequestTable requests,
+      Limits limits,
+      int level,
+      long now) {
     this.keys = keys;
     this.access = access;
     this.requests = requests;
     this.limits = limits;
+    this.level = level;
     this.now = now;
   }
 
@@ -55,7 +63,7 @@ public final class Usage {
       case LEASES -> access.leaseCounts().of(name.utf8());
       case LOCKS -> access.tickets().locks().of(name.utf8());
       case STORED_ANSWERS -> requests.countOf(name.utf8());
-      case HISTORY_BYTES -> HistoryBudget.used(quotas(), subject, limits, now);
+      case HISTORY_BYTES -> HistoryBudget.used(quotas(), subject, limits, level, now);
       case OBJECT_BYTES -> quotas().objects().totals().of(name.utf8());
       case WATCHES, REQUESTS_PER_SECOND, OPEN_REQUESTS -> 0;
     };

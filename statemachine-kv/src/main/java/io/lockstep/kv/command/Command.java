@@ -97,9 +97,25 @@ public sealed interface Command {
 
   /**
    * Returns the keys that {@code revision} has changed to their values before it, in one new
-   * revision. Fails if one of them has changed since. It has the limits and results of a revert.
+   * revision. It has the limits and results of a revert.
+   *
+   * @param from {@link #WHOLE} for all keys; the command then fails if one of them has changed
+   *     since. Otherwise the position of an event in the revision: the command is one step, which
+   *     covers as many events as the limits allow, and skips the keys that have changed since
    */
-  record Undo(long revision) implements Command {}
+  record Undo(long revision, int from) implements Command {
+    /** The value of {@code from} for all keys or none. */
+    public static final int WHOLE = -1;
+
+    /** Undoes all keys or none. */
+    public Undo(long revision) {
+      this(revision, WHOLE);
+    }
+
+    public boolean isStep() {
+      return from != WHOLE;
+    }
+  }
 
   /** Executes one branch of a transaction: all of it at one revision, or nothing. */
   record Txn(Transaction transaction, List<LockGuard> guards) implements Command, Guarded {

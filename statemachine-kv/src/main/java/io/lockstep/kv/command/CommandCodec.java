@@ -85,7 +85,7 @@ final class CommandCodec {
         GuardCodec.write(out, delete.guards());
       }
       case Command.Revert revert -> RevertCodec.write(out, revert);
-      case Command.Undo undo -> out.u8(RevertCodec.UNDO).varint(undo.revision());
+      case Command.Undo undo -> RevertCodec.write(out, undo);
       case LeaseGrant(long ttlMillis, long nonce, List<Label> labels) -> {
         out.u8(labels.isEmpty() ? 4 : 15).varint(ttlMillis).i64(nonce);
         if (!labels.isEmpty()) {
@@ -143,7 +143,7 @@ final class CommandCodec {
       case 2 -> new Delete(in.bytes(), readCondition(in), GuardCodec.readList(in), in.bool());
       case 3 -> new DeletePrefix(in.bytes(), in.varint(), GuardCodec.readList(in));
       case RevertCodec.REVERT -> RevertCodec.readRevert(in);
-      case RevertCodec.UNDO -> new Command.Undo(in.varint());
+      case RevertCodec.UNDO, RevertCodec.UNDO_STEP -> RevertCodec.readUndo(tag, in);
       case 4 -> new LeaseGrant(FieldCodec.millis(in), in.i64());
       case 5 -> new Renew(readRenewals(in));
       case 6 -> new LeaseRevoke(FieldCodec.leaseId(in));

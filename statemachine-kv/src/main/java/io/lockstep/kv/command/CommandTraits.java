@@ -92,6 +92,7 @@ public record CommandTraits(int format, int level, RequestPriority priority, Gro
       case Add c when !c.bounds().isNone() -> row(13, THIRD, WRITE, GROWS);
       case Add _ -> row(2, FIRST, WRITE, GROWS);
       case Command.Revert _ -> row(13, THIRD, WRITE, GROWS);
+      case Command.Undo c when c.isStep() -> row(15, Level.FIFTH, WRITE, GROWS);
       case Command.Undo _ -> row(14, Level.FOURTH, WRITE, GROWS);
       case Txn c when c.transaction().hasBounds() -> row(13, THIRD, WRITE, GROWS);
       case Txn c when c.transaction().onlyRemoves() ->

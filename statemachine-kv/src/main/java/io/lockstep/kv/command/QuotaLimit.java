@@ -20,7 +20,7 @@ public enum QuotaLimit {
   WATCHES(Kind.USER),
   /** Each node counts its own requests. */
   REQUESTS_PER_SECOND(Kind.USER),
-  /** The history that writes may create in one period. It has a default. */
+  /** The history that writes may create in one period. */
   HISTORY_BYTES(null),
   /**
    * The bytes that a user has added to sequences, fences, latches, periods, worker pools and shard

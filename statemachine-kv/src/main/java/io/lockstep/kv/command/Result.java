@@ -25,8 +25,31 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
    */
   record KeysDeleted(long deleted, boolean more) implements Success {}
 
-  /** How many keys a revert changed, and how many it skipped because their leases have ended. */
-  record Reverted(long created, long updated, long deleted, long skipped) implements Success {}
+  /**
+   * How many keys a revert or an undo changed, and how many it skipped.
+   *
+   * @param next the position at which the next step of an undo begins; 0 if no step is left
+   */
+  record Reverted(long created, long updated, long deleted, long skipped, int next)
+      implements Success {
+    /** The result of a command that leaves no step. */
+    public Reverted(long created, long updated, long deleted, long skipped) {
+      this(created, updated, deleted, skipped, 0);
+    }
+
+    public Reverted withNext(int position) {
+      return new Reverted(created, updated, deleted, skipped, position);
+    }
+
+    /** The sum of both results, without a next step. */
+    public Reverted plus(Reverted other) {
+      return new Reverted(
+          created + other.created,
+          updated + other.updated,
+          deleted + other.deleted,
+          skipped + other.skipped);
+    }
+  }
 
   /** The counter has its new value. {@code created} is true if the key did not exist before. */
   record Added(KeyMeta meta, long value, boolean created) implements Success {}

@@ -108,7 +108,7 @@ public final class ResultCodec {
     return switch (tag) {
       case 1 -> new KeyPut(readMeta(in), in.bool());
       case 2 -> new KeysDeleted(in.varint(), in.bool());
-      case RevertCodec.REVERTED -> RevertCodec.readReverted(in);
+      case RevertCodec.REVERTED, RevertCodec.REVERTED_IN_PART -> RevertCodec.readReverted(tag, in);
       case 3 -> new LeaseGranted(FieldCodec.leaseId(in), in.varint(), in.varint());
       case 4 -> readRenewed(in);
       case 5 -> new LeaseRevoked(FieldCodec.leaseId(in), in.varint());

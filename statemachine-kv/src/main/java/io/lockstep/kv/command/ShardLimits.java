@@ -3,7 +3,10 @@ package io.lockstep.kv.command;
 /** The limits of shard groups. They are part of the formats. */
 public final class ShardLimits {
   public static final int GROUP_BYTES_MAX = 255;
+
+  /** Applies only at {@link Level#FOURTH}. */
   public static final int GROUPS_MAX = 10_000;
+
   public static final int COUNT_MAX = 10_000;
   public static final int WORKERS_MAX = 1_000;
   public static final int WEIGHT_MAX = 1_000;

@@ -12,8 +12,15 @@ public interface Differences {
    *
    * @param earlier null if the key did not exist at the earlier revision
    * @param later null if the key does not exist at the later revision
+   * @param mustStay whether a client has changed the key after the revision to undo
    */
-  record Difference(Bytes key, @Nullable KeyRecord earlier, @Nullable KeyRecord later) {}
+  record Difference(
+      Bytes key, @Nullable KeyRecord earlier, @Nullable KeyRecord later, boolean mustStay) {
+    /** A key that may change. */
+    public Difference(Bytes key, @Nullable KeyRecord earlier, @Nullable KeyRecord later) {
+      this(key, earlier, later, false);
+    }
+  }
 
   /** Whether all keys were examined. */
   boolean isDone();

@@ -24,7 +24,7 @@ public final class RevertPlan {
     CREATE,
     UPDATE,
     DELETE,
-    /** The key stays as it is, because its earlier lease has ended. */
+    /** The key stays as it is, because its earlier lease has ended or it has changed. */
     SKIP
   }
 
@@ -33,15 +33,23 @@ public final class RevertPlan {
    *
    * @param target the record to restore; null if the key did not exist
    * @param current null if the key does not exist
+   * @param hasChanged whether the key is skipped because it has changed after the revision to undo
    */
   public record Change(
-      Action action, Bytes key, @Nullable KeyRecord target, @Nullable KeyRecord current) {
+      Action action,
+      Bytes key,
+      @Nullable KeyRecord target,
+      @Nullable KeyRecord current,
+      boolean hasChanged) {
     /** Whether the change attaches the key to a lease that it does not have now. */
     public boolean attaches() {
       LeaseId lease = target == null || action == Action.SKIP ? null : target.meta().lease();
       return lease != null && (current == null || !lease.equals(current.meta().lease()));
     }
   }
+
+  /** The size of an event in the history, beside the record that it has replaced. */
+  private static final long CHANGE_BYTES = 100;
 
   private final Differences differences;
   private final Predicate<LeaseId> acceptsKeys;
@@ -67,7 +75,7 @@ public final class RevertPlan {
     for (long i = 0; i < steps && !isOver(); i++) {
       Difference difference = differences.step();
       if (difference != null) {
-        add(difference.key(), difference.earlier(), difference.later());
+        add(difference);
       }
     }
     return isOver();
@@ -95,15 +103,30 @@ public final class RevertPlan {
         count(Action.CREATE), count(Action.UPDATE), count(Action.DELETE), count(Action.SKIP));
   }
 
+  /** The bytes that the changes add to the keys and the history, without their revision. */
+  public long growthBytes() {
+    long growth = 0;
+    for (Change change : changes) {
+      KeyRecord target = change.target();
+      if (change.action() != Action.SKIP) {
+        growth += CHANGE_BYTES + (target == null ? 0 : target.weightBytes());
+      }
+    }
+    return growth;
+  }
+
   private long count(Action action) {
     return changes.stream().filter(change -> change.action() == action).count();
   }
 
-  private void add(Bytes key, @Nullable KeyRecord target, @Nullable KeyRecord current) {
+  private void add(Difference difference) {
+    KeyRecord target = difference.earlier();
+    KeyRecord current = difference.later();
     keys++;
     bytes += target == null ? 0 : target.value().length();
     if (target == null || current == null || !hasSameContent(target, current)) {
-      changes.add(new Change(action(target, current), key, target, current));
+      Action action = difference.mustStay() ? Action.SKIP : action(target, current);
+      changes.add(new Change(action, difference.key(), target, current, difference.mustStay()));
     }
   }
 

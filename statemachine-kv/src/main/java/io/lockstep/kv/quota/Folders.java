@@ -39,7 +39,8 @@ public final class Folders {
     return folders;
   }
 
-  private static @Nullable Bytes folderOf(Bytes key, Bytes parent) {
+  /** The folder directly below {@code parent} that has the key; null if there is none. */
+  public static @Nullable Bytes folderOf(Bytes key, Bytes parent) {
     for (int i = parent.length() + 1; i < key.length(); i++) {
       if (key.at(i) == '/') {
         return key.slice(0, i + 1);

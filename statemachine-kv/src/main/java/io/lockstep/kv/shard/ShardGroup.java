@@ -1,6 +1,7 @@
 package io.lockstep.kv.shard;
 
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.ShardLimits;
 import io.lockstep.kv.command.ShardToken;
 import io.lockstep.kv.map.Digest;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A group of shards with its workers. Immutable. A shard is granted, reserved or unowned. After the
  * count was lowered, the shards above it exist until their owners release them.
  *
+ * @param creator the user whose join has created the group; empty below {@link Level#FIFTH}
  * @param grants by the number of the shard
  * @param moves an index of the moving shards, by the time at which their release is overdue
  * @param unowned the shards below {@code count} that are neither granted nor reserved
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ShardGroup(
     Bytes name,
+    String creator,
     int count,
     OrderedMap<String, ShardWorker> workers,
     OrderedMap<Integer, ShardGrant> grants,
@@ -44,8 +47,9 @@ public record ShardGroup(
   private static final OrderedMap<Long, Boolean> NO_MOVES = OrderedMap.natural((key, present) -> 0);
 
   /** A group without workers. */
-  public static ShardGroup empty(Bytes name, int count) {
-    return new ShardGroup(name, count, NO_WORKERS, NO_GRANTS, NO_MOVES, ShardSet.all(count), NEVER);
+  public static ShardGroup empty(Bytes name, String creator, int count) {
+    return new ShardGroup(
+        name, creator, count, NO_WORKERS, NO_GRANTS, NO_MOVES, ShardSet.all(count), NEVER);
   }
 
   /** The workers in the order of their names. */
@@ -80,7 +84,7 @@ public record ShardGroup(
   }
 
   public ShardGroup withNextStep(long millis) {
-    return new ShardGroup(name, count, workers, grants, moves, unowned, millis);
+    return new ShardGroup(name, creator, count, workers, grants, moves, unowned, millis);
   }
 
   public ShardGroup withCount(int newCount) {
@@ -88,7 +92,7 @@ public record ShardGroup(
     for (ShardWorker worker : workerList()) {
       free = free.minus(worker.owned()).minus(worker.reserved());
     }
-    return new ShardGroup(name, newCount, workers, grants, moves, free, nextStepMillis);
+    return new ShardGroup(name, creator, newCount, workers, grants, moves, free, nextStepMillis);
   }
 
   /** Adds or replaces a worker. It must keep its grants and reservations, and may reserve more. */
@@ -99,7 +103,8 @@ public record ShardGroup(
   /** Removes a worker that owns no shards, and frees its reserved ones. */
   public ShardGroup withoutWorker(String worker) {
     ShardSet free = unowned.plus(workers.require(worker).reserved().below(count));
-    return new ShardGroup(name, count, workers.remove(worker), grants, moves, free, nextStepMillis);
+    return new ShardGroup(
+        name, creator, count, workers.remove(worker), grants, moves, free, nextStepMillis);
   }
 
   /** Frees shards that were reserved for a worker. */
@@ -168,7 +173,8 @@ public record ShardGroup(
   }
 
   long digest() {
-    return new Digest(count)
+    Digest digest = new Digest(count);
+    return (creator.isEmpty() ? digest : digest.add(creator))
         .add(name)
         .add(workers.digest())
         .add(grants.digest())
@@ -183,6 +189,7 @@ public record ShardGroup(
       ShardSet newUnowned) {
     return new ShardGroup(
         name,
+        creator,
         count,
         workers.put(worker.name(), worker),
         newGrants,

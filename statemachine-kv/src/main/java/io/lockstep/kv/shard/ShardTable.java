@@ -105,7 +105,7 @@ public final class ShardTable {
     ShardTable table = EMPTY;
     MapCursor<Bytes, ShardGroup> cursor = groups.cursor();
     for (ShardGroup group = cursor.nextValue(); group != null; group = cursor.nextValue()) {
-      table = table.with(ShardGroup.empty(group.name(), group.count()));
+      table = table.with(ShardGroup.empty(group.name(), group.creator(), group.count()));
     }
     return table;
   }

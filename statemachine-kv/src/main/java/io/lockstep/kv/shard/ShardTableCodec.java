@@ -3,6 +3,7 @@ package io.lockstep.kv.shard;
 import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.ShardCodec;
 import io.lockstep.kv.command.ShardLimits;
 import io.lockstep.kv.map.MapCursor;
@@ -20,15 +21,15 @@ import java.util.List;
 public final class ShardTableCodec {
   private ShardTableCodec() {}
 
-  public static void write(ItemWriter out, ShardTable table) throws IOException {
+  public static void write(ItemWriter out, ShardTable table, int level) throws IOException {
     Fields.writeCount(out, table.groups().size());
     MapCursor<Bytes, ShardGroup> groups = table.groups().cursor();
     for (ShardGroup group = groups.nextValue(); group != null; group = groups.nextValue()) {
-      out.begin()
-          .bytes(group.name())
-          .varint(group.count())
-          .i64(group.nextStepMillis())
-          .varint(group.workers().size());
+      ByteWriter item = out.begin().bytes(group.name());
+      if (level >= Level.FIFTH) {
+        item.text(group.creator());
+      }
+      item.varint(group.count()).i64(group.nextStepMillis()).varint(group.workers().size());
       out.end();
       for (ShardWorker worker : group.workerList()) {
         writeWorker(out.begin(), group, worker);
@@ -50,10 +51,10 @@ public final class ShardTableCodec {
     }
   }
 
-  public static ShardTable read(ItemReader in) throws IOException {
+  public static ShardTable read(ItemReader in, int level) throws IOException {
     ShardTable table = ShardTable.EMPTY;
     for (long left = Fields.readCount(in); left > 0; left--) {
-      ShardGroup group = readGroup(in);
+      ShardGroup group = readGroup(in, level);
       Fields.ascending(table.groups().lastKey(), group.name());
       table = table.with(group);
       for (ShardWorker worker : group.workerList()) {
@@ -67,10 +68,12 @@ public final class ShardTableCodec {
     return table;
   }
 
-  private static ShardGroup readGroup(ItemReader in) throws IOException {
+  private static ShardGroup readGroup(ItemReader in, int level) throws IOException {
     ByteReader item = in.next();
+    Bytes name = Fields.name(item);
+    String creator = level >= Level.FIFTH ? FieldCodec.text(item).intern() : "";
     ShardGroup group =
-        ShardGroup.empty(Fields.name(item), ShardCodec.count(item)).withNextStep(item.i64());
+        ShardGroup.empty(name, creator, ShardCodec.count(item)).withNextStep(item.i64());
     long workers = FieldCodec.number(item, ShardLimits.WORKERS_MAX);
     item.end();
     BitSet seen = new BitSet();

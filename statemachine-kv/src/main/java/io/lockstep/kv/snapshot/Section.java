@@ -146,8 +146,8 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               "shards",
               1,
               Level.FOURTH,
-              (state, out) -> ShardTableCodec.write(out, state.shards()),
-              (in, state) -> state.shards = ShardTableCodec.read(in)));
+              (state, out) -> ShardTableCodec.write(out, state.shards(), state.level()),
+              (in, state) -> state.shards = ShardTableCodec.read(in, state.level)));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {

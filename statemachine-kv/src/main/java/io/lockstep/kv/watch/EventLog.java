@@ -225,6 +225,11 @@ public final class EventLog {
     return latest().weightSum() - compactedWeightSum;
   }
 
+  /** The part of {@link #weightBytes} before a revision that the log contains. */
+  public long weightBefore(long number) {
+    return number - 1 == compacted ? 0 : at(number - 1).weightSum() - compactedWeightSum;
+  }
+
   /**
    * How much {@link #weightBytes} grows when a revision with one change of a key is appended.
    *

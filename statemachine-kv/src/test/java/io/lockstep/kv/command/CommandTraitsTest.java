@@ -38,6 +38,7 @@ class CommandTraitsTest {
     commands.add(new Command.ChangeAccess(0, new AccessChange.SetMode(AuthMode.OFF)));
     commands.add(new Command.FinishOnce(Bytes.utf8("job"), 1));
     commands.add(new Command.SetQuota(Quota.none(QuotaSubject.user("ann"))));
+    commands.add(new Command.Undo(7, 10_000));
     commands.add(new Command.RaiseLevel(Level.NEWEST));
     commands.add(new Command.RaiseRevision(Command.RaiseRevision.MAX));
     return commands;

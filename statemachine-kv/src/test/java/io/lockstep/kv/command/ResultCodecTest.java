@@ -246,6 +246,7 @@ class ResultCodecTest {
           new Failure.WorkerExists(LEASE, 4_000),
           new Failure.TooManyWorkers(1_000),
           new Failure.TooManyGroups(10_000),
+          new Result.Reverted(1, 2, 3, 4, 10_000),
           new Failure.ShardNotMoving(9_999),
           new QuotaExceeded(10, 9),
           new TooManyKeysOnLease(10_000),

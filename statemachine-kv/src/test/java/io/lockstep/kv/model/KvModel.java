@@ -148,7 +148,7 @@ public final class KvModel {
       case Add add -> keys.add(add);
       case Txn txn -> txns.run(txn);
       case Command.Revert revert -> new ModelReverts(this).revert(revert);
-      case Command.Undo undo -> new ModelReverts(this).undo(undo.revision());
+      case Command.Undo undo -> new ModelReverts(this).undo(undo);
       case LeaseGrant grant -> leases.grant(grant);
       case Command.NamedLeaseGrant grant -> leases.grant(grant);
       case Renew renew -> leases.renew(renew);

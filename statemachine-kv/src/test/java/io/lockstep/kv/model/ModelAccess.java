@@ -245,6 +245,13 @@ public final class ModelAccess {
 
   /** The permission that the refusal of a command names; null if the command is permitted. */
   @Nullable Need missing(String principal, Command command) {
+    if (model.level >= 5 && command instanceof Command.DeleteGroup(Bytes name)) {
+      ModelGroup group = model.shards.groups.get(name);
+      if ((group == null || group.creator.equals(principal.split(" ", -1)[0]))
+          && allows(principal, new Need.OnName(ObjectKind.SHARD, Verb.WRITE, name))) {
+        return null;
+      }
+    }
     ModelLeaseAccess leases = new ModelLeaseAccess(model, principal);
     List<Need> needs = new ArrayList<>();
     Needs.of(command, needs::add);

@@ -43,6 +43,7 @@ final class ModelGroup {
   final TreeMap<String, Worker> workers = new TreeMap<>();
   final TreeMap<Integer, Assignment> shards = new TreeMap<>();
   int count;
+  String creator = "";
 
   /** The time from which an empty entry runs a step. */
   long nextStep = Long.MAX_VALUE;

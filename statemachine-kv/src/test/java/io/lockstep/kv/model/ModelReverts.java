@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Contract (Writes and transactions): reverts. Compares all keys of both revisions. */
@@ -55,15 +56,20 @@ final class ModelReverts {
     return restoreAllOrNone(written, model.history.at(revert.toRevision()).keys());
   }
 
-  Result undo(long revision) {
-    if (model.level < 4) {
-      return new Failure.LevelTooLow(4);
+  Result undo(Command.Undo undo) {
+    long revision = undo.revision();
+    int level = undo.isStep() ? 5 : 4;
+    if (model.level < level) {
+      return new Failure.LevelTooLow(level);
     }
     if (revision <= model.history.compacted || revision > model.revision()) {
       return new Failure.RevertOutOfHistory(
           revision, model.history.compacted + 1, model.revision());
     }
     List<Bytes> changedSince = writtenSince(revision, Bytes.EMPTY);
+    if (undo.isStep()) {
+      return step(undo, changedSince);
+    }
     List<Bytes> written = new ArrayList<>();
     Map<Bytes, KeyRecord> target = new TreeMap<>();
     for (Event event : model.history.at(revision).events()) {
@@ -87,6 +93,58 @@ final class ModelReverts {
     return restoreAllOrNone(written, target);
   }
 
+  private Result step(Command.Undo undo, List<Bytes> changedSince) {
+    List<Event> events = model.history.at(undo.revision()).events();
+    List<Bytes> written = new ArrayList<>();
+    Map<Bytes, KeyRecord> target = new TreeMap<>();
+    int next = 0;
+    int keys = 0;
+    int skipped = 0;
+    for (int i = undo.from(); i < events.size() && next == 0; i++) {
+      if (!(events.get(i) instanceof Event.OfKey change)) {
+        continue;
+      }
+      KeyRecord old = change.previous();
+      if (++keys > model.limits.keysOfRangeDeleteMax()) {
+        next = i;
+      } else if (forbidden(change.key()) instanceof Failure forbidden) {
+        return forbidden;
+      } else if (changedSince.contains(change.key())) {
+        skipped += hasSameContent(old, model.keys.records.get(change.key())) ? 0 : 1;
+      } else {
+        written.add(change.key());
+        if (old != null) {
+          target.put(change.key(), old);
+        }
+      }
+    }
+    Result.Reverted rest = new Result.Reverted(0, 0, 0, skipped, next);
+    return allOrNone(
+        () ->
+            switch (restore(written, target)) {
+              case Result.Reverted done -> endStep(undo, done.plus(rest).withNext(rest.next()));
+              case Result refused -> refused;
+            });
+  }
+
+  /** The next step needs the revision, so the quota must have room for it. */
+  private Result endStep(Command.Undo undo, Result.Reverted done) {
+    long needed = model.usedBytes() + model.history.openWeight() + 8_192;
+    for (long older = model.history.compacted + 1; older < undo.revision(); older++) {
+      needed -= model.history.at(older).weight();
+    }
+    long quota = model.limits.quotaBytes();
+    return done.next() != 0 && quota > 0 && needed > quota
+        ? new Failure.QuotaExceeded(needed, quota)
+        : done;
+  }
+
+  private static boolean hasSameContent(@Nullable KeyRecord one, @Nullable KeyRecord other) {
+    return one == null || other == null
+        ? one == null && other == null
+        : putOf(one).equals(putOf(other));
+  }
+
   private @Nullable Failure forbidden(Bytes key) {
     if (model.access.mode != AuthMode.ENFORCE) {
       return null;
@@ -102,9 +160,13 @@ final class ModelReverts {
   }
 
   private Result restoreAllOrNone(List<Bytes> written, Map<Bytes, KeyRecord> target) {
+    return allOrNone(() -> restore(written, target));
+  }
+
+  private Result allOrNone(Supplier<Result> changes) {
     Map<Bytes, KeyRecord> before = new TreeMap<>(model.keys.records);
     Runnable restoreLeases = model.leases.savepoint();
-    Result result = restore(written, target);
+    Result result = changes.get();
     if (result instanceof Failure) {
       model.keys.records.clear();
       model.keys.records.putAll(before);

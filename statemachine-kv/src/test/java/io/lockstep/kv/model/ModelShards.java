@@ -87,6 +87,7 @@ public final class ModelShards {
       return refusal;
     }
     if (groups.put(group.name, group) == null) {
+      group.creator = model.level < 5 ? "" : model.clock.principal.split(" ", -1)[0];
       group.report(ShardChange.RESIZED);
     }
     group.workers.put(worker.name, worker);

@@ -69,6 +69,7 @@ public final class CommandGenerator {
   private final GuardGenerator guardsOfAllKinds;
   private boolean allGuards;
   private boolean undoes;
+  private boolean undoesInSteps;
   private long requestCount;
 
   public CommandGenerator(long seed, Profile profile) {
@@ -281,13 +282,20 @@ public final class CommandGenerator {
     return this;
   }
 
+  /** Makes half of the undos steps, which need the fifth level. */
+  public CommandGenerator withUndoInSteps() {
+    undoesInSteps = true;
+    return withUndo();
+  }
+
   /** A revert that mostly follows its preview at once. */
   private Command revert() {
     long preview = random.nextInt(4) == 0 ? revisions.any() : revisions.all().getLast();
     long back = random.nextBoolean() ? 0 : random.nextInt(100);
     Bytes some = prefix();
     if (undoes && requestCount % 3 == 0) {
-      return new Command.Undo(Math.max(0, preview - back % 4));
+      int from = undoesInSteps && requestCount % 2 == 0 ? (int) (back % 5 / 3) : Command.Undo.WHOLE;
+      return new Command.Undo(Math.max(0, preview - back % 4), from);
     }
     // A revert of all keys often exceeds a lowered limit.
     Bytes prefix = requestCount % 2 == 0 ? Bytes.EMPTY : some;

@@ -100,7 +100,7 @@ final class ShardGenerator {
   private ShardGroup group() {
     Bytes name = GROUPS.get(oneIn(5) ? 1 : 0);
     ShardGroup group = (oneIn(8) ? tables.any() : tables.all().getLast()).groups().get(name);
-    return group == null ? ShardGroup.empty(name, count()) : group;
+    return group == null ? ShardGroup.empty(name, "", count()) : group;
   }
 
   private Bytes unusualName() {
