@@ -20,7 +20,8 @@ final class Admission {
   private final long bytesMax;
   private final AtomicInteger outstanding = new AtomicInteger();
   private final AtomicLong outstandingBytes = new AtomicLong();
-  private volatile boolean stalled;
+  private volatile boolean leads;
+  private volatile boolean commitsNothing;
   private volatile boolean shuttingDown;
 
   Admission(int outstandingMax, long bytesMax) {
@@ -34,7 +35,7 @@ final class Admission {
    * crowd them out.
    */
   boolean enter(RequestPriority priority, int bytes) {
-    if (stalled && priority.growsState()) {
+    if (isStalled() && priority.growsState()) {
       return false;
     }
     boolean fits = outstanding.incrementAndGet() <= priority.limit(outstandingMax);
@@ -64,15 +65,20 @@ final class Admission {
   }
 
   /**
-   * Sets whether this node is a leader that cannot commit. While it is, {@link #enter} refuses
-   * requests that may grow the state.
+   * Sets whether the entries of this node's log remain uncommitted. While they do, a leader's
+   * {@link #enter} refuses requests that may grow the state.
    */
-  void setStalled(boolean commitsNothing) {
-    stalled = commitsNothing;
+  void setProgress(boolean leads, boolean commitsNothing) {
+    this.leads = leads;
+    this.commitsNothing = commitsNothing;
   }
 
   boolean isStalled() {
-    return stalled;
+    return leads && commitsNothing;
+  }
+
+  boolean commitsNothing() {
+    return commitsNothing;
   }
 
   void shutDown() {

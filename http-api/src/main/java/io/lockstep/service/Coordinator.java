@@ -263,6 +263,11 @@ public final class Coordinator {
     return admission.isStalled();
   }
 
+  /** Like {@link #stalled}, but also true on a follower whose leader cannot commit. */
+  public boolean commitsNothing() {
+    return admission.commitsNothing();
+  }
+
   /** Adds a listener that is called on the apply thread after each publish. It must be fast. */
   public void onPublish(Runnable listener) {
     listeners.add(listener);

@@ -90,7 +90,7 @@ final class Housekeeping {
     long now = parts.clock().nanoTime();
     boolean commitsNothing =
         progress.isStalled(status.lastLog().index(), status.commitIndex(), now);
-    admission.setStalled(status.isLeader() && commitsNothing);
+    admission.setProgress(status.isLeader(), commitsNothing);
     disconnectReports.submitDue(now);
     memberReports.sendDue(status, now);
     if (!status.isLeader()) {

@@ -22,6 +22,7 @@ import io.lockstep.kv.command.Transaction;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.node.NodeClock;
 import io.lockstep.service.Coordinator;
+import io.lockstep.service.RequestRefusal;
 import io.lockstep.service.SubmissionResult;
 import io.vertx.core.AsyncResult;
 import java.util.List;
@@ -43,7 +44,7 @@ public final class EtcdCall {
   /** The memory of the objects for the 10,000 keys that the result of a command may have. */
   private static final long KEY_MESSAGES_BYTES = 4 << 20;
 
-  /** The interval between attempts to reserve memory. */
+  /** The interval between attempts to reserve memory or to submit a command. */
   private static final long RETRY_MILLIS = 20;
 
   private final EtcdService service;
@@ -310,6 +311,11 @@ public final class EtcdCall {
     service.reads().currentIfAllowed(exchange, needs, (x, view) -> run(() -> reader.accept(view)));
   }
 
+  /** Calls {@code reader} with this node's state, if the client has all of {@code needs}. */
+  void readStale(List<Need> needs, Consumer<KvView> reader) {
+    service.reads().staleIfAllowed(exchange, needs, (x, view) -> run(() -> reader.accept(view)));
+  }
+
   /** As {@link #read(Need, Consumer)}, for a request that every client may make. */
   void readPublic(Consumer<KvView> reader) {
     service
@@ -342,7 +348,7 @@ public final class EtcdCall {
    */
   <T extends Result.Success> void submit(
       Command command, Class<T> kind, ResultHandler<T> handler, Consumer<EtcdError> onError) {
-    submit(command, new Reply<>(this, kind, handler, onError, false));
+    submit(new Write<>(command, kind, handler, onError, false));
   }
 
   /**
@@ -350,22 +356,36 @@ public final class EtcdCall {
    * so that it can delete the key.
    */
   void submitEvenIfDisconnected(Transaction transaction, ResultHandler<TxnDone> handler) {
-    submit(
-        new Command.Txn(transaction, List.of()),
-        new Reply<>(this, TxnDone.class, handler, this::refuse, true));
+    Command command = new Command.Txn(transaction, List.of());
+    submit(new Write<>(command, TxnDone.class, handler, this::refuse, true));
   }
 
-  private void submit(Command command, Reply<?> reply) {
-    exchange
-        .access()
-        .whenAllowed(
-            command,
-            () ->
-                coordinator()
-                    .submit(
-                        exchange.access().request(null, command),
-                        exchange.deadlineNanos(0),
-                        reply));
+  /** A command, and the code that gets its result. */
+  private record Write<T extends Result.Success>(
+      Command command,
+      Class<T> kind,
+      ResultHandler<T> handler,
+      Consumer<EtcdError> onError,
+      boolean evenIfDisconnected) {}
+
+  private void submit(Write<?> write) {
+    access().whenAllowed(write.command(), () -> send(write));
+  }
+
+  private void send(Write<?> write) {
+    coordinator()
+        .submit(access().request(null, write.command()), deadlineNanos(), new Reply<>(this, write));
+  }
+
+  /** Waits as etcd does, because its clients do not retry after "too many requests". */
+  private void sendWhenLeaderCommits(Write<?> write) {
+    if (isPastDeadline()) {
+      write.onError().accept(EtcdError.TIMED_OUT);
+    } else if (coordinator().commitsNothing()) {
+      after(RETRY_MILLIS, () -> sendWhenLeaderCommits(write));
+    } else {
+      send(write);
+    }
   }
 
   /**
@@ -415,28 +435,24 @@ public final class EtcdCall {
   /** Passes the result of a command to its handler, on the request's event loop. */
   private static final class Reply<T extends Result.Success> extends AnswerTask {
     private final EtcdCall call;
-    private final Class<T> kind;
-    private final ResultHandler<T> handler;
-    private final Consumer<EtcdError> onError;
-    private final boolean evenIfDisconnected;
+    private final Write<T> write;
+    private final boolean wasStalled;
 
-    Reply(
-        EtcdCall call,
-        Class<T> kind,
-        ResultHandler<T> handler,
-        Consumer<EtcdError> onError,
-        boolean evenIfDisconnected) {
+    Reply(EtcdCall call, Write<T> write) {
       super(call.exchange);
       this.call = call;
-      this.kind = kind;
-      this.handler = handler;
-      this.onError = onError;
-      this.evenIfDisconnected = evenIfDisconnected;
+      this.write = write;
+      this.wasStalled = call.coordinator().commitsNothing();
+    }
+
+    private boolean isStall(RequestRefusal refusal) {
+      return refusal == RequestRefusal.OVERLOADED
+          && (wasStalled || call.coordinator().commitsNothing());
     }
 
     @Override
     protected void arrived(SubmissionResult result) {
-      if (evenIfDisconnected) {
+      if (write.evenIfDisconnected()) {
         exchange().run(() -> answered(result));
       } else {
         super.arrived(result);
@@ -451,8 +467,10 @@ public final class EtcdCall {
     private void finish(SubmissionResult result) {
       switch (result) {
         case SubmissionResult.Done done -> finish(done.applied());
-        case SubmissionResult.NotApplied not -> onError.accept(EtcdError.of(not.refusal()));
-        case SubmissionResult.Unknown _ -> onError.accept(EtcdError.TIMED_OUT);
+        case SubmissionResult.NotApplied not when isStall(not.refusal()) ->
+            call.sendWhenLeaderCommits(write);
+        case SubmissionResult.NotApplied not -> write.onError().accept(EtcdError.of(not.refusal()));
+        case SubmissionResult.Unknown _ -> write.onError().accept(EtcdError.TIMED_OUT);
         case SubmissionResult.WaitTimedOut _ ->
             throw new IllegalStateException("a command of etcd's API never waits for a lock");
       }
@@ -462,8 +480,8 @@ public final class EtcdCall {
       exchange().record().applied(applied);
       switch (applied.result()) {
         case Result.Success success ->
-            handler.handle(applied.revision(), Mutations.expect(kind, success));
-        case Failure failure -> onError.accept(EtcdError.of(failure));
+            write.handler().handle(applied.revision(), Mutations.expect(write.kind(), success));
+        case Failure failure -> write.onError().accept(EtcdError.of(failure));
         case Result.OutcomeOnly _ ->
             throw new IllegalStateException("only a request with an idempotency key is replayed");
       }

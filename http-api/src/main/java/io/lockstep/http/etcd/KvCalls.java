@@ -6,7 +6,9 @@ import io.lockstep.http.etcd.proto.DeleteRangeRequest;
 import io.lockstep.http.etcd.proto.PutRequest;
 import io.lockstep.http.etcd.proto.TxnRequest;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.apply.Needs;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -16,8 +18,10 @@ import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of etcd's KV service, except for {@link RangeCall}. */
@@ -76,10 +80,33 @@ final class KvCalls {
 
   static void txn(EtcdCall call, TxnRequest request) {
     EtcdOp.Txn txn = OpReader.txn(request);
-    call.submit(
-        txn.transaction(),
-        (revision, done) ->
-            call.answer(revision, new OpResults(revision, done.results()).txn(txn, done)));
+    if (isSerializable(request)) {
+      List<Need> needs = new ArrayList<>();
+      Needs.of(new Command.Txn(txn.transaction(), List.of()), needs::add);
+      call.readStale(
+          needs,
+          view ->
+              call.offLoop(
+                  () -> view.read(txn.transaction()),
+                  result -> answer(call, txn, view.revision(), result)));
+    } else {
+      call.submit(txn.transaction(), (revision, done) -> answer(call, txn, revision, done));
+    }
+  }
+
+  /** Whether a transaction has operations, and all of them are serializable ranges. */
+  private static boolean isSerializable(TxnRequest request) {
+    return request.getSuccessCount() + request.getFailureCount() > 0
+        && Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+            .allMatch(op -> op.getRequestRange().getSerializable());
+  }
+
+  private static void answer(EtcdCall call, EtcdOp.Txn txn, long revision, Result result) {
+    if (result instanceof Result.TxnDone done) {
+      call.answer(revision, new OpResults(revision, done.results()).txn(txn, done));
+    } else {
+      call.refuse(EtcdError.of((Failure) result));
+    }
   }
 
   /** Makes the revisions before the requested one unreadable. */

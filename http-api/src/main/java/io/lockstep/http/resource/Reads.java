@@ -54,6 +54,12 @@ public final class Reads {
         });
   }
 
+  /** As {@link #currentIfAllowed}, for a state of any age. */
+  public void staleIfAllowed(Exchange exchange, List<Need> needs, Reading reading) {
+    Consistency stale = new Consistency.Stale();
+    readChecked(exchange, stale, 0, checked(stale, needs, reading));
+  }
+
   /** Like {@link Reading}, for responses that differ between stale reads and other reads. */
   public interface StaleReading {
     /**
@@ -89,7 +95,7 @@ public final class Reads {
    */
   public void read(
       Exchange exchange, Consistency wanted, long atRevision, Need need, Reading reading) {
-    readChecked(exchange, wanted, atRevision, checked(wanted, need, reading));
+    readChecked(exchange, wanted, atRevision, checked(wanted, List.of(need), reading));
   }
 
   /** As {@link #read}, for a response that contains only the client's own data. */
@@ -140,14 +146,15 @@ public final class Reads {
    * before the permission was granted. So if the check fails, such a read is repeated as a
    * linearizable read.
    */
-  private Reading checked(Consistency wanted, Need need, Reading reading) {
+  private Reading checked(Consistency wanted, List<Need> needs, Reading reading) {
     return (exchange, view) -> {
       boolean weak = !(wanted instanceof Consistency.Linearizable);
-      if (weak && exchange.access().isRefused(view, need)) {
+      if (weak && needs.stream().anyMatch(need -> exchange.access().isRefused(view, need))) {
         exchange.access().identifyAgain();
-        current(exchange, need, reading);
+        Consistency current = new Consistency.Linearizable();
+        readChecked(exchange, current, 0, checked(current, needs, reading));
       } else {
-        exchange.access().require(view, need);
+        needs.forEach(need -> exchange.access().require(view, need));
         reading.read(exchange, view);
       }
     };

@@ -10,10 +10,16 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestNetwork;
+import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Permission;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.LogStore.Room;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -229,5 +235,69 @@ class EtcdClusterTest {
     assertEquals(status, response.status(), response.text());
     assertEquals(message, response.json().get("message").asText());
     assertEquals(message, response.json().get("error").asText());
+  }
+
+  @Test
+  void leaseGrantWaitsWhileTheLeaderCannotCommit() throws IOException {
+    try (Trio trio = new Trio();
+        RawHttpClient.Connection waiting = trio.leader.client().connect()) {
+      RawHttpClient http = trio.leader.client();
+      trio.network.dropEntries(true);
+      assertEquals(504, http.put("/v1/kv/a", "1", "Request-Timeout: 100ms").status());
+      Waiting.until("the leader is stalled", trio.leader.coordinator::stalled);
+      String grant = "{\"TTL\":60}";
+      waiting.send(
+          "POST",
+          "/v3/lease/grant",
+          grant.getBytes(StandardCharsets.UTF_8),
+          "Request-Timeout: 50s");
+
+      Response late = http.post("/v3/lease/grant", grant, "Request-Timeout: 100ms");
+      assertEquals("etcdserver: request timed out", late.json().get("message").asText());
+      trio.network.dropEntries(false);
+      Response granted = waiting.answer(false);
+      assertEquals(200, granted.status(), granted.text());
+    }
+  }
+
+  @Test
+  void transactionOfSerializableRangesNeedsNoLeader() throws IOException {
+    String range = "{'request_range':{'key':'YQ==','serializable':%s}}";
+    String txn =
+        "{'compare':[{'key':'YQ==','target':'VALUE','value':'MQ=='}],'success':[%s],'failure':[%s]}";
+    try (Trio trio = new Trio()) {
+      RawHttpClient http = trio.follower.client();
+      post(http, "/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"MQ==\"}");
+      assertEquals(200, http.get("/v1/kv/a").status());
+      trio.network.disconnect(trio.follower.id);
+
+      String local = txn.formatted(range.formatted(true), range.formatted(true));
+      JsonNode result = post(http, "/v3/kv/txn", local.replace('\'', '"'));
+      assertTrue(result.get("succeeded").asBoolean());
+      assertEquals("MQ==", result.at("/responses/0/response_range/kvs/0/value").asText());
+      String mixed = txn.formatted(range.formatted(true), range.formatted(false));
+      assertEquals(
+          503,
+          http.post("/v3/kv/txn", mixed.replace('\'', '"'), "Request-Timeout: 100ms").status());
+    }
+  }
+
+  @Test
+  void transactionOfSerializableRangesNeedsThePermissionForEachKey() throws IOException {
+    String txn =
+        "{'compare':[{'key':'%s'}],'success':[{'request_range':{'key':'%s','serializable':true}}]}"
+            .replace('\'', '"');
+    try (HttpTestNode node = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0))) {
+      TestUsers users = new TestUsers(node);
+      KeyRange own = KeyRange.of(Bytes.utf8("a"));
+      String ann = users.user("ann", new Permission(ObjectKind.KEY, own, true, false, false));
+      users.administrator();
+      users.mode(AuthMode.ENFORCE);
+      RawHttpClient http = node.client();
+
+      assertEquals(200, http.post("/v3/kv/txn", txn.formatted("YQ==", "YQ=="), ann).status());
+      assertEquals(403, http.post("/v3/kv/txn", txn.formatted("Yg==", "YQ=="), ann).status());
+      assertEquals(403, http.post("/v3/kv/txn", txn.formatted("YQ==", "Yg=="), ann).status());
+    }
   }
 }
