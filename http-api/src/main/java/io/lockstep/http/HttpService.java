@@ -367,7 +367,7 @@ public final class HttpService {
         .prefix(WatchResource.PREFIX, watch)
         .exact(TxnResource.PATH, new TxnResource(coordinator, mutations))
         .prefix(RevertResource.PREFIX, new RevertResource(mutations, reads))
-        .prefix(UndoResource.PREFIX, new UndoResource(mutations, reads))
+        .prefix(UndoResource.PREFIX, new UndoResource(coordinator, mutations, reads))
         .prefix(CountersResource.PREFIX, new CountersResource(mutations))
         .prefix(IdsResource.PREFIX, new IdsResource(mutations))
         .prefix(LatchesResource.PREFIX, new LatchesResource(coordinator, mutations, reads))

@@ -9,6 +9,7 @@ import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.watch.Event;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,38 @@ public sealed interface AccessCheck {
     @Override
     public int level() {
       return CommandTraits.of(command).level();
+    }
+  }
+
+  /**
+   * The permissions for the keys of an undo or of its preview.
+   *
+   * @param events the events to undo
+   */
+  record ForUndo(List<Event> events, boolean writes) implements AccessCheck {
+    @Override
+    public @Nullable Need missing(Authorization client) {
+      for (Event event : events) {
+        if (event instanceof Event.OfKey change) {
+          for (Verb verb : writes ? List.of(Verb.READ, Verb.WRITE) : List.of(Verb.READ)) {
+            Need need = Need.onKey(verb, change.key());
+            if (!client.allows(need)) {
+              return need;
+            }
+          }
+        }
+      }
+      return null;
+    }
+
+    /** Names each key once. */
+    @Override
+    public void forEachNeed(Consumer<Need> out) {
+      for (Event event : events) {
+        if (event instanceof Event.OfKey change) {
+          out.accept(Need.onKey(writes ? Verb.WRITE : Verb.READ, change.key()));
+        }
+      }
     }
   }
 

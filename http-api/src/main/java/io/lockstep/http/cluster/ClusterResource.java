@@ -14,6 +14,7 @@ import io.lockstep.http.server.ClusterDirectory;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvMetrics;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -153,7 +154,7 @@ public final class ClusterResource implements Resource {
     if (!leaderZone.isEmpty()) {
       json.field("leader_zone", leaderZone);
     }
-    writeWarnings(json, status, leaderZone);
+    writeWarnings(json, status, leaderZone, exchange.access().reader(view));
     MemberFields.write(
         json,
         directory,
@@ -176,7 +177,8 @@ public final class ClusterResource implements Resource {
     json.endArray();
   }
 
-  private void writeWarnings(JsonWriter json, RaftStatus status, String leaderZone) {
+  private void writeWarnings(
+      JsonWriter json, RaftStatus status, String leaderZone, @Nullable Authorization reader) {
     SortedMap<NodeId, String> zones = new TreeMap<>();
     SortedMap<NodeId, MemberReport> reports = new TreeMap<>();
     for (NodeId member : status.membership().members()) {
@@ -191,7 +193,7 @@ public final class ClusterResource implements Resource {
     warnings.forEach(json::value);
     CertificateWarnings.of(reports, now).forEach(json::value);
     ZoneWarnings.of(status.membership().voters(), zones, leaderZone).forEach(json::value);
-    HistoryWarnings.of(coordinator.local().view()).forEach(json::value);
+    HistoryWarnings.of(coordinator.local().view(), reader).forEach(json::value);
     json.endArray();
   }
 

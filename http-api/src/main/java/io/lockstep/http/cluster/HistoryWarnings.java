@@ -1,24 +1,99 @@
 package io.lockstep.http.cluster;
 
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.apply.Authorization;
+import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.QuotaLimit;
+import io.lockstep.kv.command.QuotaSubject;
+import io.lockstep.kv.command.Verb;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Warns if the history is shorter than the limits of the cluster ask for. */
+/** Warns if the history is shorter than configured, or if prefixes have a default budget. */
 final class HistoryWarnings {
+  private static final int WRITERS_MAX = 4;
+  private static final long BUDGET_MILLIS = 600_000;
+
   private HistoryWarnings() {}
 
-  static List<String> of(KvView view) {
+  /**
+   * Returns the warnings.
+   *
+   * @param reader the permissions of the client; null if it may see everything
+   */
+  static List<String> of(KvView view, @Nullable Authorization reader) {
+    List<String> warnings = new ArrayList<>();
     long shortfall = view.historyShortfallMillis();
-    long configured = view.limits().historyMillisMax();
-    if (shortfall == 0) {
-      return List.of();
+    if (shortfall > 0) {
+      warnings.add(
+          "The history reaches back only "
+              + (view.limits().historyMillisExpected() - shortfall) / 1_000
+              + " s, but history_age_max is "
+              + view.limits().historyMillisMax() / 1_000
+              + " s: older changes did not fit into a quarter of the quota. "
+              + advice(view, reader));
     }
-    return List.of(
-        "The history reaches back only "
-            + (view.limits().historyMillisExpected() - shortfall) / 1_000
-            + " s, but history_age_max is "
-            + configured / 1_000
-            + " s: older changes did not fit into a quarter of the quota. Raise quota_bytes,"
-            + " set quotas for the teams that write the most, or lower history_age_max.");
+    if (view.level() == Level.FOURTH && hasPrefixWithoutBudget(view)) {
+      warnings.add(
+          "At level 4, a prefix with a quota has a default budget for history, which can slow its"
+              + " writes. To remove the default, start all members with version 0.5.0 or later,"
+              + " and run 'lockstep upgrade'.");
+    }
+    return warnings;
+  }
+
+  /** Whether level 4 gives a prefix the default budget. */
+  static boolean hasPrefixWithoutBudget(KvView view) {
+    return view.usage().quotas().all().stream()
+        .filter(quota -> quota.subject().kind() == QuotaSubject.Kind.PREFIX)
+        .anyMatch(quota -> !quota.limits().containsKey(QuotaLimit.HISTORY_BYTES));
+  }
+
+  private static String advice(KvView view, @Nullable Authorization reader) {
+    List<HistoryWriters.Writer> writers =
+        HistoryWriters.of(view).stream()
+            .filter(writer -> isVisible(view, reader, writer.subject()))
+            .limit(WRITERS_MAX)
+            .toList();
+    String remedies = "Raise quota_bytes, lower history_age_max, or set a budget: ";
+    if (writers.isEmpty()) {
+      return remedies + command(view, "--prefix=PREFIX");
+    }
+    QuotaSubject largest = writers.getFirst().subject();
+    String quoted = "'" + largest.name().utf8().replace("'", "'\\''") + "'";
+    return writers.stream()
+            .map(HistoryWarnings::describe)
+            .collect(Collectors.joining(", ", "The largest writers are ", ". "))
+        + remedies
+        + command(view, "--" + largest.kind().text() + "=" + quoted);
+  }
+
+  private static String describe(HistoryWriters.Writer writer) {
+    QuotaSubject subject = writer.subject();
+    return "the %s '%s' (%s %%)"
+        .formatted(subject.kind().text(), subject.name().utf8(), writer.percent());
+  }
+
+  /** Proposes a budget that fills half of the history's space in the expected time. */
+  private static String command(KvView view, String subject) {
+    long periods = Math.max(1, view.limits().historyMillisExpected() / BUDGET_MILLIS);
+    long kibibytes = Math.max(1, view.limits().historyBytesMax() / 2 / periods / 1_024);
+    return "lockstep quota set " + subject + " --history-bytes=" + kibibytes + "KiB --keep-others";
+  }
+
+  /** A reader of the cluster sees the subjects with a quota, and the prefixes that it may read. */
+  private static boolean isVisible(
+      KvView view, @Nullable Authorization reader, QuotaSubject subject) {
+    return reader == null
+        || reader.allows(Need.on(ObjectKind.CLUSTER, Verb.ADMIN))
+        || view.usage().quotas().get(subject) != null
+        || subject.kind() == QuotaSubject.Kind.PREFIX
+            && reader.allows(
+                new Need.OnRange(ObjectKind.KEY, Verb.READ, KeyRange.prefix(subject.name())));
   }
 }

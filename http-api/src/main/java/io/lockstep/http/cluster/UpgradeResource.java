@@ -73,7 +73,7 @@ public final class UpgradeResource implements Resource {
 
   private void upgrade(Exchange exchange, KvView view, int requested, JsonBody json) {
     MemberReports reports = coordinator.reports();
-    int level = requested == HIGHEST ? highest(view, reports) : requested;
+    int level = requested == HIGHEST ? highest(view, reports.levelOfAll()) : requested;
     if (level <= view.level()) {
       answer(exchange, view.revision(), view.level());
       return;
@@ -93,9 +93,12 @@ public final class UpgradeResource implements Resource {
   /**
    * Returns the highest level that all members support. If the cluster already has that level,
    * returns the next one, if any, so that the response names the members that do not support it.
+   * Passes over level 4 if that would give a prefix the default budget for history.
    */
-  private static int highest(KvView view, MemberReports reports) {
-    int supported = reports.levelOfAll();
+  static int highest(KvView view, int supported) {
+    if (supported == Level.FOURTH && HistoryWarnings.hasPrefixWithoutBudget(view)) {
+      return Level.FIFTH;
+    }
     return supported > view.level() ? supported : Math.min(view.level() + 1, Level.NEWEST);
   }
 

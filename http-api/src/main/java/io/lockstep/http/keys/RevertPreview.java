@@ -16,45 +16,64 @@ import io.lockstep.kv.key.Differences;
 import io.lockstep.kv.key.RevertPlan;
 import io.lockstep.kv.key.RevertPlan.Change;
 import io.lockstep.kv.lease.LeaseView;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the preview of a revert or an undo in steps, and sends it. Owned by the exchange's loop.
+ * Computes the preview of a revert or an undo in slices, and sends it. Owned by the exchange's
+ * loop.
  */
 final class RevertPreview {
-  private static final int KEYS_OF_STEP = 1_000;
+  private static final int KEYS_OF_SLICE = 1_000;
   private static final int LIMIT_DEFAULT = 100;
   private static final int LIMIT_MAX = 10_000;
 
   private final Exchange exchange;
   private final KvView view;
   private final int limit;
-  private final RevertPlan plan;
-  private final Consumer<JsonWriter> heading;
+  private final Iterator<Differences> steps;
+  private final BiConsumer<JsonWriter, Size> heading;
+  private final List<Change> firstChanges = new ArrayList<>();
+  private Reverted totals = new Reverted(0, 0, 0, 0);
+  private Size size = new Size(0, 0);
+  private RevertPlan plan;
+
+  /**
+   * The size of a revert or an undo.
+   *
+   * @param growthBytes the growth of the keys and their history, as the quota counts it
+   */
+  record Size(int steps, long growthBytes) {}
 
   /**
    * Creates a preview; {@link #advance} computes and sends it.
    *
+   * @param steps the keys of each command; at least one
    * @param heading writes the fields that name the earlier state
    */
   RevertPreview(
       Exchange exchange,
       KvView view,
-      Differences differences,
+      Iterator<Differences> steps,
       int limit,
-      Consumer<JsonWriter> heading) {
+      BiConsumer<JsonWriter, Size> heading) {
     this.exchange = exchange;
     this.view = view;
     this.limit = limit;
     this.heading = heading;
-    this.plan =
-        new RevertPlan(
-            differences,
-            id -> acceptsKeys(view.lease(id, 0)),
-            view.limits().keysOfRevertMax(view.level()));
+    this.steps = steps;
+    this.plan = planOf(view, steps.next());
+  }
+
+  private static RevertPlan planOf(KvView view, Differences differences) {
+    return new RevertPlan(
+        differences,
+        id -> acceptsKeys(view.lease(id, 0)),
+        view.limits().keysOfRevertMax(view.level()));
   }
 
   /** Reads the parameter {@code limit}. */
@@ -76,7 +95,7 @@ final class RevertPreview {
   }
 
   void advance() {
-    if (!plan.advance(KEYS_OF_STEP)) {
+    if (!plan.advance(KEYS_OF_SLICE)) {
       exchange.later(this::advance);
       return;
     }
@@ -86,19 +105,31 @@ final class RevertPreview {
     }
     if (refusal != null) {
       exchange.problem(Problems.of(refusal, null));
+      return;
+    }
+    addPlan();
+    if (steps.hasNext()) {
+      plan = planOf(view, steps.next());
+      exchange.later(this::advance);
     } else {
       send();
     }
   }
 
+  private void addPlan() {
+    List<Change> changes = plan.changes();
+    firstChanges.addAll(changes.subList(0, Math.min(limit - firstChanges.size(), changes.size())));
+    totals = totals.plus(plan.totals());
+    size = new Size(size.steps() + 1, size.growthBytes() + plan.growthBytes());
+  }
+
   private void send() {
-    List<Change> all = plan.changes();
+    long all = totals.created() + totals.updated() + totals.deleted() + totals.skipped();
     new ListResponse(exchange, view.revision())
-        .then(json -> heading.accept(json.begin()))
-        .then(json -> write(json, plan.totals()))
-        .list("changes", all.subList(0, Math.min(limit, all.size())), RevertPreview::write)
-        .then(
-            json -> json.field("more", all.size() > limit).field("revision", view.revision()).end())
+        .then(json -> heading.accept(json.begin(), size))
+        .then(json -> write(json, totals))
+        .list("changes", firstChanges, RevertPreview::write)
+        .then(json -> json.field("more", all > limit).field("revision", view.revision()).end())
         .send();
   }
 
@@ -114,7 +145,7 @@ final class RevertPreview {
     json.begin().key("key", change.key());
     json.field("action", change.action().name().toLowerCase(Locale.ROOT));
     if (change.action() == RevertPlan.Action.SKIP) {
-      json.field("reason", "lease-ended");
+      json.field("reason", change.hasChanged() ? "key-changed" : "lease-ended");
     }
     write(json, "current", change.current());
     write(json, "target", change.target());

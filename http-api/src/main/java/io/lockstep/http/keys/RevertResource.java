@@ -25,6 +25,8 @@ import io.lockstep.kv.key.KeyDifferences;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.Revision;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.Iterator;
+import java.util.List;
 
 /**
  * {@code /v1/revert/{prefix}}: {@code GET} shows how the keys differ from an earlier revision, and
@@ -74,7 +76,9 @@ public final class RevertResource implements Resource {
           EventLog log = view.events();
           long revision = target.in(view);
           Differences keys = new KeyDifferences(log.keysAt(revision), log.keys(), prefix);
-          new RevertPreview(x, view, keys, limit, json -> write(json, log.at(revision), target))
+          Iterator<Differences> oneStep = List.of(keys).iterator();
+          new RevertPreview(
+                  x, view, oneStep, limit, (json, _) -> write(json, log.at(revision), target))
               .advance();
         });
   }
@@ -114,7 +118,11 @@ public final class RevertResource implements Resource {
 
   static void reverted(Exchange exchange, AppliedResult applied, Result.Success result) {
     JsonWriter json = exchange.json().begin();
-    RevertPreview.write(json, Mutations.expect(Result.Reverted.class, result));
+    Result.Reverted totals = Mutations.expect(Result.Reverted.class, result);
+    RevertPreview.write(json, totals);
+    if (totals.next() != 0) {
+      json.field("next", totals.next());
+    }
     exchange.answer(200, applied.revision(), json.field("revision", applied.revision()).end());
   }
 }

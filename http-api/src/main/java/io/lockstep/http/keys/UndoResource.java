@@ -1,11 +1,13 @@
 package io.lockstep.http.keys;
 
+import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.request.Digits;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.AllowedMethods;
@@ -13,26 +15,38 @@ import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.ReadTask;
+import io.lockstep.http.server.RequestAccess;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.apply.UndoSteps;
 import io.lockstep.kv.apply.UndoneKeys;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.key.Differences;
 import io.lockstep.kv.watch.Event;
-import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.Revision;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.RequestRefusal;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /v1/undo/{revision}}: {@code GET} shows what the undo of one revision would change, and
- * {@code POST} applies it.
+ * {@code POST} applies it, or one step of it.
  */
 public final class UndoResource implements Resource {
   /** The part of a path before the revision. */
   public static final String PREFIX = "/v1/undo/";
 
+  private final Coordinator coordinator;
   private final Mutations mutations;
   private final Reads reads;
 
-  public UndoResource(Mutations mutations, Reads reads) {
+  public UndoResource(Coordinator coordinator, Mutations mutations, Reads reads) {
+    this.coordinator = coordinator;
     this.mutations = mutations;
     this.reads = reads;
   }
@@ -55,37 +69,114 @@ public final class UndoResource implements Resource {
     AcceptHeader.json(exchange);
     long revision = revisionOf(exchange);
     int limit = RevertPreview.limit(exchange.query());
+    boolean allowsSteps = exchange.query().flag("steps");
     exchange.query().finish();
     reads.currentIfAllowed(
         exchange,
         List.of(),
         (x, view) -> {
           RevertPreview.requireInHistory(view, revision);
-          EventLog log = view.events();
-          Differences keys = UndoneKeys.toRead(log, revision, x.access().reader(view));
-          new RevertPreview(x, view, keys, limit, json -> write(json, log.at(revision))).advance();
+          boolean inSteps = allowsSteps && view.undoSteps(revision).areSeveral();
+          if (inSteps && view.level() < Level.FIFTH) {
+            throw new ProblemException(Problems.of(new Failure.LevelTooLow(Level.FIFTH), null));
+          }
+          Command.Undo first = new Command.Undo(revision, inSteps ? 0 : Command.Undo.WHOLE);
+          Iterator<Differences> steps = new Steps(x.access(), view, first);
+          new RevertPreview(
+                  x, view, steps, limit, (json, size) -> write(json, view, revision, size))
+              .advance();
         });
   }
 
+  /** The keys of each command that an undo takes. */
+  private static final class Steps implements Iterator<Differences> {
+    private final RequestAccess access;
+    private final KvView view;
+    private Command.@Nullable Undo next;
+    private boolean isObserved = true;
+
+    Steps(RequestAccess access, KvView view, Command.Undo first) {
+      this.access = access;
+      this.view = view;
+      this.next = first;
+    }
+
+    @Override
+    public boolean hasNext() {
+      return next != null;
+    }
+
+    @Override
+    public Differences next() {
+      Command.Undo undo = Objects.requireNonNull(next);
+      UndoSteps steps = view.undoSteps(undo.revision());
+      int position = undo.isStep() ? steps.next(undo.from()) : 0;
+      next = position == 0 ? null : new Command.Undo(undo.revision(), position);
+      isObserved = isObserved && access.observe(view, checkOf(steps, undo, false));
+      return UndoneKeys.toRead(view.events(), undo, steps, access.reader(view));
+    }
+  }
+
+  /** Of a revision that is too large to undo at once, covers only the first step. */
+  private static AccessCheck checkOf(UndoSteps steps, Command.Undo undo, boolean writes) {
+    return new AccessCheck.ForUndo(steps.eventsFrom(Math.max(0, undo.from())), writes);
+  }
+
   /** Only the permission to read its keys entitles a client to the author of a revision. */
-  private static void write(JsonWriter json, Revision revision) {
-    json.field("undo_revision", revision.number());
+  private static void write(JsonWriter json, KvView view, long number, RevertPreview.Size size) {
+    Revision revision = view.events().at(number);
+    json.field("undo_revision", number);
     if (revision.events().stream().anyMatch(Event.OfKey.class::isInstance)) {
       KeyFields.write(json, revision.stamp());
+    }
+    if (size.steps() > 1) {
+      json.field("steps", size.steps());
+      long kept = view.usedBytes() - view.events().weightBefore(number);
+      long needed = kept + size.growthBytes() + size.steps() * UndoSteps.STEP_BYTES;
+      long quota = view.limits().quotaBytes();
+      if (quota > 0 && needed > quota) {
+        json.field("quota_bytes_needed", needed);
+      }
     }
   }
 
   private void undo(Exchange exchange) {
     exchange.route("POST /v1/undo");
     AcceptHeader.json(exchange);
-    Command command = new Command.Undo(revisionOf(exchange));
+    long revision = revisionOf(exchange);
     exchange.query().finish();
     exchange.body(
         body -> {
           JsonBody json = JsonBody.parse(body);
+          int from = json.numberIn("from", 0, Integer.MAX_VALUE, Command.Undo.WHOLE);
           json.finish();
-          mutations.submit(exchange, command, json, RevertResource::reverted);
+          Command.Undo undo = new Command.Undo(revision, from);
+          whenKnown(exchange, revision, () -> submit(exchange, undo, json));
         });
+  }
+
+  /** Lets a node that lags catch up, because only the revision names the keys of its undo. */
+  private void whenKnown(Exchange exchange, long revision, Runnable then) {
+    if (revision <= coordinator.view().revision()) {
+      then.run();
+      return;
+    }
+    coordinator.read(
+        exchange.deadlineNanos(0),
+        new ReadTask(exchange) {
+          @Override
+          protected void answered(@Nullable RequestRefusal ignored) {
+            then.run();
+          }
+        });
+  }
+
+  private void submit(Exchange exchange, Command.Undo undo, JsonBody json) {
+    KvView view = coordinator.view();
+    if (view.readable(undo.revision())) {
+      exchange.access().observe(view, checkOf(view.undoSteps(undo.revision()), undo, true));
+    }
+    mutations.submit(exchange, undo, json, RevertResource::reverted);
   }
 
   private static long revisionOf(Exchange exchange) {

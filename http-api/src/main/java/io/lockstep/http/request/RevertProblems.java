@@ -25,7 +25,8 @@ final class RevertProblems {
                       + keysMax
                       + (keysMax == 1 ? " written key and " : " written keys and ")
                       + (Command.Revert.BYTES_MAX >> 20)
-                      + " MiB of earlier values: revert longer prefixes, one after the other")
+                      + " MiB of earlier values: revert longer prefixes, one after the other, or"
+                      + " undo a large revision in steps with 'lockstep kv undo REVISION'")
               .with("limit", keysMax);
       case Failure.RevertOutOfHistory(long revision, _, long present) when revision > present ->
           Problem.of(

@@ -283,6 +283,18 @@ public final class AccessControl {
     return true;
   }
 
+  /** Counts the request and returns false if the mode {@code enforce} would refuse it. */
+  boolean observe(Exchange exchange, KvView view, AccessCheck check) {
+    Need missing =
+        view.access().mode() == AuthMode.OBSERVE
+            ? permissions.missing(exchange.access()::caller, view, check)
+            : null;
+    if (missing != null) {
+      count(exchange, missing);
+    }
+    return missing == null;
+  }
+
   /** Returns {@code problem}. For a retry, adds the outcome of the first attempt to it. */
   private static Problem outcomeOfRetry(Exchange exchange, KvView view, Problem problem) {
     String header = exchange.header(HeaderNames.IDEMPOTENCY_KEY);

@@ -43,7 +43,9 @@ final class AuditRecord {
     AuditObjects objects = new AuditObjects();
     access.checks().forEach(check -> check.forEachNeed(objects::add));
     boolean refused = status == UNAUTHORIZED || status == FORBIDDEN || access.isPartRefused();
-    if (refused || access.loginUser() != null || objects.hasChange()) {
+    // This node may no longer have the revision that names the keys of an undo.
+    boolean changes = objects.hasChange() || lastCommand(exchange) instanceof Command.Undo;
+    if (refused || access.loginUser() != null || changes) {
       JsonWriter json = begin(exchange);
       writeChange(json, exchange, refused);
       writeObjects(json, exchange, objects, refused);

@@ -180,6 +180,17 @@ public final class RequestAccess {
     control().require(exchange, view, new AccessCheck.ForNeed(need));
   }
 
+  /**
+   * Records permissions that other code enforces, for the audit log and the mode {@code observe}.
+   * Returns false if that mode has counted the request as refused.
+   */
+  public boolean observe(KvView view, AccessCheck check) {
+    if (!exchange.isRead()) {
+      checks.add(check);
+    }
+    return control().observe(exchange, view, check);
+  }
+
   /** See {@link AccessControl#admitsPart}. {@code need} must be the permission to read keys. */
   public boolean admitsPart(KvView view, Need need) {
     AccessCheck check = new AccessCheck.ForNeed(need);

@@ -159,4 +159,15 @@ class AuditLogTest {
     JsonNode retry = lineOf(http.put("/v1/kv/once", "1", "Idempotency-Key: k"));
     assertEquals("true", retry.path("replayed").asText());
   }
+
+  @Test
+  void undoListsItsKeys() throws IOException {
+    http.post("/v1/txn", "{\"then\":[" + items(2, "{\"put\":\"u/%s\",\"value\":\"\"}") + "]}");
+    long deleted = http.delete("/v1/kv/u/?prefix").json().get("revision").asLong();
+
+    Response undone = http.post("/v1/undo/" + deleted, "");
+
+    assertChange("{'action':'undo','revision':" + deleted + "}", undone);
+    assertEquals(List.of("u/0", "u/1"), lineOf(undone).get("objects").findValuesAsText("name"));
+  }
 }

@@ -4,27 +4,85 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.http.fixture.Compaction;
+import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.LoneNode;
 import io.lockstep.http.fixture.RawHttpClient;
+import io.lockstep.http.fixture.TestNetwork;
+import io.lockstep.http.fixture.TestUsers;
+import io.lockstep.http.fixture.Waiting;
+import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Permission;
+import io.lockstep.raft.NodeId;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class HistoryWarningsTest {
-  @RegisterExtension static final LoneNode LONE = LoneNode.standard();
+  @RegisterExtension static final LoneNode LONE = LoneNode.standard().perTest();
+
+  private static String warning(RawHttpClient http, String... headers) throws IOException {
+    return http.get("/v1/cluster", headers).json().at("/warnings/0").asText();
+  }
+
+  private static void pushHistoryOut(String key, String... headers) throws IOException {
+    for (int i = 0; i < 10; i++) {
+      assertEquals(200, LONE.http().put("/v1/kv/" + key, "x".repeat(400_000), headers).status());
+    }
+  }
 
   @Test
-  void clusterWarnsOnceLargeWritesHavePushedTheHistoryOut() throws IOException {
+  void shortHistoryIsReportedWithItsWriterAndACommand() throws IOException {
     RawHttpClient http = LONE.http();
     Compaction.setQuota(LONE.node(), 2 << 20);
-    assertEquals(201, http.put("/v1/kv/a", "1").status());
-    assertEquals(0, http.get("/v1/cluster").json().get("warnings").size());
+    assertEquals(201, http.put("/v1/kv/ann's/a", "1").status());
+    assertEquals("", warning(http));
 
-    for (int i = 0; i < 10; i++) {
-      assertEquals(200, http.put("/v1/kv/a", "x".repeat(400_000)).status());
-    }
+    pushHistoryOut("ann's/a");
 
-    String warning = http.get("/v1/cluster").json().at("/warnings/0").asText();
+    String warning = warning(http);
     assertTrue(warning.startsWith("The history reaches back only "), warning);
+    assertTrue(warning.contains("writers are the prefix 'ann's/' (100 %)."), warning);
+    String command = "quota set --prefix='ann'\\''s/' --history-bytes=42KiB --keep-others";
+    assertTrue(warning.endsWith(command), warning);
+  }
+
+  @Test
+  void readerOfTheClusterLearnsNoHiddenName() throws IOException {
+    Compaction.setQuota(LONE.node(), 2 << 20);
+    TestUsers users = new TestUsers(LONE.node());
+    String boss = users.administrator();
+    String reader =
+        users.user(
+            "reader", new Permission(ObjectKind.CLUSTER, Permission.ALL_NAMES, true, false, false));
+    users.mode(AuthMode.ENFORCE);
+    LONE.http().put("/v1/kv/secret/a", "1", boss);
+
+    pushHistoryOut("secret/a", boss);
+
+    String full = warning(LONE.http(), boss);
+    assertTrue(full.contains("the prefix 'secret/'") && full.contains("the user '"), full);
+    String limited = warning(LONE.http(), reader);
+    assertTrue(limited.contains("--prefix=PREFIX") && !limited.contains("writers"), limited);
+  }
+
+  @Test
+  void prefixWithAQuotaPassesOverTheFourthLevelOrIsWarnedOfItsDefault() throws IOException {
+    NodeId self = new NodeId("n1");
+    try (HttpTestNode node = HttpTestNode.atFirstLevel(self, List.of(self), new TestNetwork())) {
+      RawHttpClient http = node.start().client();
+      Waiting.until("the node leads", () -> node.raft.status().isLeader());
+      assertEquals(200, http.post("/v1/cluster:upgrade", "{\"level\":3}").status());
+      assertEquals(4, UpgradeResource.highest(node.coordinator.view(), 4));
+      assertEquals(200, http.put("/v1/quotas/prefixes/team/", "{\"keys\":9}").status());
+      assertEquals(5, UpgradeResource.highest(node.coordinator.view(), 4));
+      assertEquals("", warning(http));
+
+      assertEquals(200, http.post("/v1/cluster:upgrade", "{\"level\":4}").status());
+      assertTrue(warning(http).endsWith("run 'lockstep upgrade'."), warning(http));
+      assertEquals(200, http.post("/v1/cluster:upgrade", "").status());
+      assertEquals("", warning(http));
+    }
   }
 }

@@ -173,7 +173,9 @@ class ContractTest {
       List<Operation> ofNextLevel =
           operationsWithStatus(409).stream()
               .filter(operation -> hasCode(operation, 409, "level-too-low"))
+              .filter(operation -> !operation.id().equals("previewUndo"))
               .toList();
+      new RevertScript(contract, node).previewStepsBelowTheirLevel();
       for (Operation operation : ofNextLevel) {
         String body = FIELDS_OF_THIRD_LEVEL.get(operation.path());
         if (body == null) {

@@ -7,19 +7,23 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.TestUsers;
+import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.openapi.Description.Operation;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.watch.EventLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * Sends the example request of each operation without credentials, with a wrong token, with one
  * required permission missing, and with exactly the required permissions. The document lists these
- * in {@code x-needs}.
+ * in {@code x-needs}. The mode {@code observe} must list each request that lacks a permission, and
+ * the audit log each request that has raised the revision.
  */
 final class PermissionMatrix {
   private static final String WRONG = "Authorization: Bearer lockstep_0123_wrong";
@@ -48,10 +52,8 @@ final class PermissionMatrix {
       } else if (needs.asText().equals("nothing")) {
         expectAllowed(operation, "", WRONG);
       } else {
-        String lease =
-            node.client().post("/v1/leases", "", administrator).json().get("id").asText();
-        revisionOfKey =
-            node.client().put("/v1/kv/matrix", "", administrator).json().get("revision").asLong();
+        String lease = grantLease();
+        putKey();
         expect(401, operation, lease);
         expect(401, operation, lease, WRONG);
         check(operation, lease, needs);
@@ -82,6 +84,31 @@ final class PermissionMatrix {
     }
     expectAllowed(
         operation, lease, users.user("user-" + operation.id(), all.toArray(Permission[]::new)));
+    if (!all.isEmpty() && all.getFirst().on() != ObjectKind.USER) {
+      expectObserved(operation);
+    }
+  }
+
+  private void expectObserved(Operation operation) throws IOException {
+    String name = "observed-" + operation.id();
+    String user = users.user(name);
+    users.mode(AuthMode.OBSERVE);
+    putKey();
+    send(operation, grantLease(), user);
+    JsonNode listed = node.client().get("/v1/auth", administrator).json();
+    if (!listed.findValuesAsText("user").contains(name)) {
+      contract.fault(operation + " is not listed in the mode observe");
+    }
+  }
+
+  private String grantLease() throws IOException {
+    return node.client().post("/v1/leases", "", administrator).json().get("id").asText();
+  }
+
+  private void putKey() throws IOException {
+    String value = Long.toString(revisionOfKey);
+    revisionOfKey =
+        node.client().put("/v1/kv/matrix", value, administrator).json().get("revision").asLong();
   }
 
   private static Permission permission(JsonNode need) {
@@ -109,11 +136,25 @@ final class PermissionMatrix {
 
   private void expectAllowed(Operation operation, String lease, String... headers)
       throws IOException {
+    long before = node.coordinator.view().revision();
     Response response = send(operation, lease, headers);
     contract.check(operation.method(), target(operation, lease), response);
+    if (hasWritten("user-" + operation.id(), before)) {
+      String id = "\"request_id\":\"" + response.header("Request-Id") + "\"";
+      Waiting.until(
+          operation + " has an audit line",
+          () -> node.audit.stream().anyMatch(line -> line.contains(id)));
+    }
     if (response.status() == 401 || response.status() == 403) {
       contract.fault(operation + " refuses a sufficient permission: " + response.text());
     }
+  }
+
+  /** Expiries raise the revision too, so the author decides. */
+  private boolean hasWritten(String user, long after) {
+    EventLog log = node.coordinator.view().events();
+    return LongStream.rangeClosed(Math.max(after, log.compacted()) + 1, log.latest().number())
+        .anyMatch(revision -> log.at(revision).stamp().author().equals(user));
   }
 
   /** The target of the example, with a lease that another user owns. */

@@ -121,6 +121,28 @@ final class RevertScript {
     String both = "/v1/undo/" + putBoth("undo/c", "undo/d");
     request(422, "GET", both, "");
     request(422, "POST", both, "");
+    undoInSteps(both);
+  }
+
+  /** The revision has put two keys, and a step has room for one. */
+  private void undoInSteps(String target) throws IOException {
+    JsonNode preview = request(200, "GET", target + "?steps&limit=1", "");
+    assertEquals(2, preview.get("steps").asInt());
+    assertEquals(2, preview.get("deleted").asInt());
+    assertEquals(1, preview.get("changes").size());
+    assertEquals(1, request(200, "POST", target, "{\"from\":0}").get("next").asInt());
+    put("undo/d", "newer");
+    preview = request(200, "GET", target + "?steps", "");
+    assertEquals(List.of("key-changed"), preview.findValuesAsText("reason"));
+    JsonNode last = request(200, "POST", target, "{\"from\":1}");
+    assertEquals(1, last.get("skipped").asInt());
+    assertTrue(last.path("next").isMissingNode());
+  }
+
+  /** Needs a node at the first level. */
+  void previewStepsBelowTheirLevel() throws IOException {
+    request(200, "POST", "/v1/cluster/limits", "{\"keys_of_range_delete_max\":1}");
+    request(409, "GET", "/v1/undo/" + putBoth("undo/a", "undo/b") + "?steps", "");
   }
 
   /** Writes two keys at one revision, and returns that revision. */

@@ -72,7 +72,9 @@ final class UndrivenCodes {
               (document, operation) -> true,
               "1,000 workers: LargestRequestsIT"),
           new Exemption(
-              "too-many-groups", (document, operation) -> true, "10,000 groups: LargestRequestsIT"),
+              "too-many-groups",
+              (document, operation) -> true,
+              "10,000 groups at level 4: ContractShardsTest"),
           new Exemption("too-many-members", (document, operation) -> true, "23 members"),
           new Exemption(
               "outcome-unknown",
