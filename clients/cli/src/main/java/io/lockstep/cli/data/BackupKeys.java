@@ -57,7 +57,7 @@ record BackupKeys(Json header, List<ImportEntry> entries) {
     return builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }
 
-  private static boolean startsWith(byte[] key, byte[] prefix) {
+  static boolean startsWith(byte[] key, byte[] prefix) {
     return key.length >= prefix.length
         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
   }

@@ -1,6 +1,7 @@
 package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
@@ -34,13 +35,15 @@ final class BackupRevert {
       Action action, Bytes key, @Nullable KeyValue current, @Nullable ImportEntry target) {}
 
   private final HttpApi api;
+  private final HistoryBudgets budgets;
   private final Json header;
   private final long revision;
   private final Map<Bytes, Change> changes =
       new TreeMap<>(Comparator.comparing(Bytes::toArray, Arrays::compareUnsigned));
 
-  BackupRevert(HttpApi api, BackupKeys backup, KeyScan keys) {
+  BackupRevert(HttpApi api, BackupKeys backup, KeyScan keys, Output output) {
     this.api = api;
+    budgets = new HistoryBudgets(api, output);
     header = backup.header();
     revision = keys.revision();
     Map<Bytes, ImportEntry> missing = new HashMap<>();
@@ -81,7 +84,10 @@ final class BackupRevert {
             + RevertPreview.revision(json, "to_revision", "to_time", times)
             + " from the backup"
             + (batches.size() > 1 ? ", in " + batches.size() + " revisions" : "");
-    return new RevertPreview(json, heading, LEASED, () -> submit(batches));
+    List<List<ImportEntry>> puts =
+        batches.stream().filter(batch -> changeOf(batch.get(0)).action() != Action.DELETE).toList();
+    RevertPreview.Warning warning = batches.size() > 1 ? budgets.check(puts) : null;
+    return new RevertPreview(json, heading, LEASED, warning, () -> submit(batches));
   }
 
   private Json totals() {
@@ -143,7 +149,7 @@ final class BackupRevert {
     long last = revision;
     for (List<ImportEntry> batch : batches) {
       try {
-        last = write(batch);
+        last = batches.size() > 1 ? budgets.whenAllowed(() -> write(batch)) : write(batch);
       } catch (LockstepException e) {
         if (!e.code().equals("conditions-false")) {
           throw Writes.stoppedAfter(written, e);

@@ -57,7 +57,7 @@ public final class RevertCommand extends RevertingCommand {
     if (backup != null && to == null) {
       BackupKeys earlier = BackupKeys.read(backup, prefix);
       KeyScan current = new KeyScan(lockstep().kv(), prefix, Long.MAX_VALUE);
-      return new BackupRevert(api(), earlier, current).preview(limit, times);
+      return new BackupRevert(api(), earlier, current, output()).preview(limit, times);
     }
     throw CommandException.usage("give either --to or --from-backup");
   }

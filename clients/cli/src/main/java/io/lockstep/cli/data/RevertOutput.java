@@ -19,7 +19,9 @@ record RevertOutput(Output output, Times times) {
   void print(RevertPreview preview) {
     output.line(preview.heading() + ":");
     List<Difference> differences = preview.differences();
-    differences.forEach(difference -> print(difference, preview.skipReason()));
+    for (int i = 0; i < differences.size(); i++) {
+      print(differences.get(i), preview.reasonToSkip(i));
+    }
     long all = Arrays.stream(Action.values()).mapToLong(preview::count).sum();
     if (all > differences.size()) {
       output.line("... and " + Text.count(all - differences.size(), "more key") + " (see --limit)");

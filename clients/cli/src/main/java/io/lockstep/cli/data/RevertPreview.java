@@ -14,18 +14,32 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The preview of a revert or an undo.
  *
  * @param json has the fields of the node's preview; {@code -o json} prints it
  * @param heading names the earlier state for people
- * @param skipReason why a key is skipped
+ * @param skipReason why a key with a lease is skipped
+ * @param warning null if the changes fit the limits of the cluster
  * @param submit applies the changes, and returns the totals and the new revision
  */
-record RevertPreview(Json json, String heading, String skipReason, Supplier<Json> submit) {
+record RevertPreview(
+    Json json,
+    String heading,
+    String skipReason,
+    @Nullable Warning warning,
+    Supplier<Json> submit) {
   private static final String ROUTE = "/v1/revert/";
   private static final String LEASE_ENDED = "its lease has ended, so it cannot be restored";
+
+  /**
+   * Names a limit that slows the changes, or that they do not fit.
+   *
+   * @param refuses whether the command must not begin, because it would stop halfway
+   */
+  record Warning(String text, boolean refuses) {}
 
   static RevertPreview ofPrefix(HttpApi api, Bytes prefix, PastPoint to, int limit, Times times) {
     ApiRequest read = KeyRequests.of(ApiRequest::get, ROUTE, prefix).query("limit", limit);
@@ -40,16 +54,21 @@ record RevertPreview(Json json, String heading, String skipReason, Supplier<Json
             .body(wanted);
     String asked = to.value() instanceof Long ? "" : ", the state of " + to.text();
     String heading = "Revert to " + revision(json, "to_revision", "to_time", times) + asked;
-    return new RevertPreview(json, heading, LEASE_ENDED, () -> api.call(apply).json());
+    return new RevertPreview(json, heading, LEASE_ENDED, null, () -> api.call(apply).json());
   }
 
   static RevertPreview ofRevision(HttpApi api, long revision, int limit, Times times) {
     String target = "/v1/undo/" + revision;
     Json json = api.call(ApiRequest.get(target).query("limit", limit)).json();
+    return ofUndo(json, times, null, () -> api.call(ApiRequest.post(target)).json());
+  }
+
+  static RevertPreview ofUndo(
+      Json json, Times times, @Nullable Warning warning, Supplier<Json> submit) {
     String author = json.has("author") ? " by " + json.text("author") : "";
-    String heading = "Undo " + revision(json, "undo_revision", "time", times) + author;
-    return new RevertPreview(
-        json, heading, LEASE_ENDED, () -> api.call(ApiRequest.post(target)).json());
+    String steps = json.has("steps") ? ", in " + json.number("steps") + " steps" : "";
+    String heading = "Undo " + revision(json, "undo_revision", "time", times) + author + steps;
+    return new RevertPreview(json, heading, LEASE_ENDED, warning, submit);
   }
 
   /** Names a revision, and its time if that is known. */
@@ -66,6 +85,13 @@ record RevertPreview(Json json, String heading, String skipReason, Supplier<Json
           case DELETE -> "deleted";
           case SKIP -> "skipped";
         });
+  }
+
+  /** Why the key at this position of {@link #differences} is skipped. */
+  String reasonToSkip(int position) {
+    return json.list("changes").get(position).text("reason", "").equals("key-changed")
+        ? "it has changed since, so it stays as it is"
+        : skipReason;
   }
 
   List<Difference> differences() {

@@ -69,6 +69,14 @@ abstract class RevertingCommand extends ClusterCommand {
     if (!output().isJson()) {
       new RevertOutput(output(), times).print(preview);
     }
+    RevertPreview.Warning warning = changes == 0 ? null : preview.warning();
+    if (warning != null) {
+      output().flush();
+      if (warning.refuses() && !dryRun) {
+        throw CommandException.refused("nothing was changed, because " + warning.text());
+      }
+      output().warn(warning.text());
+    }
     if (dryRun || changes == 0) {
       output().result(preview.json(), changes == 0 ? "Nothing to revert." : "Nothing was changed.");
       return;
@@ -80,7 +88,8 @@ abstract class RevertingCommand extends ClusterCommand {
     output().result(done, report(preview.json(), done));
     if (done.number("skipped", 0) > preview.count(Action.SKIP)) {
       String keys = Text.count(done.number("skipped") - preview.count(Action.SKIP), "more key");
-      output().warn("a lease ended after the preview, so the revert skipped " + keys);
+      String cause = preview.json().has("steps") ? "a key or its lease changed" : "a lease ended";
+      output().warn(cause + " after the preview, so the revert skipped " + keys);
     }
   }
 

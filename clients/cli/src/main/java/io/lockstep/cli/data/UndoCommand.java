@@ -3,6 +3,7 @@ package io.lockstep.cli.data;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -12,7 +13,9 @@ import picocli.CommandLine.Parameters;
       "Undo the changes of one revision.",
       "The command shows the difference, asks, and changes all keys of the revision at one new"
           + " revision. It changes nothing if one of them is no longer as the revision left it. It"
-          + " skips the keys whose earlier lease has ended."
+          + " skips the keys whose earlier lease has ended.",
+      "More than 10,000 keys or 16 MiB take several steps, each with its own revision. Such an undo"
+          + " skips the keys that have changed since. If it is interrupted, run it again."
     },
     footer = "Example: lockstep kv undo 41")
 public final class UndoCommand extends RevertingCommand {
@@ -30,7 +33,19 @@ public final class UndoCommand extends RevertingCommand {
               + "' is not a revision: find one with 'lockstep changes', or return to a"
               + " time with 'lockstep kv revert'");
     }
-    return RevertPreview.ofRevision(api(), Long.parseLong(revision.strip()), limit, times);
+    long number = Long.parseLong(revision.strip());
+    try {
+      return RevertPreview.ofRevision(api(), number, limit, times);
+    } catch (LockstepException e) {
+      // After an interrupted undo, the first keys of a large revision have changed.
+      boolean mayBeLarge = e.code().equals("revert-too-large") || e.code().equals("keys-changed");
+      RevertPreview inSteps =
+          mayBeLarge ? new UndoInSteps(api(), number, output()).preview(limit, times) : null;
+      if (inSteps == null) {
+        throw e;
+      }
+      return inSteps;
+    }
   }
 
   @Override
