@@ -1,0 +1,140 @@
+package io.lockstep.system.upgrade;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.junit.LockstepExtension;
+import io.lockstep.junit.LockstepNode;
+import io.lockstep.system.clients.python.Python;
+import io.lockstep.system.harness.Program;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The programs that were written for a release work against this node: with the clients of that
+ * release, and with the present ones. Each program gets a prefix for its names, and prints "done".
+ */
+@ExtendWith(LockstepExtension.class)
+class ReleasedClientsIT {
+  private static final Path HOME = Path.of(System.getProperty("lockstep.home")).toAbsolutePath();
+  private static final Path LIBRARIES = HOME.resolve("clients/cli/target/lib");
+
+  private final String endpoint;
+
+  @TempDir private Path folder;
+
+  ReleasedClientsIT(LockstepNode node) {
+    endpoint = node.endpoint();
+  }
+
+  /** The release of the program, and that of its client; null for the present client. */
+  static List<Arguments> pairs() {
+    return List.of(
+        Arguments.of(Release.THIRD, Release.THIRD),
+        Arguments.of(Release.THIRD, null),
+        Arguments.of(Release.FOURTH, Release.FOURTH),
+        Arguments.of(Release.FOURTH, null));
+  }
+
+  @ParameterizedTest
+  @MethodSource("pairs")
+  void compiledJavaProgramWorks(Release release, @Nullable Release client) throws Exception {
+    Path own = unpack(release).resolve("lib/cli");
+    Path classes = compile(release, "Program", own);
+    String classPath =
+        classes + File.pathSeparator + (client == null ? LIBRARIES : own).resolve("*");
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    run(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, "Program"));
+  }
+
+  @Test
+  void doubleForTestsOfTheThirdReleaseStillCompiles() throws Exception {
+    Path classes = compile(Release.THIRD, "BusyLock", LIBRARIES);
+    assertTrue(Files.exists(classes.resolve("BusyLock.class")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("pairs")
+  void pythonProgramWorks(Release release, @Nullable Release client) throws Exception {
+    Path source = client == null ? Python.CLIENT.resolve("src") : unpack(client).resolve("python");
+    Path program = Files.writeString(folder.resolve("program.py"), release.read("program.py"));
+    run(Python.command(List.of("PYTHONPATH=" + source), program.toString()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("pairs")
+  void shellScriptWorks(Release release, @Nullable Release client) throws Exception {
+    Path bin = (client == null ? HOME : unpack(client)).resolve("bin");
+    Path script = Files.writeString(folder.resolve("program.bash"), release.read("program.bash"));
+    // This folder cannot be created, so the release takes no time to make a class cache.
+    String cache = client == null ? "" : script.resolve("cache").toString();
+    run(
+        List.of(
+            "PATH=" + bin + ":" + System.getenv("PATH"),
+            "LOCKSTEP_CACHE=" + cache,
+            "bash",
+            script.toString()));
+  }
+
+  private void run(List<String> command) throws Exception {
+    List<String> arguments = new ArrayList<>(List.of("LOCKSTEP_ENDPOINTS=" + endpoint));
+    arguments.addAll(command);
+    arguments.add(folder.getFileName() + "/");
+    try (Program program = new Program(folder, Path.of("/usr/bin/env"), arguments)) {
+      assertEquals("done\n", program.ok());
+    }
+  }
+
+  /** Installs the clients of a release, with the other libraries of the present command line. */
+  private Path unpack(Release release) throws IOException {
+    Path home = folder.resolve("release");
+    try (ZipInputStream zip = new ZipInputStream(release.open("clients.zip"))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path file = home.resolve(entry.getName());
+        Files.createDirectories(file.getParent());
+        Files.copy(zip, file);
+      }
+    }
+    assertTrue(home.resolve("bin/lockstep").toFile().setExecutable(true));
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(LIBRARIES, "{picocli,jackson}-*")) {
+      for (Path jar : jars) {
+        Files.copy(jar, home.resolve("lib/cli").resolve(jar.getFileName()));
+      }
+    }
+    return home;
+  }
+
+  private static Path clientJar(Path libraries) throws IOException {
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(libraries, "lockstep-client-*")) {
+      return jars.iterator().next();
+    }
+  }
+
+  private Path compile(Release release, String type, Path libraries) throws IOException {
+    Path classes = Files.createTempDirectory(folder, "classes");
+    Path source =
+        Files.writeString(classes.resolve(type + ".java"), release.read(type + ".source"));
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    String[] arguments = {"-proc:none", "-cp", clientJar(libraries).toString(), source.toString()};
+    int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments);
+    assertEquals(0, status, () -> errors.toString(UTF_8));
+    return classes;
+  }
+}
