@@ -1,9 +1,9 @@
 package io.lockstep.system.server.overload;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.system.harness.Http;
+import io.lockstep.raft.RaftOptions;
+import io.lockstep.system.harness.Elections;
 import io.lockstep.system.harness.SharedThreads;
 import io.lockstep.system.harness.TestNodeProcess;
 import io.lockstep.system.server.overload.SocketClient.Response;
@@ -63,7 +63,14 @@ final class ExtremeRequests {
   }
 
   void sendAll(List<BaseRequest> bases) throws Exception {
-    long term = term();
+    try (Elections elections = Elections.watch(cluster.local.nodes, RaftOptions.WAN)) {
+      sendInOrder(bases);
+      elections.assertNone(cluster.local.nodes, "the leader stays " + reasonsToStepDown());
+    }
+    cluster.assertNoFaults();
+  }
+
+  private void sendInOrder(List<BaseRequest> bases) throws Exception {
     List<Accepted> largest = new ArrayList<>();
     for (BaseRequest base : bases) {
       if (base.use() == BaseRequest.Use.REPEATED) {
@@ -81,8 +88,6 @@ final class ExtremeRequests {
       state.updateRevision();
       var _ = sendAlone(base.with(state.values));
     }
-    assertEquals(term, term(), "there was no election");
-    cluster.assertNoFaults();
   }
 
   /** Returns the accepted variants that are worth a flood: at most one for each protocol. */
@@ -179,9 +184,7 @@ final class ExtremeRequests {
         () -> activity + "\n" + cluster.local.logs());
   }
 
-  private long term() throws IOException {
-    Http.Answer status = state.one(Variant.of("GET", "/v1/cluster", ""));
-    assertEquals(leader.id, status.text("leader"), () -> status + "\n" + cluster.local.logs());
-    return status.number("term");
+  private List<String> reasonsToStepDown() throws IOException {
+    return leader.logText().lines().filter(line -> line.contains("stepped down")).toList();
   }
 }
