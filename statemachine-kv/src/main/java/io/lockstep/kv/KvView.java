@@ -151,6 +151,11 @@ public final class KvView {
     return state.undoSteps(revision);
   }
 
+  /** See {@link State#quotaToUndo}. */
+  public long quotaToUndo(long revision, long keyBytes, long historyBytes) {
+    return state.quotaToUndo(revision, keyBytes, historyBytes, knownMillis());
+  }
+
   /** See {@link ReadOnlyTransactions#run}. */
   public Result read(Transaction transaction) {
     return ReadOnlyTransactions.run(state, transaction);

@@ -318,7 +318,7 @@ class ContractShardsTest {
     users.change(new AccessChange.SetMode(AuthMode.ENFORCE));
     assertInstanceOf(Result.GroupJoined.class, users.apply("ann", create("run")));
     Command delete = new Command.DeleteGroup(TestMachine.b("run"));
-    assertEquals(new Failure.NameInUse(1, 0), users.apply("ann", delete));
+    assertInstanceOf(Failure.Forbidden.class, users.apply("ann", delete));
 
     LeaseUsers restored = new LeaseUsers(cluster.restored(0));
 

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.lockstep.kv.apply.UndoSteps;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.LeaseBinding;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limit;
@@ -32,6 +34,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Contract (Writes and transactions): the undo of one revision. */
 class ContractUndoTest {
@@ -187,5 +191,24 @@ class ContractUndoTest {
     assertInstanceOf(Failure.QuotaExceeded.class, step(deleted, 10_000));
     cluster.setLimit(Limit.QUOTA_BYTES, 20 << 20);
     assertEquals(new Reverted(10_000, 0, 0, 0, 20_000), step(deleted, 10_000));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0, 0", "0, 0, 3500000", "0, 40, 0", "200, 0, 0"})
+  void allStepsPassWithTheQuotaThatThePreviewNames(int earlierPuts, int laterPuts, long ageMillis) {
+    cluster.setLimit(Limit.QUOTA_BYTES, 1 << 30);
+    String large = "x".repeat(200_000);
+    IntStream.range(0, earlierPuts).forEach(i -> write(put("other/" + i % 100, large)));
+    long deleted = deleteMany();
+    IntStream.range(0, laterPuts).forEach(_ -> write(put("busy", large)));
+    cluster.after(ageMillis).tick();
+    long record = KeyRecord.weightBytes(b("many/100000"), b("1"), "text/plain");
+    long history = 25_000 * 100 + 3 * UndoSteps.STEP_BYTES;
+    cluster.setLimit(
+        Limit.QUOTA_BYTES, cluster.view().quotaToUndo(deleted, 25_000 * record, history));
+
+    for (int from = 0; from < 25_000; from += 10_000) {
+      assertInstanceOf(Reverted.class, step(deleted, from));
+    }
   }
 }

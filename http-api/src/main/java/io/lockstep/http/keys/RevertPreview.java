@@ -39,15 +39,11 @@ final class RevertPreview {
   private final BiConsumer<JsonWriter, Size> heading;
   private final List<Change> firstChanges = new ArrayList<>();
   private Reverted totals = new Reverted(0, 0, 0, 0);
-  private Size size = new Size(0, 0);
+  private Size size = new Size(0, 0, 0);
   private RevertPlan plan;
 
-  /**
-   * The size of a revert or an undo.
-   *
-   * @param growthBytes the growth of the keys and their history, as the quota counts it
-   */
-  record Size(int steps, long growthBytes) {}
+  /** The steps of a revert or an undo, and the bytes that they add to keys and history. */
+  record Size(int steps, long keyBytes, long historyBytes) {}
 
   /**
    * Creates a preview; {@link #advance} computes and sends it.
@@ -120,7 +116,11 @@ final class RevertPreview {
     List<Change> changes = plan.changes();
     firstChanges.addAll(changes.subList(0, Math.min(limit - firstChanges.size(), changes.size())));
     totals = totals.plus(plan.totals());
-    size = new Size(size.steps() + 1, size.growthBytes() + plan.growthBytes());
+    size =
+        new Size(
+            size.steps() + 1,
+            size.keyBytes() + plan.growthOfKeys(),
+            size.historyBytes() + plan.growthOfHistory());
   }
 
   private void send() {

@@ -131,8 +131,8 @@ public final class UndoResource implements Resource {
     }
     if (size.steps() > 1) {
       json.field("steps", size.steps());
-      long kept = view.usedBytes() - view.events().weightBefore(number);
-      long needed = kept + size.growthBytes() + size.steps() * UndoSteps.STEP_BYTES;
+      long historyBytes = size.historyBytes() + size.steps() * UndoSteps.STEP_BYTES;
+      long needed = view.quotaToUndo(number, size.keyBytes(), historyBytes);
       long quota = view.limits().quotaBytes();
       if (quota > 0 && needed > quota) {
         json.field("quota_bytes_needed", needed);

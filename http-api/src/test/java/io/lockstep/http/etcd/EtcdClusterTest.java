@@ -264,7 +264,8 @@ class EtcdClusterTest {
   void transactionOfSerializableRangesNeedsNoLeader() throws IOException {
     String range = "{'request_range':{'key':'YQ==','serializable':%s}}";
     String txn =
-        "{'compare':[{'key':'YQ==','target':'VALUE','value':'MQ=='}],'success':[%s],'failure':[%s]}";
+        "{'compare':[{'key':'YQ==','target':'VALUE','value':'MQ=='}],"
+            + "'success':[%s],'failure':[%s]}";
     try (Trio trio = new Trio()) {
       RawHttpClient http = trio.follower.client();
       post(http, "/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"MQ==\"}");

@@ -87,8 +87,8 @@ public final class Authorization {
   }
 
   /**
-   * The creator of a group needs only {@code write} to delete it. A missing group counts as the
-   * client's own, so that a retry gets the answer to its first attempt.
+   * The creator of a group without workers needs only {@code write} to delete it. A missing group
+   * counts as the client's own, so that a retry gets the answer to its first attempt.
    */
   private boolean deletesOwnGroup(Command command) {
     if (state.level() < Level.FIFTH || !(command instanceof Command.DeleteGroup(Bytes name))) {
@@ -96,7 +96,9 @@ public final class Authorization {
     }
     meter.search(name);
     ShardGroup group = state.shards().groups().get(name);
-    return (group == null || group.creator().equals(Principal.parse(principal).user()))
+    return (group == null
+            || group.workers().isEmpty()
+                && group.creator().equals(Principal.parse(principal).user()))
         && rights.allows(ObjectKind.SHARD, Verb.WRITE, name);
   }
 

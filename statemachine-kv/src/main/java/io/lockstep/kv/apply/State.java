@@ -63,6 +63,9 @@ public record State(
   /** The time for which the history keeps a large revision beside its share of the quota. */
   private static final long LARGE_REVISION_MILLIS = 3_600_000;
 
+  /** The time that an undo in steps may take after its preview. */
+  private static final long UNDO_MILLIS = 600_000;
+
   /** An empty cluster. */
   public static final State EMPTY =
       new State(
@@ -191,6 +194,25 @@ public record State(
             && now - log.at(oldest).clusterTimeMillis() < LARGE_REVISION_MILLIS
             && undoSteps(oldest).areSeveral();
     return isKept ? oldest - 1 : revision();
+  }
+
+  /**
+   * The least quota with which all steps of an undo fit, and the history keeps their revision.
+   *
+   * @param keyBytes the bytes that the steps add to the keys
+   * @param historyBytes the bytes that the steps add to the history
+   */
+  public long quotaToUndo(long revision, long keyBytes, long historyBytes, long now) {
+    long other = usedBytes() - log.weightBytes() + Math.max(0, keyBytes);
+    long fromRevision = log.weightBytes() - log.weightBefore(revision) + historyBytes;
+    boolean isKept =
+        now + UNDO_MILLIS - log.at(revision).clusterTimeMillis() < LARGE_REVISION_MILLIS;
+    long later = log.latest().weightSum() - log.at(revision).weightSum() + historyBytes;
+    // The history's share is a quarter of the quota, and no compaction frees space below it.
+    long forShare = 4 * (isKept ? later : fromRevision);
+    long withOlderHistory =
+        historyBytes + Math.min(other + log.weightBytes(), (other + historyBytes) * 4 / 3);
+    return Math.max(forShare, Math.max(other + fromRevision, withOlderHistory));
   }
 
   /** The steps that undo a revision of the history. */

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,16 +104,22 @@ public final class RevertPlan {
         count(Action.CREATE), count(Action.UPDATE), count(Action.DELETE), count(Action.SKIP));
   }
 
-  /** The bytes that the changes add to the keys and the history, without their revision. */
-  public long growthBytes() {
-    long growth = 0;
-    for (Change change : changes) {
-      KeyRecord target = change.target();
-      if (change.action() != Action.SKIP) {
-        growth += CHANGE_BYTES + (target == null ? 0 : target.weightBytes());
-      }
-    }
-    return growth;
+  /** The bytes that the changes add to the keys; negative if they free some. */
+  public long growthOfKeys() {
+    return sum(change -> weightOf(change.target()) - weightOf(change.current()));
+  }
+
+  /** The bytes that the changes add to the history, without their revision. */
+  public long growthOfHistory() {
+    return sum(change -> CHANGE_BYTES + weightOf(change.current()));
+  }
+
+  private long sum(ToLongFunction<Change> bytes) {
+    return changes.stream().filter(change -> change.action() != Action.SKIP).mapToLong(bytes).sum();
+  }
+
+  private static long weightOf(@Nullable KeyRecord record) {
+    return record == null ? 0 : record.weightBytes();
   }
 
   private long count(Action action) {

@@ -247,7 +247,8 @@ public final class ModelAccess {
   @Nullable Need missing(String principal, Command command) {
     if (model.level >= 5 && command instanceof Command.DeleteGroup(Bytes name)) {
       ModelGroup group = model.shards.groups.get(name);
-      if ((group == null || group.creator.equals(principal.split(" ", -1)[0]))
+      if ((group == null
+              || group.workers.isEmpty() && group.creator.equals(principal.split(" ", -1)[0]))
           && allows(principal, new Need.OnName(ObjectKind.SHARD, Verb.WRITE, name))) {
         return null;
       }
