@@ -51,8 +51,7 @@ public final class QuotaCommands {
       description = "Replace the quota of a key prefix or a user.",
       footer = {
         "",
-        "Without --keep-others, the command removes the limits that you leave out, and names them."
-            + " A prefix has a default --history-bytes.",
+        "Without --keep-others, the command removes the limits that you leave out, and names them.",
         "",
         "Examples:",
         "  lockstep quota set --prefix team-a/ --keys 100000 --bytes 64MiB",

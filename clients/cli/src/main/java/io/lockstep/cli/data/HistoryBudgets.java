@@ -70,20 +70,36 @@ final class HistoryBudgets {
     if (budget == 0 || costs.getSum() == 0 || needed <= budget) {
       return null;
     }
-    long waitMillis = Math.min(needed - budget, costs.getMax()) * PERIOD_MILLIS / budget;
+    long period = periodMillis();
+    long waitMillis = Math.min(needed - budget, costs.getMax()) * period / budget;
     boolean refuses = waitMillis > api.settings().timeout().toMillis();
-    Duration total = Duration.ofSeconds(1 + (needed - budget) * PERIOD_MILLIS / budget / 1_000);
+    Duration total = Duration.ofSeconds(1 + (needed - budget) * period / budget / 1_000);
     return new RevertPreview.Warning(
-        ("the revert creates %s of history, and %s about %s for a budget of %s in ten minutes."
-                + " To avoid that, run: lockstep quota set %s --history-bytes=%sMiB --keep-others")
+        ("the revert creates %s of history, and %s about %s for a budget of %s%s."
+                + " To avoid the wait, run:"
+                + " lockstep quota set %s --history-bytes=%sMiB --keep-others")
             .formatted(
                 Text.size(costs.getSum()),
                 refuses ? "would wait" : "will wait",
                 Durations.format(total),
                 Text.size(budget),
+                refuses ? ", which needs --timeout " + (waitMillis / 1_000 + 1) + "s" : "",
                 subject,
                 (needed >> 20) + 1),
         refuses);
+  }
+
+  /** The time in which a budget refills. */
+  private long periodMillis() {
+    try {
+      Json limits = api.call(ApiRequest.get("/v1/cluster/limits")).json();
+      return Math.min(PERIOD_MILLIS, limits.number("history_age_max_ms"));
+    } catch (LockstepException e) {
+      if (!e.code().equals("forbidden")) {
+        throw e;
+      }
+      return PERIOD_MILLIS;
+    }
   }
 
   private static long cost(List<ImportEntry> puts, byte[] prefix) {

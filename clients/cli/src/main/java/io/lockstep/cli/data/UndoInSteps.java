@@ -40,8 +40,8 @@ record UndoInSteps(HttpApi api, long revision, Output output) {
     }
     long mebibytes = ((needed + needed / 8) >> 20) + 1;
     return new RevertPreview.Warning(
-        ("the keys and their history need %s until the undo ends, which is more than the quota."
-                + " If each node's heap is larger than that, run 'lockstep limits set"
+        ("the keys and their history need a quota of %s until the undo ends."
+                + " If each node has the heap for that, run 'lockstep limits set"
                 + " quota_bytes=%sMiB' first, and lower the quota afterwards")
             .formatted(Text.size(needed), mebibytes),
         true);
@@ -67,7 +67,9 @@ record UndoInSteps(HttpApi api, long revision, Output output) {
     } catch (LockstepException e) {
       CommandException failure = Writes.stoppedAfter(changed.get(), e);
       String remedy =
-          e.code().equals("compacted") ? "" : ". To continue the undo, run the command again";
+          e.code().equals("compacted")
+              ? ""
+              : ". To continue the undo, remove the cause and run the command again";
       throw new CommandException(failure.status(), failure.getMessage() + remedy);
     }
   }
