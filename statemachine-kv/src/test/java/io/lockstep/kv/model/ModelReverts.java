@@ -107,8 +107,8 @@ final class ModelReverts {
       KeyRecord old = change.previous();
       if (++keys > model.limits.keysOfRangeDeleteMax()) {
         next = i;
-      } else if (forbidden(change.key()) instanceof Failure forbidden) {
-        return forbidden;
+      } else if (forbidden(change.key()) != null) {
+        return forbidden(change.key());
       } else if (changedSince.contains(change.key())) {
         skipped += hasSameContent(old, model.keys.records.get(change.key())) ? 0 : 1;
       } else {

@@ -58,13 +58,13 @@ class EvictedSegmentTest {
     assertEquals(0, exit, "dd");
   }
 
-  /** The bytes that this process has written to files. */
+  /** The bytes that this thread has written to files. Other tests write at the same time. */
   private static long writtenBytes() throws IOException {
-    for (String line : Files.readAllLines(Path.of("/proc/self/io"))) {
+    for (String line : Files.readAllLines(Path.of("/proc/thread-self/io"))) {
       if (line.startsWith("write_bytes: ")) {
         return Long.parseLong(line.substring("write_bytes: ".length()));
       }
     }
-    throw new IOException("no write_bytes in /proc/self/io");
+    throw new IOException("no write_bytes in /proc/thread-self/io");
   }
 }
