@@ -51,6 +51,7 @@ class LargeUndoIT {
     String deleted = Long.toString(client.http().call(delete).json().number("revision"));
 
     String refusal = run("kv", "undo", deleted, "--yes").failed(1);
+    assertTrue(refusal.contains("run 'lockstep limits set "), refusal);
     assertEquals(0, countKeys());
     run(refusal.replaceFirst("(?s).*run 'lockstep (limits set [^']+)'.*", "$1").split(" ")).ok();
     run("quota", "set", "--prefix=t/", "--keys=15000", "--history-bytes=1KiB").ok();
