@@ -52,6 +52,38 @@
   <build>
     <pluginManagement>
       <plugins>
+        <!-- An old host must be able to load the factory, which then says what the adapter needs. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-compiler-plugin</artifactId>
+          <executions>
+            <execution>
+              <id>default-compile</id>
+              <configuration>
+                <excludes>
+                  <exclude>**/Lockstep*Factory.java</exclude>
+                </excludes>
+              </configuration>
+            </execution>
+            <execution>
+              <id>compile-factory</id>
+              <goals>
+                <goal>compile</goal>
+              </goals>
+              <configuration>
+                <release>8</release>
+                <includes>
+                  <include>**/Lockstep*Factory.java</include>
+                </includes>
+                <!-- Without -Werror: javac warns that Java 8 is obsolete. -->
+                <compilerArgs combine.self="override">
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-Xlint:-options</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>

@@ -42,6 +42,7 @@ final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
     this.latestLeadership = latestLeadership;
     this.flink = flink;
 
+    addresses.onError(this::endTerm);
     // Flink publishes an address again if someone else has changed or deleted it.
     this.changes = addresses.subscribe(flink::onLeaderInformationChange, flink::onError);
     // This comes last, because the callbacks use the other fields.
@@ -80,7 +81,11 @@ final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
   public void publishLeaderInformation(String component, LeaderInformation leader) {
     Term term = latestTerm;
     if (term != null) {
-      writes.execute(() -> write(term, component, leader));
+      try {
+        writes.execute(() -> write(term, component, leader));
+      } catch (Throwable e) {
+        fail(term, e);
+      }
     }
   }
 
@@ -96,9 +101,25 @@ final class ElectionDriver implements LeaderElectionDriver, Candidacy.Listener {
       } else if (e instanceof UnavailableException || e instanceof GrantLostException) {
         LOG.warn("Resigning, because the address of {} could not be published.", component, e);
         term.end();
-      } else if (!writes.isShutdown()) {
-        flink.onError(e);
+      } else {
+        fail(term, e);
       }
+    } catch (Throwable e) {
+      fail(term, e);
+    }
+  }
+
+  private void fail(Term term, Throwable error) {
+    term.end();
+    if (!closed) {
+      flink.onError(error);
+    }
+  }
+
+  private void endTerm() {
+    Term term = latestTerm;
+    if (term != null) {
+      term.end();
     }
   }
 

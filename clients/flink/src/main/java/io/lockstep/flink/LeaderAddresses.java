@@ -39,26 +39,19 @@ final class LeaderAddresses implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderAddresses.class);
 
   private record Subscriber(
-      BiConsumer<String, LeaderInformation> changes, Consumer<Throwable> errors) {
-    void report(String component, LeaderInformation leader) {
-      try {
-        changes.accept(component, leader);
-      } catch (RuntimeException e) {
-        errors.accept(e);
-      }
-    }
-  }
+      BiConsumer<String, LeaderInformation> changes, Consumer<Throwable> errors) {}
 
   private final Namespace namespace;
   private final String prefix;
   private final Thread watcher = new Thread(this::watch, "lockstep-address-watch");
+  private volatile Runnable errorAction = () -> {};
 
   /** Owns the following fields. Flink subscribes under locks that its callbacks take too. */
   private final ExecutorService events = newExecutor("lockstep-addresses");
 
   private final List<Subscriber> subscribers = new ArrayList<>();
   private final Map<String, LeaderInformation> known = new HashMap<>();
-  private @Nullable RuntimeException failure;
+  private @Nullable Throwable failure;
 
   LeaderAddresses(Namespace namespace) {
     this.namespace = namespace;
@@ -112,15 +105,36 @@ final class LeaderAddresses implements AutoCloseable {
     return () -> events.execute(() -> subscribers.remove(subscriber));
   }
 
+  /** Sets what runs when a subscriber or the watch fails, before a subscriber gets the error. */
+  void onError(Runnable action) {
+    errorAction = action;
+  }
+
   private void add(Subscriber subscriber) {
     subscribers.add(subscriber);
     if (failure != null) {
-      subscriber.errors.accept(failure);
+      reportError(subscriber, failure);
     } else if (watcher.getState() == Thread.State.NEW) {
       watcher.start();
     } else {
-      known.forEach(subscriber::report);
+      report(subscriber, known);
     }
+  }
+
+  private void report(Subscriber subscriber, Map<String, LeaderInformation> addresses) {
+    addresses.forEach(
+        (component, leader) -> {
+          try {
+            subscriber.changes.accept(component, leader);
+          } catch (Throwable e) {
+            reportError(subscriber, e);
+          }
+        });
+  }
+
+  private void reportError(Subscriber subscriber, Throwable error) {
+    errorAction.run();
+    subscriber.errors.accept(error);
   }
 
   private void watch() {
@@ -131,14 +145,14 @@ final class LeaderAddresses implements AutoCloseable {
       }
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       events.execute(() -> fail(e));
     }
   }
 
-  private void fail(RuntimeException error) {
+  private void fail(Throwable error) {
     failure = error;
-    subscribers.forEach(subscriber -> subscriber.errors.accept(error));
+    subscribers.forEach(subscriber -> reportError(subscriber, error));
   }
 
   private void apply(WatchEvent event) {
@@ -155,7 +169,7 @@ final class LeaderAddresses implements AutoCloseable {
     }
     known.putAll(changed);
     known.values().removeIf(LeaderInformation::isEmpty);
-    subscribers.forEach(subscriber -> changed.forEach(subscriber::report));
+    subscribers.forEach(subscriber -> report(subscriber, changed));
   }
 
   private String componentOf(Bytes key) {

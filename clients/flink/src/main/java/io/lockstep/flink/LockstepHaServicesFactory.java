@@ -1,26 +1,21 @@
 package io.lockstep.flink;
 
-import io.lockstep.client.Lockstep;
-import io.lockstep.ha.Namespace;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
-import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.configuration.HighAvailabilityOptions;
 import org.apache.flink.runtime.highavailability.ClientHighAvailabilityServices;
 import org.apache.flink.runtime.highavailability.HighAvailabilityServices;
 import org.apache.flink.runtime.highavailability.HighAvailabilityServicesFactory;
-import org.apache.flink.runtime.leaderretrieval.LeaderRetrievalService;
+import org.apache.flink.runtime.util.EnvironmentInformation;
 
 /** Flink creates this factory if {@code high-availability.type} names it. */
 public final class LockstepHaServicesFactory implements HighAvailabilityServicesFactory {
-  private static final String PREFIX = "high-availability.lockstep.";
-  private static final List<String> OPTIONS =
-      List.of("endpoints", "certs", "auth-token-file", "ttl");
+  // This class is compiled for Java 8, and must load no other class of the adapter before its
+  // checks. The verifier loads a class whose instance is used as another type.
+
+  // Only versions that are known to fail are refused.
+  private static final String OLD_FLINK = "(1\\.\\d+|2\\.[0-2])(\\D.*)?";
+  private static final String OLD_JAVA = "1\\.8|9|1[0-6]";
 
   /** Flink calls this constructor. */
   public LockstepHaServicesFactory() {}
@@ -28,51 +23,31 @@ public final class LockstepHaServicesFactory implements HighAvailabilityServices
   @Override
   public HighAvailabilityServices createHAServices(Configuration configuration, Executor executor)
       throws IOException {
-    Namespace namespace = connect(configuration);
-    try {
-      LeaderAddresses addresses = new LeaderAddresses(namespace);
-      return new HaServices(configuration, executor, namespace, addresses, new AtomicReference<>());
-    } catch (IOException | RuntimeException e) {
-      namespace.close();
-      throw e;
+    if (EnvironmentInformation.getVersion().matches(OLD_FLINK) || java().matches(OLD_JAVA)) {
+      throw unsupported();
     }
+    return Services.forCluster(configuration, executor);
   }
 
-  /** A client only looks for the leader, so it needs no access to the storage directory. */
+  /** A client only looks for the leader, which also works in older versions of Flink. */
   @Override
   public ClientHighAvailabilityServices createClientHAServices(Configuration configuration) {
-    Namespace namespace = connect(configuration);
-    LeaderAddresses addresses = new LeaderAddresses(namespace);
-    return new ClientHighAvailabilityServices() {
-      @Override
-      public LeaderRetrievalService getClusterRestEndpointLeaderRetriever() {
-        return addresses.retriever(HaServices.REST_SERVER);
-      }
-
-      @Override
-      public void close() {
-        addresses.close();
-        namespace.close();
-      }
-    };
+    if (java().matches(OLD_JAVA)) {
+      throw unsupported();
+    }
+    return Services.forClient(configuration);
   }
 
-  private static Namespace connect(Configuration configuration) {
-    configuration.keySet().forEach(key -> Namespace.checkOption(key, PREFIX, OPTIONS));
-    Lockstep.Builder settings = Lockstep.builder();
-    configuration
-        .getOptional(ConfigOptions.key(PREFIX + "endpoints").stringType().asList().noDefaultValue())
-        .ifPresent(settings::endpoints);
-    option(configuration, "certs").map(Path::of).ifPresent(settings::certificates);
-    option(configuration, "auth-token-file").map(Path::of).ifPresent(settings::tokenFile);
-    return new Namespace(
-        settings,
-        "flink",
-        configuration.get(HighAvailabilityOptions.HA_CLUSTER_ID),
-        configuration.get(ConfigOptions.key(PREFIX + "ttl").durationType().noDefaultValue()));
+  private static String java() {
+    return System.getProperty("java.specification.version", "unknown");
   }
 
-  private static Optional<String> option(Configuration configuration, String name) {
-    return Optional.ofNullable(configuration.getString(PREFIX + name, null));
+  private static IllegalStateException unsupported() {
+    return new IllegalStateException(
+        String.format(
+            "This is Flink %s on Java %s, but Lockstep's adapter needs Flink 2.3 or newer on Java"
+                + " 17 or newer. Upgrade, or set high-availability.type to zookeeper or"
+                + " kubernetes.",
+            EnvironmentInformation.getVersion(), java()));
   }
 }

@@ -24,6 +24,7 @@ final class FlinkProcess implements LeaderContender, LeaderRetrievalListener {
   final BlockingQueue<String> addresses = new LinkedBlockingQueue<>();
   final BlockingQueue<Exception> errors = new LinkedBlockingQueue<>();
   final CountDownLatch revoked = new CountDownLatch(1);
+  volatile Runnable onAddress = () -> {};
 
   FlinkProcess(Configuration configuration) throws Exception {
     services = new LockstepHaServicesFactory().createHAServices(configuration, Runnable::run);
@@ -68,6 +69,7 @@ final class FlinkProcess implements LeaderContender, LeaderRetrievalListener {
 
   @Override
   public void notifyLeaderAddress(String address, UUID session) {
+    onAddress.run();
     addresses.add(address == null ? "none" : address);
   }
 

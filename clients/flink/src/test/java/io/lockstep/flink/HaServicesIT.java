@@ -2,8 +2,10 @@ package io.lockstep.flink;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +17,7 @@ import io.lockstep.conformance.FaultProxy;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,13 +44,16 @@ import org.apache.flink.runtime.checkpoint.CheckpointRetentionPolicy;
 import org.apache.flink.runtime.checkpoint.CheckpointsCleaner;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpoint;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpointStore;
+import org.apache.flink.runtime.highavailability.AbstractHaServices;
 import org.apache.flink.runtime.jobgraph.JobGraph;
 import org.apache.flink.runtime.jobmanager.ApplicationStore;
 import org.apache.flink.runtime.jobmanager.ApplicationStoreEntry;
 import org.apache.flink.runtime.jobmanager.ExecutionPlanStore;
+import org.apache.flink.runtime.leaderelection.LeaderElectionDriver;
 import org.apache.flink.runtime.persistence.PossibleInconsistentStateException;
 import org.apache.flink.runtime.state.CompletedCheckpointStorageLocation;
 import org.apache.flink.runtime.state.memory.NonPersistentMetadataCheckpointStorageLocation;
+import org.apache.flink.util.ExceptionUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -216,6 +222,49 @@ class HaServicesIT {
     assertEquals("second", standby.addresses.take());
   }
 
+  @Test
+  void refusedAddressEndsTheTerm() throws Exception {
+    FlinkProcess leader = start();
+
+    leader.election.confirmLeadershipAsync(leader.grants.take(), "x".repeat(600_000)).get();
+
+    assertTrue(leader.revoked.await(1, TimeUnit.MINUTES));
+    assertNotNull(leader.errors.take());
+  }
+
+  @Test
+  void unexpectedErrorInTheWriteOfAnAddressEndsTheTerm() throws Exception {
+    FlinkProcess leader = elect();
+    Object service = field(AbstractHaServices.class, "leaderElectionService", leader.services);
+    LeaderElectionDriver driver =
+        (LeaderElectionDriver) field(service.getClass(), "leaderElectionDriver", service);
+
+    driver.publishLeaderInformation("dispatcher", null);
+
+    assertTrue(leader.revoked.await(1, TimeUnit.MINUTES));
+    assertInstanceOf(NullPointerException.class, leader.errors.take().getCause());
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {IllegalStateException.class, AbstractMethodError.class})
+  void errorOfASubscriberEndsTheTerm(Class<? extends Throwable> type) throws Exception {
+    Throwable error = type.getConstructor().newInstance();
+    FlinkProcess leader = start();
+    leader.onAddress =
+        () -> {
+          leader.onAddress = () -> {};
+          ExceptionUtils.rethrow(error);
+        };
+
+    leader.election.confirmLeadershipAsync(leader.grants.take(), "first").get();
+
+    assertTrue(leader.revoked.await(1, TimeUnit.MINUTES));
+    assertSame(error, leader.errors.take().getCause());
+    leader.election.confirmLeadershipAsync(leader.grants.take(), "second").get();
+    assertEquals("none", leader.addresses.take());
+    assertEquals("second", leader.addresses.take());
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"2", "/jobs", " ;token=1?%2F#"})
   void cleanUpSparesAClusterWithALongerId(String suffix) throws Exception {
@@ -294,6 +343,12 @@ class HaServicesIT {
     ApplicationStore store = process.services.getApplicationStore();
     store.start();
     return store;
+  }
+
+  private static Object field(Class<?> type, String name, Object owner) throws Exception {
+    Field field = type.getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
   }
 
   private static void assertRefused(Executable write) {

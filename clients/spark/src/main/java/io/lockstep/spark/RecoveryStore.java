@@ -10,8 +10,10 @@ import io.lockstep.ha.Namespace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.spark.deploy.master.PersistenceEngine;
 import org.apache.spark.serializer.Serializer;
+import org.apache.spark.serializer.SerializerInstance;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +25,8 @@ import scala.reflect.ClassTag;
  * Stores each worker, application and driver in a key.
  *
  * <p>Spark only logs an exception of this class. So the store ends the term if the master no longer
- * knows the stored state, and the next master recovers from that state.
+ * knows the stored state, and the next master recovers from that state. That includes errors, and
+ * the checked exceptions that Scala throws without declaring them.
  */
 final class RecoveryStore extends PersistenceEngine {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryStore.class);
@@ -43,11 +46,9 @@ final class RecoveryStore extends PersistenceEngine {
 
   @Override
   public void persist(String name, Object object) {
-    ByteBuffer buffer = serializer.newInstance().serialize(object, ClassTag.Any());
-    byte[] value = new byte[buffer.remaining()];
-    buffer.get(value);
+    byte[] value = serialize(object);
     try {
-      guardedKeys().put(Bytes.of(namespace.key(name)), Bytes.of(value));
+      write(keys -> keys.put(Bytes.of(namespace.key(name)), Bytes.of(value)));
     } catch (LockstepException e) {
       if (e.status() == 413) {
         String advice = "Shorten its configuration, environment or arguments.";
@@ -56,44 +57,72 @@ final class RecoveryStore extends PersistenceEngine {
                 .formatted(name, value.length, advice),
             e);
       }
-      throw e.outcome() == Outcome.NOT_APPLIED ? e : resign(e);
+      throw e;
     }
   }
 
   @Override
   public void unpersist(String name) {
-    try {
-      guardedKeys().delete(namespace.key(name));
-    } catch (LockstepException e) {
-      throw e.outcome() == Outcome.NOT_APPLIED ? e : resign(e);
-    }
+    write(keys -> keys.delete(namespace.key(name)));
   }
 
   @Override
   public <T> Seq<T> read(String prefix, ClassTag<T> type) {
-    List<KeyValue> items;
     try {
-      items = namespace.list(namespace.key(prefix));
-    } catch (LockstepException e) {
-      throw resign(e);
-    }
-    List<T> objects = new ArrayList<>();
-    for (KeyValue item : items) {
-      try {
-        objects.add(
-            serializer.newInstance().deserialize(ByteBuffer.wrap(item.value().toArray()), type));
-      } catch (Exception e) {
-        // One object of another version of Spark must not stop every master.
-        LOG.warn("Skipping the key {}, which Spark cannot read. Delete it.", item.key(), e);
+      List<T> objects = new ArrayList<>();
+      for (KeyValue item : namespace.list(namespace.key(prefix))) {
+        SerializerInstance reader = serializer.newInstance();
+        try {
+          objects.add(reader.deserialize(ByteBuffer.wrap(item.value().toArray()), type));
+        } catch (Exception e) {
+          // One object of another version of Spark must not stop every master.
+          LOG.warn("Skipping the key {}, which Spark cannot read. Delete it.", item.key(), e);
+        }
       }
+      return CollectionConverters.asScala(objects).toList();
+    } catch (Throwable e) {
+      resign(e);
+      throw e;
     }
-    return CollectionConverters.asScala(objects).toList();
   }
 
-  private LockstepException resign(LockstepException cause) {
-    LOG.error("This master resigns, because a call to Lockstep failed. {}", cause.getMessage());
-    term().end();
-    return cause;
+  private byte[] serialize(Object object) {
+    try {
+      ByteBuffer buffer = serializer.newInstance().serialize(object, ClassTag.Any());
+      byte[] value = new byte[buffer.remaining()];
+      buffer.get(value);
+      return value;
+    } catch (Throwable e) {
+      resign(e);
+      throw e;
+    }
+  }
+
+  /** A refused write leaves the stored state known, so the term continues. */
+  private void write(Consumer<KeyValues> change) {
+    try {
+      change.accept(guardedKeys());
+    } catch (LockstepException e) {
+      if (e.status() != 413 && e.outcome() != Outcome.NOT_APPLIED) {
+        resign(e);
+      }
+      throw e;
+    } catch (Throwable e) {
+      resign(e);
+      throw e;
+    }
+  }
+
+  private void resign(Throwable cause) {
+    Term present = term;
+    if (present != null) {
+      // The master exits when the term ends, so the log comes first.
+      try {
+        LOG.error("This master resigns, because it cannot read or store its state.", cause);
+      } finally {
+        present.end();
+      }
+    }
   }
 
   private KeyValues guardedKeys() {

@@ -11,6 +11,8 @@ import io.lockstep.conformance.FaultProxy;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import java.io.IOException;
+import java.io.NotSerializableException;
+import java.io.Serializable;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.apache.spark.SparkConf;
 import org.apache.spark.deploy.master.LeaderElectable;
 import org.apache.spark.deploy.master.LeaderElectionAgent;
@@ -63,6 +66,12 @@ class RecoveryModeIT {
 
     List<Object> applications() {
       return CollectionConverters.asJava(store.read("app_", ClassTag.Any()));
+    }
+  }
+
+  private static final class Unlinkable implements Serializable {
+    private Object readResolve() {
+      throw new NoClassDefFoundError("a class of another version");
     }
   }
 
@@ -137,6 +146,37 @@ class RecoveryModeIT {
   }
 
   @Test
+  void checkedExceptionOfTheSerializerEndsTheTerm() throws Exception {
+    Master master = elect();
+
+    assertThrows(NotSerializableException.class, () -> master.store.persist("app_1", new Object()));
+
+    assertResigns(master);
+  }
+
+  @Test
+  void linkageErrorInAReadEndsTheTerm() throws Exception {
+    Master master = elect();
+    master.store.persist("app_1", new Unlinkable());
+
+    assertThrows(NoClassDefFoundError.class, master::applications);
+
+    assertResigns(master);
+  }
+
+  @Test
+  void unexpectedExceptionInAWriteEndsTheTerm() throws Exception {
+    String halfACharacter = String.valueOf(Character.MIN_HIGH_SURROGATE);
+    Master first = elect();
+    assertThrows(IllegalArgumentException.class, () -> first.store.persist(halfACharacter, ""));
+    assertEquals("revoked", first.events.poll(1, TimeUnit.MINUTES));
+
+    Master second = elect();
+    assertThrows(IllegalArgumentException.class, () -> second.store.unpersist(halfACharacter));
+    assertResigns(second);
+  }
+
+  @Test
   void silentNetworkRevokesTheLeadership() throws Exception {
     conf.set(OPTION + "ttl", "4s");
     Master master = elect();
@@ -166,6 +206,11 @@ class RecoveryModeIT {
     Master master = start();
     assertEquals("elected", master.events.take());
     return master;
+  }
+
+  private void assertResigns(Master master) throws InterruptedException {
+    assertEquals("revoked", master.events.poll(1, TimeUnit.MINUTES));
+    elect();
   }
 
   private static void assertFails(String text, Executable call) {
