@@ -36,7 +36,7 @@ start_command() { # start_command N JVM_COMMAND... -- COMMAND...
     # shellcheck disable=SC2030 # Only this child needs the locale.
     export LC_ALL=C
     # shellcheck disable=SC2154 # open_pipe sets start_in and exit_out.
-    exec setsid "$BASH" -p "${BASH_SOURCE[0]%/*}/start.bash" "$start_in" "$exit_out" "$number" "${@:2}"
+    exec setsid "$BASH" -p "$home/bin/include/start.bash" "$start_in" "$exit_out" "$number" "${@:2}"
   ) <&0 &
   command_pid=$!
 }
@@ -144,5 +144,6 @@ run_under_grant() { # run_under_grant JVM_COMMAND... -- COMMAND...
   return "$status"
 }
 
-set +e +o posix
+[[ $0 != */run.bash ]] || home=${0%/*}/../.. # no launcher has sourced this file
+set +e
 run_under_grant "$@"

@@ -2,28 +2,13 @@
 # START and EXIT are the descriptors of two pipes of run.bash. NUMBER is 0 unless the command is for a shard.
 # The guard writes "TOKEN RUN NAME [VARIABLE=NUMBER...]" to START. NAME has escapes for printf.
 
-# Sets `lockstep_changes` to the arguments of env that restore the environment with which the launcher was
-# called. Bash and the launcher have changed some variables. The others stay out of the arguments,
-# which every user can read.
-compare_environments() {
-  local -A present=() original=()
-  local entry removals=(-u _ -u SHLVL) additions=()
-  while IFS= read -r -d '' entry; do present[$entry]=1; done < <(env -0)
-  while IFS= read -r -d '' entry; do
-    [[ $entry == ?*=* ]] || continue
-    original[${entry%%=*}]=1
-    # Bash changes _ and SHLVL again when it starts a program.
-    [[ ${present[$entry]-} && $entry != _=* && $entry != SHLVL=* ]] || additions+=("$entry")
-  done < "/proc/$PPID/environ" || exit 76
-  for entry in "${!present[@]}"; do
-    [[ $entry != ?*=* || ${original[${entry%%=*}]-} ]] || removals+=(-u "${entry%%=*}")
-  done
-  lockstep_changes=("${removals[@]}" -- "${additions[@]}")
-}
-
+# shellcheck source=environment.bash
+source "${0%/*}/environment.bash"
+# If the caller has exported these names, the comparison must find that they are missing.
+export -n lockstep_{pipe,reports,number,token,run,name,variables}
 lockstep_pipe=$1 lockstep_reports=$2 lockstep_number=$3
 shift 3
-compare_environments
+compare_environments "$PPID" || exit 76
 ((lockstep_number == 0)) || echo "ready $lockstep_number $$ $PPID $lockstep_pipe" >&"$lockstep_reports"
 exec {lockstep_reports}>&-
 read -r lockstep_token lockstep_run lockstep_name lockstep_variables <&"$lockstep_pipe" || exit 76

@@ -52,7 +52,12 @@ final class FakeCheckout {
     makeExecutable(directory);
     checkout = Files.createDirectory(directory.resolve("checkout"));
     Files.createDirectories(checkout.resolve("bin/include"));
-    for (String script : List.of("bin/lockstep", "bin/lockstep-up", "bin/include/locale.bash")) {
+    for (String script :
+        List.of(
+            "bin/lockstep",
+            "bin/lockstep-up",
+            "bin/include/environment.bash",
+            "bin/include/locale.bash")) {
       // The tests must not depend on the memory of this machine.
       String text =
           Files.readString(HOME.resolve(script)).replace("< /proc/", "< " + directory + "/proc/");
