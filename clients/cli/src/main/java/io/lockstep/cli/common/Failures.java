@@ -17,7 +17,7 @@ public final class Failures {
     if (!remedy.isEmpty()) {
       line.append(". ").append(remedy);
     }
-    if (failure.outcome() == Outcome.UNKNOWN && !failure.code().equals("bad-response")) {
+    if (failure.outcome() == Outcome.UNKNOWN) {
       line.append(". The change may have been applied: check that before you repeat it");
     }
     return new CommandException(status(failure), line + " (" + failure.code() + ")");
@@ -57,6 +57,7 @@ public final class Failures {
   private static int status(LockstepException failure) {
     return switch (failure.code()) {
       case "unreachable", "bad-response" -> ExitStatus.UNREACHABLE;
+      case "no-resources" -> ExitStatus.BUSY;
       case "prefix-quota-exceeded", "user-quota-exceeded" -> ExitStatus.REFUSED;
       case "grant-lost", "grant-in-doubt", "stale-token" -> ExitStatus.LOST;
       default ->
