@@ -15,6 +15,7 @@
 #   start     from the guard to start.bash: the line that lets the command begin
 #   result    to the launcher: "started" and "done" from the JVM, and then the JVM's exit status.
 #             The JVM also writes empty lines, because bash can delay a trap until `read` returns.
+#             "continue PID" asks for a SIGCONT, which the JVM could send only with a new process.
 
 # Sets two variables to the ends of a new pipe. A named pipe would need a folder that can be written.
 open_pipe() { # open_pipe READER WRITER
@@ -111,7 +112,11 @@ read_result() {
   local line state=
   status=76 # the parent was killed
   while read -r line; do
-    if [[ $line == [0-9]* ]]; then status=$line; else state=${line:-$state}; fi
+    case $line in
+      [0-9]*) status=$line ;;
+      continue\ *) kill -CONT "${line#* }" ;;
+      ?*) state=$line ;;
+    esac
   done <&"$result_in" 2> /dev/null
   if [ "$state" = started ]; then
     echo 'lockstep: the Java process that held the grant has died, so the command was killed: run it again' >&2

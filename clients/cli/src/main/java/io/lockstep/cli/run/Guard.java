@@ -8,13 +8,12 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,6 +21,8 @@ import java.util.function.Supplier;
 /**
  * The process that ends commands before their lease ends. It has a session of its own, so it acts
  * also if this process is stopped or killed. {@code guard.bash} describes the messages.
+ *
+ * <p>After {@link #listen}, only {@link #replace} needs a new thread, process or file.
  */
 final class Guard implements AutoCloseable {
   /** The number of a command that has the guard to itself. */
@@ -39,13 +40,20 @@ final class Guard implements AutoCloseable {
   private final String id;
   private final Launcher launcher;
   private final Process process;
+  private final WatchedProcess watched;
   private final BufferedReader reports;
+  private final ProcFile uptime;
 
-  private Guard(String id, Launcher launcher, Process process) {
+  /** The {@link System#nanoTime} at which the grace of each terminated command ends. */
+  private final Map<Long, Long> graceEnds = new HashMap<>();
+
+  private Guard(String id, Launcher launcher, Process process) throws IOException {
     this.id = id;
     this.launcher = launcher;
     this.process = process;
+    this.watched = new WatchedProcess(process.pid());
     this.reports = process.inputReader(US_ASCII);
+    this.uptime = new ProcFile("/proc/uptime");
   }
 
   /**
@@ -91,9 +99,8 @@ final class Guard implements AutoCloseable {
 
   /** Passes on the reports of the guard, and its death. */
   void listen(Consumer<Event> listener) {
-    Thread thread = new Thread(() -> relay(listener), "lockstep-guard");
-    thread.setDaemon(true);
-    thread.start();
+    Threads.start(
+        "lockstep-guard", () -> relay(listener), () -> listener.accept(new Event.GuardDied()));
   }
 
   private void relay(Consumer<Event> listener) {
@@ -124,8 +131,8 @@ final class Guard implements AutoCloseable {
     send("deadline " + term / 10 + " " + (end - KILL_MARGIN_MILLIS) / 10);
   }
 
-  private static long uptimeMillis() throws IOException {
-    String text = Files.readString(Path.of("/proc/uptime"), US_ASCII);
+  private long uptimeMillis() throws IOException {
+    String text = uptime.read();
     return Long.parseLong(text.substring(0, text.indexOf(' ')).replace(".", "")) * 10;
   }
 
@@ -165,11 +172,22 @@ final class Guard implements AutoCloseable {
     send("forward " + command + " " + signal);
   }
 
-  /** Sends SIGTERM to all processes of the command. The listener later gets {@code GraceOver}. */
-  void terminate(long command, Consumer<Event> listener) {
+  /** Sends SIGTERM to all processes of the command, and begins their grace. */
+  void terminate(long command) {
     send("terminate " + command);
-    CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS)
-        .execute(() -> listener.accept(new Event.GraceOver(command)));
+    graceEnds.put(command, System.nanoTime() + TimeUnit.SECONDS.toNanos(GRACE_SECONDS));
+  }
+
+  /** Gives the listener a {@code GraceOver} for each grace that has ended since the last call. */
+  void checkGraces(Consumer<Event> listener) {
+    long now = System.nanoTime();
+    for (var graces = graceEnds.entrySet().iterator(); graces.hasNext(); ) {
+      Map.Entry<Long, Long> grace = graces.next();
+      if (now - grace.getValue() >= 0) {
+        listener.accept(new Event.GraceOver(grace.getKey()));
+        graces.remove();
+      }
+    }
   }
 
   /** Sends SIGTERM to all processes of the command, in place of the one at the deadline. */
@@ -184,6 +202,11 @@ final class Guard implements AutoCloseable {
   /** Tells the guard that the first process of the command has exited. */
   void drain(long command) {
     send("drain " + command);
+  }
+
+  /** A stopped guard would miss its deadlines. */
+  void continueIfStopped() {
+    launcher.continueIfStopped(watched);
   }
 
   long pid() {
@@ -209,10 +232,10 @@ final class Guard implements AutoCloseable {
   }
 
   /** Kills the processes that are left. Returns false if the guard has died before their end. */
-  boolean killAndWait() throws IOException, InterruptedException {
+  boolean killAndWait() throws InterruptedException {
     kill();
     while (!process.waitFor(100, TimeUnit.MILLISECONDS)) {
-      Processes.continueIfStopped(pid());
+      continueIfStopped();
     }
     return process.exitValue() == 0;
   }
@@ -220,7 +243,18 @@ final class Guard implements AutoCloseable {
   /** Kills the processes that are left and waits for their end, so that a release is safe. */
   @Override
   public void close() {
-    kill();
-    process.onExit().join();
+    boolean interrupted = false;
+    do {
+      try {
+        killAndWait();
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    } while (process.isAlive());
+    watched.close();
+    uptime.close();
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

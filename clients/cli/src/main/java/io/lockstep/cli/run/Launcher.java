@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.lockstep.cli.common.CommandException;
 import java.io.BufferedReader;
 import java.io.Closeable;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,20 +21,31 @@ import java.util.function.Consumer;
 /**
  * The script that has started this process and the user's command. It reports its signals and the
  * exit status of the command. {@code bin/include/run.bash} describes its processes and pipes.
- *
- * @param parentPid the subshell that waits for the command
- * @param resultPipe a descriptor of the parent, which this process has inherited
- * @param commandPid the process that waits for the guard and then becomes the command; for shards,
- *     the parent
  */
-record Launcher(
-    long pid,
-    long parentPid,
-    long commandPid,
-    List<Path> reportPipes,
-    Path startPipe,
-    Path resultPipe) {
+final class Launcher {
   private static final long WAKE_MILLIS = 100;
+
+  private final WatchedProcess process;
+
+  /** The subshell that waits for the command. */
+  private final WatchedProcess parent;
+
+  private final long commandPid;
+  private final List<Path> reportPipes;
+  private final Path startPipe;
+  private final Path resultPipe;
+
+  /** Open from {@link #listen} until the exit, so that a report needs no free descriptor. */
+  private volatile OutputStream results = OutputStream.nullOutputStream();
+
+  private Launcher(String[] words) {
+    process = new WatchedProcess(Long.parseLong(words[0]));
+    parent = new WatchedProcess(Long.parseLong(words[1]));
+    commandPid = Long.parseLong(words[2]);
+    reportPipes = List.of(Path.of("/proc/self/fd", words[3]), Path.of("/proc/self/fd", words[4]));
+    startPipe = Path.of("/proc", words[2], "fd", words[5]);
+    resultPipe = Path.of("/proc", words[1], "fd", words[6]);
+  }
 
   static Launcher ofProcess() {
     String variable = System.getenv("LOCKSTEP_LAUNCHER");
@@ -43,14 +56,41 @@ record Launcher(
   }
 
   static Launcher parse(String variable) {
-    String[] words = variable.split(" ", -1);
-    return new Launcher(
-        Long.parseLong(words[0]),
-        Long.parseLong(words[1]),
-        Long.parseLong(words[2]),
-        List.of(Path.of("/proc/self/fd", words[3]), Path.of("/proc/self/fd", words[4])),
-        Path.of("/proc", words[2], "fd", words[5]),
-        Path.of("/proc", words[1], "fd", words[6]));
+    return new Launcher(variable.split(" ", -1));
+  }
+
+  /** The process that waits for the guard and then becomes the command; for shards, the parent. */
+  long commandPid() {
+    return commandPid;
+  }
+
+  Path startPipe() {
+    return startPipe;
+  }
+
+  /** A descriptor of the parent, which this process has inherited. */
+  Path resultPipe() {
+    return resultPipe;
+  }
+
+  boolean isStopped() {
+    return process.isStopped();
+  }
+
+  /** Has the launcher send SIGCONT if it can, because that needs no new process. */
+  void continueIfStopped(WatchedProcess other) {
+    if (!other.isStopped()) {
+      return;
+    }
+    if (process.isActive()) {
+      report("continue " + other.pid());
+    } else {
+      Processes.resume(other.pid());
+    }
+  }
+
+  void continueParentIfStopped() {
+    continueIfStopped(parent);
   }
 
   /**
@@ -58,24 +98,20 @@ record Launcher(
    * result before the exit, which a thread that reads a pipe delays by 300 ms.
    */
   Closeable listen(Consumer<Event> listener) throws IOException {
+    results = new FileOutputStream("/proc/self/fd/" + resultPipe.getFileName());
+    Runnable onFailure = () -> listener.accept(new Event.LauncherDied());
     List<InputStream> streams = new ArrayList<>();
     for (Path pipe : reportPipes) {
       InputStream stream = Files.newInputStream(pipe);
       streams.add(stream);
-      start(() -> relay(stream, listener));
+      Threads.start("lockstep-launcher", () -> relay(stream, listener), onFailure);
     }
-    start(this::keepAwake);
+    Threads.start("lockstep-launcher", this::keepAwake, onFailure);
     return () -> {
       for (InputStream stream : streams) {
         stream.close();
       }
     };
-  }
-
-  private static void start(Runnable work) {
-    Thread thread = new Thread(work, "lockstep-launcher");
-    thread.setDaemon(true);
-    thread.start();
   }
 
   /** Bash can delay the report of a signal until the launcher gets a line. */
@@ -120,7 +156,11 @@ record Launcher(
 
   /** Asks the parent for the process of a shard's command. A {@code Ready} event follows. */
   void requestProcess(long command) {
-    write(startPipe, Long.toString(command));
+    try {
+      Files.writeString(startPipe, command + "\n", US_ASCII, StandardOpenOption.WRITE);
+    } catch (IOException ignored) {
+      // The listener learns of the parent's death, and the start queue of a missing process.
+    }
   }
 
   /** From now on, the launcher takes the death of this process for a loss of the grant. */
@@ -134,12 +174,8 @@ record Launcher(
   }
 
   private void report(String line) {
-    write(Path.of("/proc/self/fd").resolve(resultPipe.getFileName()), line);
-  }
-
-  private static void write(Path pipe, String line) {
     try {
-      Files.writeString(pipe, line + "\n", US_ASCII, StandardOpenOption.WRITE);
+      results.write((line + "\n").getBytes(US_ASCII));
     } catch (IOException ignored) {
       // The launcher has died, and the listener learns that.
     }
@@ -147,6 +183,6 @@ record Launcher(
 
   /** The owner of the grant, with the process id that the user knows and can signal. */
   String owner() throws IOException {
-    return pid + "@" + Files.readAllLines(Path.of("/proc/sys/kernel/hostname")).get(0);
+    return process.pid() + "@" + Files.readAllLines(Path.of("/proc/sys/kernel/hostname")).get(0);
   }
 }

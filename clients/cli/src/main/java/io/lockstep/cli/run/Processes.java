@@ -1,18 +1,17 @@
 package io.lockstep.cli.run;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
-/** Inspects and signals processes without the guard. */
+/** Signals processes without the guard. */
 final class Processes {
   private Processes() {}
 
-  static void continueIfStopped(long pid) throws IOException {
-    if (isStopped(pid)) {
+  /** Sends SIGCONT. Java cannot do that itself, so this needs a new process and a new thread. */
+  static void resume(long pid) {
+    try {
       new ProcessBuilder("bash", "-p", "-c", "kill -CONT " + pid).start();
+    } catch (IOException | OutOfMemoryError ignored) {
+      // The next check finds that the process is still stopped.
     }
   }
 
@@ -23,15 +22,5 @@ final class Processes {
               process.descendants().forEach(ProcessHandle::destroyForcibly);
               process.destroyForcibly();
             });
-  }
-
-  /** Whether a signal has stopped the process. One that has exited is not stopped. */
-  static boolean isStopped(long pid) {
-    try {
-      String stat = Files.readString(Path.of("/proc/" + pid + "/stat"), ISO_8859_1);
-      return stat.startsWith(") T", stat.lastIndexOf(')'));
-    } catch (IOException exited) {
-      return false;
-    }
   }
 }

@@ -45,6 +45,7 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
     Waiter waiter = new Waiter(output(), subject());
     try (Closeable reports = launcher.listen(waiter::receive);
         Guard guard = Guard.start(UUID.randomUUID().toString(), launcher)) {
+      guard.listen(waiter.events()::add);
       onQueued(waiter::showProgress);
       return acquireAndRun(waiter, guard, launcher);
     } finally {

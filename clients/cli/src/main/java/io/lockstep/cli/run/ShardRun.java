@@ -2,7 +2,6 @@ package io.lockstep.cli.run;
 
 import io.lockstep.cli.common.Output;
 import io.lockstep.client.Shard;
-import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +55,7 @@ final class ShardRun {
     }
     if (cancelled && hasLeftovers && !terminating) {
       terminating = true;
-      guard.terminate(number, events);
+      guard.terminate(number);
     }
   }
 
@@ -83,9 +82,11 @@ final class ShardRun {
   }
 
   /** The subshell that waits for the command reports no status if it is stopped or killed. */
-  void checkParent() throws IOException {
+  void checkParent(Launcher launcher) {
     if (empty && process != null) {
-      Processes.continueIfStopped(process.parentPid());
+      try (WatchedProcess parent = new WatchedProcess(process.parentPid())) {
+        launcher.continueIfStopped(parent);
+      }
       if (ProcessHandle.of(process.parentPid()).isEmpty()) {
         events.accept(new Event.Cancelled(number));
       }

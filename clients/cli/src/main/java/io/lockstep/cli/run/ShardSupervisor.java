@@ -62,12 +62,13 @@ final class ShardSupervisor {
           return interruption.exitStatus();
         }
         worker.checkFailure();
-        if (!Processes.isStopped(launcher.pid())) {
+        if (!launcher.isStopped()) {
           worker.join();
         }
       }
       handleEventsUntil(System.nanoTime() + CHECK_NANOS);
       checkProcesses();
+      guard.checkGraces(events::add);
       checkLease();
     }
   }
@@ -94,10 +95,10 @@ final class ShardSupervisor {
   }
 
   private void checkProcesses() throws IOException {
-    Processes.continueIfStopped(guard.pid());
-    Processes.continueIfStopped(launcher.parentPid());
+    guard.continueIfStopped();
+    launcher.continueParentIfStopped();
     for (ShardRun run : runs.values()) {
-      run.checkParent();
+      run.checkParent(launcher);
     }
     for (long command : starts.overdue()) {
       output.warn(
@@ -117,7 +118,7 @@ final class ShardSupervisor {
     Shard shard = runs.values().iterator().next().shard;
     Grant.State state = shard.state();
     // The deadline of a lost lease has passed, so the guard kills the commands at once.
-    if (state == Grant.State.LOST || !Processes.isStopped(launcher.pid())) {
+    if (state == Grant.State.LOST || !launcher.isStopped()) {
       guard.setDeadline(shard::remaining, shard.ttl());
     }
     if (state != leaseState && state == Grant.State.IN_DOUBT) {
@@ -140,9 +141,7 @@ final class ShardSupervisor {
     if (event instanceof Event.Ready || run.shard.state() != leaseState) {
       checkLease();
     }
-    if (event instanceof Event.Expired
-        && !worker.isLeaving()
-        && Processes.isStopped(launcher.pid())) {
+    if (event instanceof Event.Expired && !worker.isLeaving() && launcher.isStopped()) {
       worker.leave();
       output.warn("the worker was stopped for too long, so it leaves the group until it continues");
     }
@@ -195,7 +194,7 @@ final class ShardSupervisor {
           run.passTo(present);
         }
       }
-    } catch (IOException | CommandException e) {
+    } catch (IOException | CommandException | OutOfMemoryError e) { // the last: no new thread
       runs.values().forEach(ShardRun::killWithoutGuard);
     }
   }

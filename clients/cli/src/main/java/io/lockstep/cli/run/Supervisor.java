@@ -30,6 +30,7 @@ final class Supervisor {
   /**
    * Prepares the supervision of a command that waits for its guard.
    *
+   * @param events the queue to which the guard and the launcher already report
    * @param subject names the grant in messages
    */
   Supervisor(
@@ -47,7 +48,6 @@ final class Supervisor {
    */
   int run(String name, Grant grant, Duration ttl) throws IOException, InterruptedException {
     guard.adoptCommand();
-    guard.listen(events::add);
     grant.onRenewed(() -> events.add(new Event.Renewed()));
     grant.onLost(() -> events.add(new Event.Lost()));
     guard.setDeadline(grant::remaining, ttl);
@@ -58,6 +58,7 @@ final class Supervisor {
         handle(event);
       }
       checkProcesses(grant, ttl);
+      guard.checkGraces(events::add);
     }
     int status = exit == null ? ExitStatus.LOST : exit.status();
     // A command is not a success if a signal has ended the work that it left to its children.
@@ -69,9 +70,9 @@ final class Supervisor {
    * launcher passes on no signals, so the guard then gets no new deadline and ends the command.
    */
   private void checkProcesses(Grant grant, Duration ttl) throws IOException {
-    Processes.continueIfStopped(guard.pid());
-    Processes.continueIfStopped(launcher.parentPid());
-    if (renewed && !Processes.isStopped(launcher.pid())) {
+    guard.continueIfStopped();
+    launcher.continueParentIfStopped();
+    if (renewed && !launcher.isStopped()) {
       renewed = false;
       guard.setDeadline(grant::remaining, ttl);
     }
@@ -158,21 +159,21 @@ final class Supervisor {
   private void terminateLeftovers() {
     if (!terminating) {
       terminating = true;
-      guard.terminate(Guard.ONLY_COMMAND, events::add);
+      guard.terminate(Guard.ONLY_COMMAND);
     }
   }
 
   private void killWithNewGuard() throws IOException {
     try {
       guard = guard.replace();
-    } catch (IOException | CommandException e) {
+      guard.listen(events::add);
+    } catch (IOException | CommandException | OutOfMemoryError e) { // the last: no new thread
       if (exit == null) {
         Processes.killTree(launcher.commandPid());
       }
       throw e;
     }
     guard.adoptCommand();
-    guard.listen(events::add);
     guard.kill();
   }
 

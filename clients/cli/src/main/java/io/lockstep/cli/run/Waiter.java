@@ -125,7 +125,7 @@ final class Waiter {
     }
   }
 
-  /** The reports of the launcher after the wait. */
+  /** The queue for the supervisor. It gets the reports of the launcher after the wait. */
   BlockingQueue<Event> events() {
     return events;
   }

@@ -260,14 +260,44 @@ kill_if_due() {
   mark_expired
 }
 
+# A scan needs new processes. At a limit of processes, bash tries to fork for 15 seconds, and then exits.
+# So a coprocess, the deputy, kills the known processes if a scan does not return in time.
+# It reads "SECONDS TARGET..." before a scan, and an empty line after it.
+cover_scans() {
+  local seconds known
+  while read -r seconds known; do
+    # shellcheck disable=SC2086 # Each target is an argument.
+    [[ ! $seconds ]] || read -r -t "$seconds" _ || kill -KILL -- $known
+  done
+}
+
+tell_deputy() { # tell_deputy LINE
+  # shellcheck disable=SC2154 # coproc sets these variables.
+  [[ $deputy_PID ]] && kill -CONT "$deputy_PID" && echo "$1" >&"${deputy[1]}"
+}
+
+# covered_scan TIME LIMIT: like `scan`. The deputy acts a fifth of a second after LIMIT.
+covered_scan() {
+  local time=$((($2 > 0 ? $2 : 0) + 20)) line status
+  printf -v line '%d.%02d' $((time / 100)) $((time % 100))
+  local groups="${sessions[*]}"
+  # shellcheck disable=SC2086 # Each session is an argument.
+  printf -v groups ' -%s' $groups
+  tell_deputy "$line$groups ${targets[*]}"
+  scan "$1"
+  status=$?
+  tell_deputy ''
+  return "$status"
+}
+
 # Scans for no longer than the next signal can wait.
 scan_in_time() {
   if ((${#kill_rounds[@]} == ${#leader[@]})); then
-    scan 1000
+    covered_scan 1000 1000
   elif ((now >= term_at)); then
-    scan $(((kill_at - now) / (${#term_due[@]} > 0 ? 2 : 1)))
+    covered_scan $(((kill_at - now) / (${#term_due[@]} > 0 ? 2 : 1))) $((kill_at - now))
   else
-    scan $((${#ending_at[@]} > 0 || term_at - now < 500 ? term_at - now : 500))
+    covered_scan $((${#ending_at[@]} > 0 || term_at - now < 500 ? term_at - now : 500)) $((kill_at - now))
   fi
 }
 
@@ -317,6 +347,7 @@ check_processes() {
 }
 
 read -r pid_max < /proc/sys/kernel/pid_max || pid_max=4194304
+coproc deputy { cover_scans; }
 skip_older_processes
 exec 4> "$2" && hash grep sleep && scan 6000 || exit 1
 echo ready
@@ -339,5 +370,6 @@ until [[ $last_adopted ]] && ((${#leader[@]} == 0)); do
   # A read that times out can lose input, so this one only takes the empty line before a message.
   if [[ $closed ]]; then sleep 0.05; else read -r -t 0.05 _; fi
 done
+[[ ! $deputy_PID ]] || { kill -KILL "$deputy_PID" && wait "$_"; }
 echo 'done'
 exit 0

@@ -53,14 +53,14 @@ class GuardTest {
       guard.listen(events::add);
       assertEquals(
           0, new ProcessBuilder("bash", "-c", "kill -STOP " + guard.pid()).start().waitFor());
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> Processes.isStopped(guard.pid()));
+      try (WatchedProcess watched = new WatchedProcess(guard.pid())) {
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(watched::isStopped);
+      }
       guard.adoptCommand();
       guard.setDeadline(() -> Duration.ZERO, TTL);
       guard.setDeadline(() -> TTL, TTL);
       guard.startCommand("name", 1);
-      Processes.continueIfStopped(guard.pid());
+      Processes.resume(guard.pid());
 
       assertEquals(new Event.Empty(Guard.ONLY_COMMAND), events.take());
       assertTrue(Files.exists(folder.resolve("began")));

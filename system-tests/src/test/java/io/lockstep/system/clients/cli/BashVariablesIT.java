@@ -83,7 +83,7 @@ class BashVariablesIT {
     Files.writeString(folder.resolve("startup"), "echo startup file\n");
     Files.writeString(folder.resolve("probe.pl"), PROBE);
     wordsOfTheScripts().forEach(name -> variables.put(name, "7"));
-    Stream.of(OTHERS.split("\\s+")).forEach(name -> variables.put(name, "7"));
+    Stream.of(OTHERS.strip().split("\\s+", -1)).forEach(name -> variables.put(name, "7"));
     SETTINGS.lines().map(line -> line.split("=", 2)).forEach(p -> variables.put(p[0], p[1]));
   }
 
@@ -165,7 +165,7 @@ class BashVariablesIT {
   }
 
   private void assertInherited(Job job) throws IOException {
-    List<String> found = List.of(Files.readString(job.file("environment")).split("\0"));
+    List<String> found = List.of(Files.readString(job.file("environment")).split("\0", -1));
     List<String> missing =
         variables.entrySet().stream()
             .map(variable -> variable.getKey() + "=" + variable.getValue())

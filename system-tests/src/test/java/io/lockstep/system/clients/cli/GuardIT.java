@@ -109,6 +109,53 @@ class GuardIT {
     }
   }
 
+  @InGroup(Group.CLIENT_FAULTS)
+  @Test
+  void guardThatCannotForkStillEndsTheCommand() throws Exception {
+    try (Job job = holder(endpoint, "guard/no-fork", "4s", "echo started; cat <&8");
+        Job limit = failForks(job.process(Role.GUARD).orElseThrow())) {
+      Job.until("a failed fork", () -> Files.readString(limit.file("trace")).contains("EAGAIN"));
+      ProcessHandle jvm = job.process(Role.JVM).orElseThrow();
+      Job.signal(jvm, "STOP");
+      try {
+        assertNextHolderFindsNoProcess("guard/no-fork", job);
+      } finally {
+        limit.signal("TERM");
+        limit.awaitStatus();
+        Job.signal(jvm, "CONT");
+      }
+      job.assertStatus(76);
+    }
+  }
+
+  /** The JVM must continue the guard, wait for the end of a grace, and release. */
+  @InGroup(Group.CLIENT_FAULTS)
+  @Test
+  void endingACommandNeedsNoNewThreadProcessOrFile() throws Exception {
+    String script = "(trap '' TERM; echo started; cat <&8) & wait";
+    try (Job job = holder(endpoint, "guard/exhausted", "1h", script)) {
+      ProcessHandle jvm = job.process(Role.JVM).orElseThrow();
+      try (Job files = Job.shell(folder, endpoint, "prlimit --nofile=3: --pid " + jvm.pid());
+          Job forks = failForks(jvm)) {
+        files.ok();
+        job.signal(Role.GUARD, "STOP");
+        job.signal("TERM");
+        job.assertStatus(143);
+        assertEquals("started\n", job.output());
+        forks.awaitStatus();
+      }
+      assertNextHolderFindsNoProcess("guard/exhausted", job);
+    }
+  }
+
+  /** Acts like a limit of processes, which would not apply to root. */
+  private Job failForks(ProcessHandle process) throws Exception {
+    String script =
+        "calls='/^(clone3?|v?fork)$';"
+            + " exec strace -f -e trace=$calls -e inject=$calls:error=EAGAIN -o trace -p $1";
+    return Job.shell(folder, endpoint, script, "" + process.pid()).awaitOutput("attached");
+  }
+
   private Job trace(ProcessHandle process) throws Exception {
     String script = "exec strace -f -e trace=open,openat -o trace -p $1";
     return Job.shell(folder, endpoint, script, "" + process.pid()).awaitOutput("attached");
@@ -123,7 +170,11 @@ class GuardIT {
   }
 
   private Job holder(String endpoints, String lock, String ttl) throws Exception {
-    return new Job(folder, endpoints, STUBBORN, "lock", lock, "--ttl", ttl).awaitOutput("started");
+    return holder(endpoints, lock, ttl, STUBBORN);
+  }
+
+  private Job holder(String endpoints, String lock, String ttl, String script) throws Exception {
+    return new Job(folder, endpoints, script, "lock", lock, "--ttl", ttl).awaitOutput("started");
   }
 
   private void assertNextHolderFindsNoProcess(String lock, Job former) {
