@@ -38,7 +38,7 @@ class Proxy(http.server.ThreadingHTTPServer):
         self.users = []
         self.refuse = self.drop_response = self.delay = self.forbid = None
         self.rewrite = lambda _line, body: body
-        self.response_headers = {}
+        self.response_headers = {"Lockstep-Revision": "1"}
         self.deliver = threading.Event()
         self.requests = []
         self.details = []

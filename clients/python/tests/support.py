@@ -126,6 +126,7 @@ class ScriptedNode(http.server.ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.responses = list(responses)
         self.keep_alive = keep_alive
+        self.response_headers = {"Lockstep-Revision": "1"}
         self.requests = []
         self.disconnected = threading.Event()
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
@@ -151,6 +152,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         status, body = responses.pop(0) if len(responses) > 1 else responses[0]
         content = (body if isinstance(body, str) else json.dumps(body) + "\n").encode()
         self.send_response_only(status)
+        for name, value in self.server.response_headers.items():
+            self.send_header(name, value)
         self.send_header("Content-Length", str(len(content)))
         self.end_headers()
         self.wfile.write(content)

@@ -59,10 +59,9 @@ class FailuresTest(TestCase):
             ls.kv.add("a")
         self.assertEqual("not_applied", raised.exception.outcome)
 
-    def test_other_server_is_a_bad_response(self):
-        for response in [(200, "<html>"), (200, {}), (404, "not found"), (302, "")]:
-            with self.subTest(response), self.assert_code("bad-response"):
-                self.connect(ScriptedNode(self, response).url).kv.get("a")
+    def test_response_without_a_needed_field_is_a_bad_response(self):
+        with self.assert_code("bad-response"):
+            self.connect(ScriptedNode(self, (200, {})).url).kv.get("a")
 
     def test_closed_idle_connection_causes_no_failover(self):
         first, second = ScriptedNode(self, WRITTEN), ScriptedNode(self, WRITTEN)

@@ -37,6 +37,9 @@ class Interruption:
     def __call__(self, frame, event, argument):
         if event not in DEPTHS:
             return
+        # The profiler of newer versions sees the start of a `with`, where no signal handler runs.
+        if event == "c_return" and argument.__name__ == "__enter__":
+            return
         # No code can react to an exception in the first or last instruction of a public method.
         callers = itertools.islice(traceback.walk_stack(frame), DEPTHS[event])
         is_outermost = any(caller.f_code.co_filename.startswith(TESTS) for caller, _ in callers)
@@ -215,7 +218,7 @@ class SignalsTest(TestCase):
                 ready()
                 next(events)
 
-        stream = b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
+        stream = b"HTTP/1.1 200 OK\r\nLockstep-Node: n1\r\nTransfer-Encoding: chunked\r\n\r\n"
         errors = [TimeoutError(errno.ETIME, "alarm"), InterruptedError(errno.EINTR, "stop")]
         for error in [*errors, ConnectionResetError(), ValueError()]:
             with self.subTest(repr(error)):

@@ -30,7 +30,7 @@ class RenewalsTest(NodeTestCase):
             self.await_renewals(grants)
             self.assertEqual(period, self.proxy.count(":renew"))
         started = [thread.name for thread in set(threading.enumerate()) - threads]
-        self.assertIn(started.count("lockstep-renewal"), (1, 2, 3))
+        self.assertIn(started.count("lockstep-renewal"), (0, 1, 2))
 
     def test_one_request_renews_all_kinds(self):
         self.await_renewals([acquire() for acquire in acquires(self.client, self.name).values()])

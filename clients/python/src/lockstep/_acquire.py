@@ -2,11 +2,13 @@
 
 import math
 import threading
+import time
 from collections.abc import Callable
 from dataclasses import replace
 from typing import TypeVar
 
 from ._cleanup import Cleanup
+from ._deadline import Deadline
 from ._encoding import Duration, Json, seconds, ttl_text
 from ._errors import (
     BusyError,
@@ -14,18 +16,22 @@ from ._errors import (
     LockstepError,
     UnavailableError,
     UntrustedError,
+    cancelled,
 )
 from ._expiry import Expiry
 from ._grant import Acquired, Target
 from ._idle_leases import OwnLease
 from ._leases import Leases, Take, lease_deletion, lease_renewal
 from ._request import Receipt, Request, Response
+from ._scope import current_scope
 from ._timer import LeaseTimer
+from ._waiting_room import Waiter, no_turn, not_free
 
 G = TypeVar("G")
 
 # A poll is short, so that the client soon leaves a node that has become silent.
 _POLL_MAX = 5.0
+_SHORT_POLL = 0.001
 _RETRY_PAUSE = 0.1
 
 
@@ -59,6 +65,7 @@ class Acquisition:
         self._cleanups: list[Cleanup] = []
         self._position: tuple[OwnLease, LeaseTimer] | None = None
         self._ticket: str | None = None
+        self._waiter: Waiter | None = None
 
     def take(self, grant: Callable[[Leases, Acquired], G], wait: Duration = 0) -> Take[G]:
         """Returns the argument for `Leases.acquire`."""
@@ -67,7 +74,23 @@ class Acquisition:
 
     def _acquire(self, cleanups: list[Cleanup], wait: float) -> Acquired:
         self._cleanups = cleanups
-        end = self._api.clock() + wait
+        if not wait:
+            return self._acquire_by(self._api.clock(), 0)
+        room, admitted = self._leases.room, current_scope().waiter
+        line = self._target.line(self._fields.get("priority"))
+        waiter = self._waiter = admitted or Waiter(room, line, self._target.subject(), wait)
+        try:
+            try:
+                if not admitted:
+                    waiter.await_turn(self._cancel)
+                return self._acquire_by(waiter.end, 0 if waiter.is_overdue() else wait)
+            finally:
+                room.leave(waiter)
+        except BaseException:
+            room.leave(waiter)  # The program's exception can also arrive in the call above.
+            raise
+
+    def _acquire_by(self, end: float, wait: float) -> Acquired:
         self._deadline = end + self._api.settings.timeout
         try:
             acquired = self._wait_with_idle_lease(end) if wait else None
@@ -81,7 +104,7 @@ class Acquisition:
 
     def _wait_with_idle_lease(self, end: float) -> Acquired | None:
         """Returns None if the client has no idle lease that the cluster accepts."""
-        idle = self._leases.idle.get().take(self._ttl, self._cleanups)
+        idle = self._leases.idle.take(self._ttl, self._cleanups)
         if idle is None:
             return None
         idle.cleanup.subject = self._target.subject()
@@ -114,6 +137,8 @@ class Acquisition:
                 if wait == 0:
                     error.message = f"{self._target.subject()} was not granted: {error.message}"
                     raise
+                if isinstance(error, BusyError):
+                    self._report_busy()
                 return None
             except UnavailableError as error:
                 self._leave()
@@ -137,11 +162,16 @@ class Acquisition:
 
     def _check_time(self, end: float) -> None:
         if self._api.clock() >= end:
-            message = f"{self._target.subject()} did not become free in time. Wait longer."
-            raise BusyError("lock-held", message, status=423)
+            raise not_free(self._target.subject())
+
+    def _report_busy(self) -> None:
+        assert self._waiter
+        self._waiter.room.report_busy(self._waiter)
 
     def _await_retry(self, error: LockstepError, end: float) -> bool:
         """Returns False if the wait is over."""
+        if self._waiter:
+            self._waiter.is_told_busy = False
         left = end - self._api.clock()
         if left <= 0:
             return False
@@ -163,9 +193,8 @@ class Acquisition:
             request = self._target.acquisition({**self._fields, "lease": lease.id, "keep": True})
         else:
             request = Request("GET", self._target.path(), {"ticket": self._ticket})
-        wait = max(0.0, min(end - self._api.clock(), _POLL_MAX))
         try:
-            response = self._call(replace(request, wait=wait))
+            response = self._poll(request, end)
         except LockstepError:
             lease.is_reusable = False
             raise
@@ -173,8 +202,26 @@ class Acquisition:
             lease.is_reusable = False
         if response.status == 202:
             self._ticket = response.body["ticket"]
+            self._report_busy()
             return None
         return self._hold(response, timer.expiry, lease)
+
+    def _poll(self, request: Request, end: float) -> Response:
+        """Without a slot for a long poll, it only enters the queue or looks at its ticket."""
+        waiter, polls = self._waiter, self._leases.room.polls
+        assert waiter
+
+        def period() -> float:
+            return max(0.0, min(end - self._api.clock(), _POLL_MAX))
+
+        # Those who queue in the client depend on the news that the grant is busy.
+        needs_news = waiter.has_queue_behind() and not (waiter.is_told_busy or self._ticket)
+        try:
+            if not needs_news and polls.take(waiter, self._within(period() if self._ticket else 0)):
+                return self._send(replace(request, wait=period()))
+        finally:
+            polls.give_back(waiter)
+        return self._call(replace(request, wait=min(period(), _SHORT_POLL)))
 
     def _grant_lease(self) -> tuple[OwnLease, LeaseTimer]:
         self._leave()
@@ -212,6 +259,27 @@ class Acquisition:
         return self._call(request, cleanup.receipt)
 
     def _call(self, request: Request, receipt: Receipt | None = None) -> Response:
+        """Sends a request that the node answers at once."""
+        if self._waiter is None:
+            return self._send(request, receipt)
+        slots = self._leases.room.short_requests
+        left = min(self._deadline - self._api.clock(), self._api.settings.timeout)
+        try:
+            if not slots.take(self._waiter, self._within(left)):
+                raise no_turn(self._target.subject())
+            return self._send(request, receipt)
+        finally:
+            slots.give_back(self._waiter)
+
+    def _within(self, duration: float) -> Deadline:
+        def check() -> None:
+            self._api.check_wait()
+            if self._cancel and self._cancel.is_set():
+                raise cancelled()
+
+        return Deadline(time.monotonic() + duration, check)
+
+    def _send(self, request: Request, receipt: Receipt | None = None) -> Response:
         request = replace(
             request,
             deadline=self._deadline,

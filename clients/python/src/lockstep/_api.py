@@ -2,14 +2,13 @@
 
 import os
 import time
-from functools import partial
+from dataclasses import replace
 
 from ._attempt import Attempt
 from ._call import Call
 from ._channel import NetworkError
 from ._connection import Connection
 from ._deadline import Deadline
-from ._encoding import parse_json
 from ._errors import LockstepError
 from ._process import PerProcess
 from ._request import Receipt, Request, Response
@@ -33,6 +32,7 @@ class Api(Transport):
 
         With a receipt, the cluster keeps the response that a failed call has missed.
         """
+        self.log.tick()
         if not request.needs_key:
             return self._run(request, Receipt())
         sessions = self._sessions.get()
@@ -51,7 +51,8 @@ class Api(Transport):
 
     def open(self, request: Request) -> Connection:
         """Retries until the head of a successful response arrives. The caller reads the body."""
-        return Call(self, request, Receipt()).run(lambda connection, _status, _sent_at: connection)
+        call = Call(self, replace(request, is_stream=True), Receipt())
+        return call.run(lambda connection, _: connection)
 
     def ask_if_leader(self, route: Route) -> tuple[Route, str] | None:
         """Makes one attempt, whose failure moves no call to another route."""
@@ -68,15 +69,10 @@ class Api(Transport):
         return (attempt.route, node) if isinstance(node, str) else None
 
     def _run(self, request: Request, receipt: Receipt) -> Response:
-        return Call(self, request, receipt).run(partial(_read, receipt))
+        return Call(self, request, receipt).run(lambda _, response: response)
 
 
-def _read(receipt: Receipt, connection: Connection, status: int, sent_at: float) -> Response:
-    return Response(status, parse_json(connection.read_body()), sent_at, receipt.attempts > 1)
-
-
-def _read_name_of_leader(connection: Connection, _status: int, _sent_at: float) -> str | None:
+def _read_name_of_leader(connection: Connection, _response: Response) -> str | None:
     """Returns the name of the node that responds, if it leads."""
-    connection.read_body()
     node = connection.header("Lockstep-Node")
     return node if node == connection.header("Lockstep-Leader") else None

@@ -5,19 +5,20 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TypeVar
 
+from ._answers import ForeignResponseError, read_answer
 from ._channel import TIMED_OUT, NetworkError
 from ._connection import Connection
 from ._credentials import Credentials
 from ._deadline import Deadline
 from ._errors import LockstepError
 from ._problem import read_problem
-from ._request import Receipt, Request
+from ._request import Receipt, Request, Response
 from ._routes import Route
 from ._transport import Transport
 
 T = TypeVar("T")
-Reader = Callable[[Connection, int, float], T]
-"""Makes the result of a call from the connection, the status and the time of sending."""
+Reader = Callable[[Connection, Response], T]
+"""Makes the result of a call."""
 
 _LIMIT_MIN = 0.1
 _LIMIT_MAX = 60.0
@@ -58,13 +59,13 @@ class Attempt:
         connecting = deadline.at_most(now + min(limit, connect_limit) + _GRACE)
         self.route = routes.resolve(self.route, connecting)
         pool = self.transport.connections.get()
-        connection = pool.take(self.route, self.credentials.tls, connecting)
+        connection = pool.take(self.route, self.credentials.tls, connecting, request.purpose)
         try:
             connection.limit(deadline, self._before_send)
             result = self._exchange(connection, self._headers(limit), wait, read)
         except BaseException as error:
             connection.close(discard_unsent=True)
-            if isinstance(error, NetworkError):
+            if isinstance(error, NetworkError) and not isinstance(error, ForeignResponseError):
                 pool.discard_idle()
             raise
         if result is not connection:
@@ -77,11 +78,12 @@ class Attempt:
         request, applied_before = self.request, self.receipt.maybe_applied
         sent_at = self.transport.clock()
         status = connection.send(request.method, request.target(wait), headers, request.content())
+        body = read_answer(connection, status, request.is_stream)
         node, leader = connection.header("Lockstep-Node"), connection.header("Lockstep-Leader")
         self.transport.leader.responded(self.route, request.method != "GET", node, leader)
         if status < 300:
-            return read(connection, status, sent_at)
-        problem = read_problem(self.route.endpoint.url, status, connection.read_body())
+            return read(connection, Response(status, body, sent_at, self.receipt.attempts > 1))
+        problem = read_problem(status, body)
         self.receipt.maybe_applied = applied_before or problem.outcome != "not_applied"
         return problem
 

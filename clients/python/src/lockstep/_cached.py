@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import Generic, TypeVar
 
 from ._deadline import Deadline
-from ._process import Flag, PerProcess, start_thread
+from ._process import Flag, PerProcess, try_start_thread
 
 T = TypeVar("T")
 
@@ -30,6 +30,7 @@ class Cached(Generic[T]):
 
     Attributes:
         error: the exception of the last load, if it failed.
+        lacks_thread: the last load could not start.
     """
 
     def __init__(
@@ -38,6 +39,7 @@ class Cached(Generic[T]):
         """`on_failure` gets the first of consecutive failures."""
         self.value = value
         self.error: Exception | None = None
+        self.lacks_thread = False
         self._load = load
         self._on_failure = on_failure
         self._lock = PerProcess(threading.RLock)
@@ -69,8 +71,11 @@ class Cached(Generic[T]):
             ):
                 return latest
             load = _Load()
-            start_thread("load", lambda: self._run(load))
-            self._latest = load
+            self.lacks_thread = not try_start_thread("load", lambda: self._run(load))
+            if self.lacks_thread:
+                load.ended.set()
+            else:
+                self._latest = load
             return load
 
     def _run(self, load: _Load) -> None:

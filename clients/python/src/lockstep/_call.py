@@ -5,8 +5,9 @@ import random
 import time
 from typing import TypeVar
 
+from ._answers import ForeignResponseError
 from ._attempt import Attempt, Reader
-from ._channel import TIMED_OUT, UNTRUSTED, NetworkError
+from ._channel import NO_SOCKET, TIMED_OUT, UNTRUSTED, NetworkError
 from ._credentials import Credentials
 from ._deadline import Deadline
 from ._errors import LockstepError, Outcome, UnavailableError, UntrustedError, cancelled
@@ -49,6 +50,7 @@ class Call:
         self._credentials_end = math.inf
         self._failures: dict[str, str] = {}
         self._last_problem: LockstepError | None = None
+        self._foreign_status = 0
 
     def run(self, read: Reader[T]) -> T:
         while True:
@@ -64,6 +66,8 @@ class Call:
                 result = attempt.run(read)
             except NetworkError as error:
                 result = str(error)
+                if isinstance(error, ForeignResponseError):
+                    self._foreign_status = error.status
             self._route = attempt.route
             if isinstance(result, str):
                 self._move_on(result)
@@ -122,7 +126,11 @@ class Call:
         if reason != TIMED_OUT or self._clock() < self._end or str(failed) not in self._failures:
             self._failures[str(failed)] = reason
         self._round.add(failed)
-        self._route = self._transport.fail_over(failed, reason)
+        if reason == NO_SOCKET:
+            # The node is not at fault, so the other calls stay with their connections to it.
+            self._route = self._transport.routes.after(failed)
+        else:
+            self._route = self._transport.fail_over(failed, reason)
         if self._route in self._round:
             if set(self._failures.values()) == {UNTRUSTED}:
                 raise self._unavailable(UntrustedError)
@@ -187,7 +195,12 @@ class Call:
         if last := self._last_problem:
             message = f"No node could serve the call: {tried}. {last.message}"
             return kind(last.code, message, self._outcome(), last.status, last.problem)
+        if self._foreign_status:
+            message = f"No node responded: {tried}. Check that each endpoint leads to Lockstep."
+            return kind("bad-response", message, self._outcome(), self._foreign_status)
         remedy = "Check the endpoints, and that the nodes run."
+        if NO_SOCKET in self._failures.values():
+            remedy = "Raise the limit of open files, or use fewer."
         if UNTRUSTED in self._failures.values():
             remedy = "Give the cluster's ca.crt, and use a host name of the node's certificate."
         message = f"No node responded: {tried or 'the timeout passed before a request'}. {remedy}"

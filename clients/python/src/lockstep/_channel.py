@@ -24,7 +24,8 @@ T = TypeVar("T")
 TIMED_OUT = "timed out"
 UNTRUSTED = "the client does not trust its certificate"
 BROKEN = "no complete response"
-_CANNOT_CONNECT = "cannot connect"
+CANNOT_CONNECT = "cannot connect"
+NO_SOCKET = "the process cannot open a socket"
 _NO_LINGER = struct.pack("hh" if sys.platform == "win32" else "ii", 1, 0)
 
 
@@ -52,30 +53,30 @@ class Channel:
         before_send: runs before any bytes leave, and may raise an exception to prevent that.
     """
 
-    def __init__(self, family: int, deadline: Deadline) -> None:
+    def __init__(self, sock: socket.socket, deadline: Deadline) -> None:
         self.deadline = deadline
         self.silence_max: float | None = None
         self.before_send: Callable[[], None] = lambda: None
         self._unsent = b""
-        self._socket = self._run(lambda: socket.socket(family), _CANNOT_CONNECT)
+        self._socket = sock
 
     def connect(self, address: Address) -> None:
         sock = self._socket
         sock.setblocking(False)
         sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        status = self._run(lambda: sock.connect_ex(address.location), _CANNOT_CONNECT)
+        status = self._run(lambda: sock.connect_ex(address.location), CANNOT_CONNECT)
         if status in (errno.EINPROGRESS, errno.EWOULDBLOCK):
             self._await_socket(writing=True)
             status = sock.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
         if status != 0:
-            raise NetworkError(_CANNOT_CONNECT)
+            raise NetworkError(CANNOT_CONNECT)
 
     def start_tls(self, tls: ssl.SSLContext, host: str) -> None:
         wrap = partial(tls.wrap_socket, do_handshake_on_connect=False)
         # The codec for a str would replace an exception from a signal handler.
-        sock = self._run(lambda: wrap(self._socket, server_hostname=host.encode()), _CANNOT_CONNECT)
+        sock = self._run(lambda: wrap(self._socket, server_hostname=host.encode()), CANNOT_CONNECT)
         self._socket = sock
-        self._run(sock.do_handshake, _CANNOT_CONNECT)
+        self._run(sock.do_handshake, CANNOT_CONNECT)
 
     def sendall(self, data: bytes) -> None:
         """Only collects the data, because http.client passes the head and the body separately."""
@@ -164,6 +165,6 @@ def _is_ready(sock: socket.socket, writing: bool, timeout: float) -> bool:
 def _describe(error: OSError, otherwise: str) -> str:
     if isinstance(error, ssl.SSLCertVerificationError):
         return UNTRUSTED
-    if isinstance(error, ssl.SSLError) and otherwise == _CANNOT_CONNECT:
+    if isinstance(error, ssl.SSLError) and otherwise == CANNOT_CONNECT:
         return "TLS failed; the node may use plain http"
     return otherwise

@@ -12,8 +12,9 @@ from ._api import Api
 from ._cleanup import Cleanup
 from ._encoding import Json
 from ._errors import LockstepError, is_temporary
-from ._process import Flag, PerProcess, start_thread
+from ._process import Flag, PerProcess
 from ._request import Request
+from ._reserve import Reserve
 
 _WAIT_MAX = 2.0
 # The timeout starts short and grows, so that a clean-up also succeeds on a slow network.
@@ -23,6 +24,7 @@ _TICK = 0.01
 # Time without a leader does not count for a lease, so its own ttl is no limit for a clean-up.
 _AGE_MAX = 24 * 3600.0
 _OPEN_MAX = 10_000
+_THREADS_MAX = 64
 
 
 @dataclass(eq=False)
@@ -34,17 +36,19 @@ class _Job:
 
 
 class Cleaner:
-    """The first attempt of each clean-up has a thread of its own. One thread makes all retries.
+    """A pool makes the first attempt of each clean-up. One further thread makes all retries.
 
     Attributes:
         acquiring: the thread of each open acquire, which may still start a clean-up.
     """
 
-    def __init__(self, api: Api) -> None:
+    def __init__(self, api: Api, reserve: Reserve) -> None:
         self.acquiring: dict[object, int] = {}
         self._api = api
         self._jobs: set[_Job] = set()
-        self._retrying = threading.Lock()
+        self._reserve = reserve
+        self._first_attempts = reserve.new_pool("cleanup", _THREADS_MAX)
+        self._retries = reserve.new_pool("cleanup-retry", 1)
         self._closed_at = math.inf
         _cleaners.get().add(self)
 
@@ -56,18 +60,28 @@ class Cleaner:
         """
         if cleanup.timer:
             cleanup.timer.release()
-        if cleanup.is_started or not cleanup.receipt.maybe_applied:
+        if not cleanup.is_open():
             return
         job = _Job(cleanup)
         try:
             self._jobs.add(job)
-            start_thread("cleanup", lambda: self._run(job))
+            self._reserve.revive()
+            has_thread = self._first_attempts.submit(lambda: self._run(job))
             cleanup.is_started = True
         except BaseException:
             self._jobs.discard(job)  # The caller starts it again.
             raise
-        if wait:
+        if wait and has_thread:
             job.tried.wait(_WAIT_MAX)
+
+    def tick(self) -> None:
+        """Nothing is due, because the pools have all the work."""
+
+    def is_busy(self) -> bool:
+        return bool(self.acquiring or self._jobs)
+
+    def has_jobs(self) -> bool:
+        return bool(self._jobs)
 
     def close(self) -> None:
         """Gives the open clean-ups a little time. They make no attempt after that."""
@@ -79,22 +93,24 @@ class Cleaner:
                 for job in self._jobs.copy():
                     self._give_up(job, "The client was closed.")
                 return
-            time.sleep(_TICK)
+            self._await_jobs()
 
     def finish_at_exit(self, end: float) -> None:
         while self._jobs and time.monotonic() < end:
-            time.sleep(_TICK)
+            self._await_jobs()
+
+    def _await_jobs(self) -> None:
+        if self._jobs:
+            self._reserve.revive()
+        time.sleep(_TICK)
 
     def _run(self, job: _Job) -> None:
         self._attempt(job)
         job.tried.set()
         if len(self._jobs) > _OPEN_MAX:
             self._give_up(job, "Too many clean-ups are open.")
-        while self._failed_jobs() and self._retrying.acquire(blocking=False):
-            try:
-                self._retry()
-            finally:
-                self._retrying.release()
+        if job in self._jobs:
+            self._retries.submit(self._retry)
 
     def _failed_jobs(self) -> list[_Job]:
         return [job for job in self._jobs.copy() if job.tried.is_set()]
@@ -115,18 +131,22 @@ class Cleaner:
 
         def send(request: Request) -> Json:
             request = replace(
-                request, timeout=timeout, after_close=True, cancelled=lambda: self._is_late(job)
+                request,
+                timeout=timeout,
+                after_close=True,
+                cancelled=lambda: self._is_late(job),
+                purpose="release",
             )
             return self._api.call(request).body
 
         try:
             if job.cleanup.attempt(send):
                 self._jobs.discard(job)
-        except LockstepError as error:
+        except BaseException as error:  # No signal handler runs on this thread.
             job.failures += 1
             if self._is_late(job):
                 self._give_up(job, "The client was closed.")
-            elif not is_temporary(error):
+            elif isinstance(error, LockstepError) and not is_temporary(error):
                 self._give_up(job, str(error))
             elif job.failures == 1:
                 message = "%s may still be held. The client keeps trying to release it. %s"

@@ -46,6 +46,10 @@ class Cleanup:
         """Records that the lease or grant has ended."""
         self.receipt.maybe_applied = False
 
+    def is_open(self) -> bool:
+        """Returns whether it may still have to start."""
+        return self.receipt.maybe_applied and not self.is_started
+
     def attempt(self, send: Send) -> bool:
         """Returns whether nothing is left. A LockstepError means that the cluster did not tell."""
         try:

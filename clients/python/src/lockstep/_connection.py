@@ -1,35 +1,62 @@
 """HTTP connections, and the pool of idle ones."""
 
 import http.client
+import math
+import socket
 import ssl
 from collections import deque
 from collections.abc import Callable, Mapping
-from typing import TypeVar
+from functools import partial
+from typing import Any, TypeVar
 
 from ._channel import BROKEN, Channel, Interruption, NetworkError
 from ._deadline import Deadline
+from ._request import Purpose
 from ._routes import Route
+from ._sockets import Sockets
 
 T = TypeVar("T")
 
 _IDLE_MAX = 16
+_READ_BYTES = 1 << 16
+
+
+class _Response(http.client.HTTPResponse):
+    """Mends two places at which http.client departs from RFC 9110 and RFC 9112."""
+
+    fp: Any = None  # The finalizer needs it, also if an interrupt has ended the constructor.
+
+    def _read_status(self) -> tuple[str, int, str]:
+        """Makes it skip every interim response, and not only 100."""
+        version, status, reason = super()._read_status()  # type: ignore[misc]
+        return version, 100 if 101 < status < 200 else status, reason
+
+    def _read_next_chunk_size(self) -> int:
+        size: int = super()._read_next_chunk_size()  # type: ignore[misc]
+        if size < 0:
+            raise http.client.HTTPException("negative size of a chunk")
+        return size
 
 
 class Connection:
     """A connection to one node, for one thread at a time. Its failures raise NetworkError."""
 
-    def __init__(self, route: Route, tls: ssl.SSLContext | None, deadline: Deadline) -> None:
+    def __init__(
+        self, sock: socket.socket, route: Route, tls: ssl.SSLContext | None, deadline: Deadline
+    ) -> None:
         assert route.address is not None
         self.route = route
         self.tls = tls
         self._response: http.client.HTTPResponse | None = None
-        self._channel = Channel(route.address.family, deadline)
+        self._peeked = b""
+        self._channel = Channel(sock, deadline)
         try:
             self._channel.connect(route.address)
             if tls is not None and route.endpoint.secure:
                 self._channel.start_tls(tls, route.endpoint.host)
             self._http = http.client.HTTPConnection(route.endpoint.host, route.endpoint.port)
             self._http.sock = self._channel
+            self._http.response_class = _Response
         except BaseException:
             self.close()
             raise
@@ -59,14 +86,28 @@ class Connection:
         assert self._response is not None
         return self._response.getheader(name)
 
-    def read_body(self) -> bytes:
+    def read_body(self, limit: float = math.inf) -> bytes:
+        """Returns nothing if the body is above the limit. The caller must then close it."""
         assert self._response is not None
-        with self._response:
-            return _receive(self._response.read)
+        with self._response as response:
+            body = bytearray()
+            while part := _receive(partial(response.read, _READ_BYTES)):
+                body += part
+                if len(body) > limit:
+                    return b""
+            if response.length:
+                raise NetworkError(BROKEN)
+            return bytes(body)
+
+    def peek_line(self, limit: int) -> bytes:
+        """Returns the start of the first line, which `read_line` then returns again."""
+        assert self._response is not None
+        self._peeked = _receive(partial(self._response.readline, limit))
+        return self._peeked
 
     def read_line(self) -> bytes:
         assert self._response is not None
-        line = _receive(self._response.readline)
+        line, self._peeked = self._peeked or _receive(self._response.readline), b""
         if not line.endswith(b"\n"):
             raise NetworkError(BROKEN)
         return line
@@ -91,19 +132,39 @@ def _receive(read: Callable[[], T]) -> T:
 
 
 class ConnectionPool:
-    """Keeps idle connections. It opens a new one if all are in use, so no call ever queues."""
+    """Keeps idle connections. It opens a new one if all are in use, so no call ever queues.
+
+    Attributes:
+        open_socket: creates every socket, for an address family.
+        keeps_last: returns whether the last idle connection of a route is only for renewals and
+            releases.
+    """
 
     def __init__(self) -> None:
+        self.open_socket: Callable[[int], socket.socket] = socket.socket
+        self.keeps_last: Callable[[], bool] = lambda: False
+        self._sockets = Sockets(lambda family: self.open_socket(family))
         self._idle: dict[Route, deque[Connection]] = {}
         self._closed = False
 
-    def take(self, route: Route, tls: ssl.SSLContext | None, deadline: Deadline) -> Connection:
+    def reserve(self) -> None:
+        """Keeps spare sockets until `dismiss`, or raises NoResourcesError."""
+        self._sockets.reserve()
+
+    def dismiss(self) -> None:
+        self._sockets.dismiss()
+
+    def take(
+        self, route: Route, tls: ssl.SSLContext | None, deadline: Deadline, purpose: Purpose
+    ) -> Connection:
         """A connection that was opened with other certificates is not used again."""
-        while connection := self._pop(route):
+        assert route.address is not None
+        kept = 1 if purpose == "call" and self.keeps_last() else 0
+        while connection := self._pop(route, kept):
             if connection.tls is tls and connection.is_reusable():
                 return connection
             connection.close()
-        return Connection(route, tls, deadline)
+        return Connection(self._sockets.open(route.address.family, purpose), route, tls, deadline)
 
     def give_back(self, connection: Connection) -> None:
         idle = self._idle.setdefault(connection.route, deque())
@@ -124,8 +185,15 @@ class ConnectionPool:
             while connection := self._pop(route):
                 connection.close()
 
-    def _pop(self, route: Route) -> Connection | None:
+    def _pop(self, route: Route, kept: int = 0) -> Connection | None:
+        idle = self._idle.get(route)
         try:
-            return self._idle[route].pop() if self._idle.get(route) else None
+            if not idle or len(idle) <= kept:
+                return None
+            connection = idle.pop()
         except IndexError:
             return None  # Another thread was faster.
+        if len(idle) < kept:
+            idle.append(connection)  # Another thread has taken one too.
+            return None
+        return connection

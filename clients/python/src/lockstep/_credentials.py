@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from ._cached import Cached
 from ._credential_files import CertificateFolder, TokenFile, parse_token
 from ._deadline import Deadline
-from ._errors import LockstepError
+from ._errors import LockstepError, no_resources
 from ._log import Log
 from ._settings import Settings
 
@@ -56,6 +56,8 @@ class CredentialSource:
         token = self._token
         if not isinstance(token, Cached) or token.value:
             return self._current()
+        if token.lacks_thread:
+            raise no_resources("start a thread for the callable in `token`", "threads or processes")
         fault = f"raised {type(token.error).__name__}" if token.error else "did not return in time"
         message = f"The callable in `token` {fault}. Make it return a token."
         raise LockstepError("unauthenticated", message) from token.error

@@ -8,16 +8,17 @@ from dataclasses import dataclass
 
 from ._acquire import Acquisition
 from ._api import Api
+from ._bodies import finish_work
 from ._cleanup import Cleanup
 from ._encoding import Duration, Json, read_value
-from ._errors import CancelledError, GrantLostError, LockstepError, UnavailableError
+from ._errors import CancelledError, GrantLostError, LockstepError, UnavailableError, cancelled
 from ._grant import Grant, Target
 from ._leases import Leases, Take
 from ._request import Request
 from ._stream import Stream
 from ._timer import GrantState
 
-_RETRY_PAUSE = 0.5
+RETRY_PAUSE = 0.5
 
 
 @dataclass(frozen=True)
@@ -84,7 +85,7 @@ class Election:
         self._leases = leases
         self._target = Target("election", (name,))
         self._ttl = ttl
-        self._fields = {"value": value, "priority": priority}
+        self._fields: Json = {"value": value, "priority": priority}
 
     def leader(self) -> Leader | None:
         """Returns the present leader, if there is one."""
@@ -140,9 +141,14 @@ class Election:
             try:
                 return self._leases.acquire(take)
             except UnavailableError as error:
-                message = "%s is not available, and the campaign goes on. %s"
-                self._leases.api.log.warning(message, self._target.subject(), str(error))
-                self._leases.api.pause(_RETRY_PAUSE, cancel.is_set if cancel else None)
+                self._log_outage(error)
+                self._leases.api.pause(RETRY_PAUSE, cancel.is_set if cancel else None)
+                if cancel and cancel.is_set():
+                    raise cancelled() from None
+
+    def _log_outage(self, error: UnavailableError) -> None:
+        message = "%s is not available, and the campaign goes on. %s"
+        self._leases.api.log.warning(message, self._target.subject(), str(error))
 
     def _take(self, wait: Duration, cancel: threading.Event | None) -> Take[Leadership]:
         fields = {**self._fields, "owner": self._leases.api.settings.owner_name()}
@@ -155,7 +161,7 @@ def _lead(work: Callable[[Leadership], object], leadership: Leadership) -> bool:
     timer = leadership._timer
     try:
         try:
-            work(leadership)
+            finish_work(work(leadership))
             return timer.is_live() and not timer.was_doubted
         finally:
             with contextlib.suppress(LockstepError):

@@ -20,14 +20,17 @@ class _ResponseObject(dict[str, Any]):
         raise bad_response(f"The response lacks the field '{field}'")
 
 
-def parse_json(body: bytes) -> Json:
+def json_object(body: bytes) -> Json | None:
     try:
         value = json.loads(body, object_hook=_ResponseObject)
-    except (json.JSONDecodeError, UnicodeDecodeError):
-        value = None
-    if not isinstance(value, dict):
-        raise bad_response("The response is not a JSON object")
-    return value
+    except (json.JSONDecodeError, UnicodeDecodeError, RecursionError):
+        return None
+    except ValueError as error:
+        # Any other comes from a signal handler of the program.
+        if "integer string conversion" not in str(error):
+            raise
+        return None
+    return value if isinstance(value, dict) else None
 
 
 def seconds(setting: str, duration: Duration) -> float:

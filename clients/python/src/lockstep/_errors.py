@@ -60,6 +60,10 @@ class UntrustedError(UnavailableError):
     """The client trusts the certificate of no node. That is a wrong setting, not an outage."""
 
 
+class NoResourcesError(UnavailableError, RuntimeError):
+    """The process can start no thread or open no socket. The call has sent nothing."""
+
+
 def error_type(code: str) -> type[LockstepError]:
     """Returns the exception for an error code of the HTTP API."""
     if code in ("lock-held", "period-running", "period-done"):
@@ -84,6 +88,11 @@ def cancelled(outcome: Outcome = "not_applied") -> CancelledError:
 
 def client_closed(outcome: Outcome = "not_applied") -> LockstepError:
     return LockstepError("closed", "The client is closed. Create a new one.", outcome)
+
+
+def no_resources(action: str, limit: str) -> NoResourcesError:
+    message = f"The client cannot {action}. Raise the limit of {limit}, or use fewer."
+    return NoResourcesError("no-resources", message)
 
 
 def bad_response(fault: str) -> LockstepError:

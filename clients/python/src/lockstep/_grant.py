@@ -1,6 +1,7 @@
 """Grants: locks, permits, leaderships and claims."""
 
 import threading
+from collections.abc import Hashable
 from dataclasses import dataclass, replace
 from typing import Literal
 
@@ -39,6 +40,10 @@ class Target:
 
     def subject(self) -> str:
         return f"{_WORDS[self.kind][2]} {', '.join(map(repr, self.names))}"
+
+    def line(self, priority: int | None = None) -> Hashable:
+        """Names the waits that the cluster serves in the order of their arrival."""
+        return self.kind, self.names, priority
 
     def path(self) -> str:
         return f"/v1/{_WORDS[self.kind][0]}/{escape(self.names[0])}"
@@ -146,13 +151,13 @@ class Grant(Held, Guard):
         deadline = api.clock() + api.settings.timeout
         try:
             # The key keeps a late duplicate from ending a later grant on the lease.
-            api.call(replace(request, repeatable=False, single_attempt=True))
+            api.call(replace(request, repeatable=False, single_attempt=True, purpose="release"))
         except GrantLostError:
             raise
         except LockstepError as error:
             maybe_applied = error.outcome != "not_applied"
         else:
-            self._leases.idle.get().keep(lease, timer.expiry, self._cleanup)
+            self._leases.idle.keep(lease, timer.expiry, self._cleanup)
             return
         self._send_end(replace(request, deadline=deadline), maybe_applied)
 

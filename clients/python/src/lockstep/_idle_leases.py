@@ -1,9 +1,7 @@
 """Keeps the leases of released grants, so that the next wait needs no new one."""
 
 import atexit
-import contextlib
 import threading
-import time
 import weakref
 from dataclasses import dataclass
 
@@ -11,10 +9,9 @@ from ._cleaner import Cleaner
 from ._cleanup import Cleanup
 from ._clock import Clock
 from ._expiry import Expiry
-from ._process import PerProcess, start_thread
+from ._process import PerProcess
 
 _IDLE_MAX = 10.0
-_TICK = 0.1
 
 
 @dataclass
@@ -56,7 +53,7 @@ class IdleLeases:
         self._cleaner = cleaner
         self._lock = threading.RLock()
         self._by_ttl: dict[str | None, list[IdleLease]] = {}
-        self._is_sweeping = self._is_closed = False
+        self._is_closed = False
         _pools.get().add(self)
 
     def keep(self, lease: OwnLease, expiry: Expiry, cleanup: Cleanup) -> None:
@@ -67,9 +64,6 @@ class IdleLeases:
         with self._lock:
             if self._is_closed or not idle.is_usable(now):
                 return
-            if not self._is_sweeping:
-                start_thread("idle-leases", self._sweep)
-                self._is_sweeping = True
             leases = self._by_ttl.setdefault(lease.ttl, [])
             cleanup.receipt.maybe_applied = False
             leases += [idle]
@@ -88,19 +82,13 @@ class IdleLeases:
 
     def close(self) -> None:
         self._is_closed = True
-        self._delete_unusable()
+        self.tick()
 
-    def _sweep(self) -> None:
-        while True:
-            time.sleep(_TICK)
-            with self._lock:
-                with contextlib.suppress(RuntimeError):  # No thread could start. Try again.
-                    self._delete_unusable()
-                if not self._by_ttl:
-                    self._is_sweeping = False
-                    return
+    def is_busy(self) -> bool:
+        return bool(self._by_ttl)
 
-    def _delete_unusable(self) -> None:
+    def tick(self) -> None:
+        """Deletes the leases that are no longer usable."""
         with self._lock:
             now = self._clock()
             for ttl, leases in list(self._by_ttl.items()):
@@ -116,8 +104,7 @@ class IdleLeases:
 def _close_at_exit() -> None:
     """Runs before the cleaner's function for the exit, which waits for the deletions."""
     for pool in list(_pools.get()):
-        with contextlib.suppress(RuntimeError):  # Some versions of Python start no thread now.
-            pool.close()
+        pool.close()
 
 
 _pools = PerProcess(weakref.WeakSet[IdleLeases])

@@ -5,7 +5,7 @@ import threading
 from collections.abc import Callable
 
 from ._clock import Clock
-from ._process import PerProcess, start_thread
+from ._process import PerProcess, try_start_thread
 from ._routes import Route, Routes
 
 _WRITES_BEFORE_SEARCH = 16
@@ -58,7 +58,7 @@ class LeaderRoute:
                 return
             self._next_search_at, self._forwarded_writes = now + _SEARCH_INTERVAL, 0
         if others := [route for route in self._routes.all() if route != follower]:
-            start_thread("leader-search", lambda: self._search(others))
+            try_start_thread("leader-search", lambda: self._search(others))
 
     def _search(self, routes: list[Route]) -> None:
         for route in routes:

@@ -3,6 +3,8 @@
 import contextlib
 import threading
 from abc import ABC, abstractmethod
+from dataclasses import replace
+from functools import partial
 from types import TracebackType
 from typing import TypeVar
 
@@ -48,15 +50,15 @@ class Held(ABC):
 
     def on_doubt(self, callback: Callback) -> None:
         """Calls back on a new thread whenever doubt begins, and at a loss without earlier doubt."""
-        self._timer.on_doubt(callback)
+        self._timer.on_doubt(partial(self._leases.warn, callback))
 
     def on_lost(self, callback: Callback) -> None:
         """Calls back on a new thread at the loss."""
-        self._timer.on_lost(callback)
+        self._timer.on_lost(partial(self._leases.warn, callback))
 
     def on_renewed(self, callback: Callback) -> None:
         """Calls back on a new thread after each renewal."""
-        self._timer.on_renewed(callback)
+        self._timer.on_renewed(partial(self._leases.call_back, callback))
 
     def release(self) -> None:
         """Ends it. If that fails or is interrupted, the client finishes it in the background.
@@ -122,7 +124,7 @@ class Held(ABC):
     def _send_end(self, request: Request, maybe_applied: bool = False) -> None:
         """`maybe_applied` says that an earlier call may have ended it."""
         try:
-            self._leases.api.call(request)
+            self._leases.api.call(replace(request, purpose="release"))
         except LockstepError as error:
             # Unless it has ended, the clean-up may still apply the request.
             is_open = maybe_applied or not isinstance(error, GrantLostError)

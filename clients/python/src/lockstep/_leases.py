@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 from typing import TypeVar
 
 from ._api import Api
+from ._callbacks import Callbacks
 from ._cleaner import Cleaner
 from ._cleanup import Cleanup
 from ._encoding import escape
@@ -16,7 +17,9 @@ from ._idle_leases import IdleLeases
 from ._process import PerProcess
 from ._renewer import Renewal, Renewer
 from ._request import Request
-from ._timer import LeaseTimer
+from ._reserve import Reserve
+from ._timer import Callback, LeaseTimer
+from ._waiting_room import WaitingRoom
 
 T = TypeVar("T")
 Take = Callable[[list[Cleanup]], T]
@@ -36,6 +39,22 @@ def lease_deletion(lease_id: str) -> Request:
     return Request("DELETE", f"/v1/leases/{escape(lease_id)}", repeatable=True)
 
 
+class _Parts:
+    """What a forked process must not share with its parent."""
+
+    def __init__(self, api: Api) -> None:
+        self.reserve = Reserve(api)
+        self.renewer = Renewer(api, self.reserve)
+        self.cleaner = Cleaner(api, self.reserve)
+        self.idle = IdleLeases(api.clock, self.cleaner)
+        self.callbacks = Callbacks(self.reserve)
+        self.room = WaitingRoom(api)
+        self.reserve.duties += [self.renewer, self.idle, self.cleaner, self.callbacks]
+
+    def holds_anything(self) -> bool:
+        return self.renewer.is_busy() or self.idle.is_busy() or self.cleaner.has_jobs()
+
+
 class Leases:
     """The renewals, clean-ups and idle leases of one client.
 
@@ -45,22 +64,36 @@ class Leases:
 
     def __init__(self, api: Api) -> None:
         self.api = api
-        self._renewer = PerProcess(lambda: Renewer(api))
-        self._cleaner = PerProcess(lambda: Cleaner(api))
-        self.idle = PerProcess(lambda: IdleLeases(api.clock, self._cleaner.get()))
+        self._parts = PerProcess(lambda: _Parts(api))
         self.guards_accept_leases = False
         self._stops = PerProcess(set[Callable[[], None]])
+
+    @property
+    def reserve(self) -> Reserve:
+        return self._parts.get().reserve
+
+    @property
+    def idle(self) -> IdleLeases:
+        return self._parts.get().idle
+
+    @property
+    def room(self) -> WaitingRoom:
+        return self._parts.get().room
 
     def acquire(self, take: Take[T]) -> T:
         """Returns the result of `take`, or leaves nothing behind, whatever exception ends it.
 
         A public method calls this directly: an interrupt in a frame between would lose the result.
         """
-        cleaner, call = self._cleaner.get(), object()
+        parts, call = self._parts.get(), object()
+        cleaner = parts.cleaner
         cleanups: list[Cleanup] = []
         try:
             try:
                 cleaner.acquiring[call] = threading.get_ident()
+                self.api.check_open()
+                self.api.connections.get().keeps_last = parts.holds_anything
+                parts.reserve.ensure()
                 return take(cleanups)
             except LockstepError as error:
                 while cleanups:
@@ -100,16 +133,24 @@ class Leases:
         if cleanup.timer:
             cleanup.timer.release()
         cleanup.timer = timer = LeaseTimer(subject, self.api.clock, self.api.log, expiry, cancel)
-        self._renewer.get().add(timer, renewal)
+        self._parts.get().renewer.add(timer, renewal, cleanup)
         return timer
 
     def warn_if_unreachable(self, timer: LeaseTimer, holder: object) -> None:
         """Logs a warning if the program drops `holder` while the client renews it."""
-        self._renewer.get().watch(timer, holder)
+        self._parts.get().renewer.watch(timer, holder)
+
+    def warn(self, callback: Callback) -> None:
+        """Runs a callback for doubt or loss on a new thread, or else on the reserved one."""
+        self._parts.get().callbacks.warn(callback)
+
+    def call_back(self, callback: Callback) -> None:
+        """Runs a callback on a new thread, as soon as one can start."""
+        self._parts.get().callbacks.call(callback)
 
     def clean_up(self, cleanup: Cleanup, wait: bool = False) -> None:
         """Ends a lease or grant in the background. `wait` waits briefly for the first attempt."""
-        self._cleaner.get().start(cleanup, wait)
+        self._parts.get().cleaner.start(cleanup, wait)
 
     @contextlib.contextmanager
     def before_close(self, stop: Callable[[], None]) -> Iterator[None]:
@@ -129,6 +170,8 @@ class Leases:
             time.sleep(_TICK)
 
     def close(self) -> None:
-        self._renewer.get().lose_all()
-        self.idle.get().close()
-        self._cleaner.get().close()
+        parts = self._parts.get()
+        parts.room.close()
+        parts.renewer.lose_all()
+        parts.idle.close()
+        parts.cleaner.close()

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TypeVar
 
-from ._process import PerProcess, start_thread
+from ._process import PerProcess, try_start_thread
 
 T = TypeVar("T")
 
@@ -50,6 +50,14 @@ class Log:
         except Exception:
             self.warning("A listener raised an exception. %s", traceback.format_exc())
 
+    def tick(self) -> None:
+        """Writes the lines for which no thread could start."""
+        if self.is_busy():
+            try_start_thread("log", flush)
+
+    def is_busy(self) -> bool:
+        return bool(_lines.get()) and not _writing.get().locked()
+
     def _add(self, level: int, message: str, arguments: tuple[object, ...]) -> None:
         now, minute = time.monotonic(), self._minutes.get(message)
         if minute is None or now >= minute.end:
@@ -60,7 +68,7 @@ class Log:
         if minute.lines == _LINES_PER_MINUTE_MAX:
             message += " (The log omits further lines of this kind for up to a minute.)"
         _lines.get().append((level, message, arguments))
-        start_thread("log", flush)
+        try_start_thread("log", flush)
 
 
 def flush(timeout: float = -1) -> None:

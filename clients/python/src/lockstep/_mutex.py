@@ -8,6 +8,7 @@ from collections.abc import Callable
 from types import TracebackType
 from typing import ParamSpec, TypeVar
 
+from ._bodies import finish
 from ._cleanup import Cleanup
 from ._encoding import Duration
 from ._errors import BusyError
@@ -115,7 +116,11 @@ class Mutex:
                 raise
 
     def __call__(self, function: Callable[P, T]) -> Callable[P, T]:
-        """Returns a function that holds the lock during each call."""
+        """Returns a function that holds the lock during each call.
+
+        If a call returns a concurrent future, the function waits for it. If it returns a
+        coroutine or a generator, the function closes that and raises TypeError.
+        """
         if is_generator(function) or inspect.iscoroutinefunction(function):
             raise TypeError(
                 "The body of a generator or coroutine would run after the release."
@@ -125,7 +130,7 @@ class Mutex:
         @functools.wraps(function)
         def guarded(*arguments: P.args, **options: P.kwargs) -> T:
             with self:
-                return function(*arguments, **options)
+                return finish(function(*arguments, **options))
 
         return guarded
 

@@ -1,21 +1,11 @@
 """Turns the error responses of a node into exceptions."""
 
-from ._encoding import Json, parse_json
+from ._encoding import Json
 from ._errors import LockstepError, error_type
 
 
-def read_problem(url: str, status: int, content: bytes) -> LockstepError:
-    try:
-        body = parse_json(content)
-        code = str(body["code"])
-    except LockstepError:
-        message = (
-            f"{url} responded with status {status} and no error code."
-            " Check that it is a Lockstep node."
-        )
-        return LockstepError(
-            "bad-response", message, "unknown" if status >= 500 else "not_applied", status
-        )
+def read_problem(status: int, body: Json) -> LockstepError:
+    code = body["code"]
     return error_type(code)(code, describe(body), body.get("outcome", "unknown"), status, body)
 
 

@@ -8,15 +8,23 @@ import _thread
 import contextlib
 import os
 import queue
+import sys
 import threading
 from collections.abc import Callable
 from typing import Generic, TypeVar
 
+from ._errors import NoResourcesError, no_resources
+
 T = TypeVar("T")
+
+_NO_THREAD = ("can't start new thread", "can't create new thread")
 
 
 def start_thread(name: str, target: Callable[[], object]) -> None:
-    """Starts a daemon thread. An exception from a signal handler cannot leave it half started."""
+    """Starts a daemon thread, or raises NoResourcesError.
+
+    An exception from a signal handler cannot leave it half started.
+    """
 
     def start() -> None:
         threading.Thread(target=target, name=f"lockstep-{name}", daemon=True).start()
@@ -27,10 +35,34 @@ def start_thread(name: str, target: Callable[[], object]) -> None:
         except RuntimeError:
             target()  # The process has reached its limit of threads.
 
-    if threading.get_ident() == threading.main_thread().ident:
-        _thread.start_new_thread(start_or_run, ())
-    else:
-        start()
+    try:
+        if threading.get_ident() == threading.main_thread().ident:
+            _thread.start_new_thread(start_or_run, ())
+        else:
+            start()
+    except RuntimeError as error:
+        # Any other comes from a signal handler of the program.
+        if not str(error).startswith(_NO_THREAD):
+            raise
+        raise no_resources("start a thread", "threads or processes") from error
+
+
+def try_start_thread(name: str, target: Callable[[], object]) -> bool:
+    """Returns False if the process can start no thread."""
+    try:
+        start_thread(name, target)
+    except NoResourcesError:
+        return False
+    return True
+
+
+def run_guarded(task: Callable[[], object]) -> None:
+    """Reports an exception as the end of a thread would, but lets this thread go on."""
+    try:
+        task()
+    except BaseException:
+        with contextlib.suppress(BaseException):
+            threading.excepthook(threading.ExceptHookArgs((*sys.exc_info(), None)))
 
 
 class Flag(threading.Event):

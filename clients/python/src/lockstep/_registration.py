@@ -3,14 +3,14 @@
 import contextlib
 import os
 import threading
+from functools import partial
 
 from ._cleanup import Cleanup
 from ._encoding import Data, Duration, to_bytes, ttl_text
-from ._errors import GrantLostError, LockstepError
+from ._errors import GrantLostError, LockstepError, is_temporary
 from ._keys import Keys
 from ._lease import Lease, take_lease
 from ._leases import Leases, Take
-from ._process import start_thread
 from ._request import Request
 from ._timer import GrantState
 
@@ -49,9 +49,9 @@ class Registration:
                 self._is_written, self._value = False, content
                 self._write()
             except BaseException as error:
-                if isinstance(error, LockstepError) and error.status in (413, 422):
+                if _is_refused_value(error):
                     self._value = before  # No retry could write this value.
-                start_thread("registration", self._repair)
+                self._leases.call_back(self._repair)
                 raise
 
     def close(self) -> None:
@@ -96,7 +96,8 @@ class Registration:
             old._abandon()
         self._check_open()
         self._is_written = True
-        lease.on_lost(self._repair)
+        # A repair can take long, so it must not occupy the thread for warnings.
+        lease._timer.on_lost(partial(self._leases.call_back, self._repair))
         lease.on_renewed(self._check_key)
         return self
 
@@ -129,6 +130,12 @@ class Registration:
                     api.pause(_RETRY_PAUSE)
             finally:
                 self._repairing.release()
+
+
+def _is_refused_value(error: BaseException) -> bool:
+    if not isinstance(error, LockstepError) or is_temporary(error):
+        return False
+    return error.status in (413, 422)
 
 
 def take_registration(leases: Leases, key: Data, value: Data, ttl: Duration) -> Take[Registration]:

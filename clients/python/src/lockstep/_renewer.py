@@ -1,22 +1,20 @@
 """Renews the leases and grants of a client."""
 
 import threading
-import time
 import weakref
 from dataclasses import dataclass, replace
 from functools import partial
 
 from ._api import Api
+from ._cleanup import Cleanup
 from ._encoding import Json
 from ._errors import GrantLostError, LockstepError, is_temporary
 from ._expiry import Expiry
-from ._process import start_thread
 from ._request import Request, Response
+from ._reserve import Reserve
 from ._scope import calling_place, current_scope
-from ._timer import LeaseTimer
-from ._workers import Workers
+from ._timer import GrantState, LeaseTimer
 
-_TICK = 0.05
 _THREADS_MAX = 64
 _BULK_MAX = 10_000
 _BULK_PAUSE = 60.0
@@ -46,30 +44,28 @@ class Renewal:
 class _Entry:
     timer: LeaseTimer
     renewal: Renewal
+    cleanup: Cleanup
     holder: weakref.ref[object] | None = None
     place: str = ""
 
 
 class Renewer:
-    """One thread compares the deadlines with the clock, because a timer would miss a suspension.
+    """The reserve's ticks check the deadlines, and never wait for the network.
 
-    That thread never waits for the network. Threads that do nothing else send the renewals, in
-    bulk if several are due.
+    Threads that do nothing else send the renewals, in bulk if several are due.
     """
 
-    def __init__(self, api: Api) -> None:
+    def __init__(self, api: Api, reserve: Reserve) -> None:
         self._api = api
         self._lock = threading.RLock()
         self._renewals: dict[LeaseTimer, _Entry] = {}
-        self._senders = Workers("renewal", _THREADS_MAX)
+        self._senders = reserve.new_pool("renewal", _THREADS_MAX)
         self._bulk_allowed_at = api.clock()
 
-    def add(self, timer: LeaseTimer, renewal: Renewal) -> None:
+    def add(self, timer: LeaseTimer, renewal: Renewal, cleanup: Cleanup) -> None:
         """Repeats the renewal until the timer is released or lost."""
         with self._lock:
-            if not self._renewals:
-                start_thread("deadlines", self._run)
-            self._renewals[timer] = _Entry(timer, renewal)
+            self._renewals[timer] = _Entry(timer, renewal, cleanup)
         if self._api.closed:
             self.lose_all()
 
@@ -84,32 +80,32 @@ class Renewer:
             if not entry.renewal.request.after_close:
                 entry.timer.lose("the client was closed.")
 
+    def is_busy(self) -> bool:
+        """Returns whether a timer is live, or its release is on the way."""
+        return bool(self._renewals)
+
+    def tick(self) -> None:
+        live = []
+        for entry in self._entries():
+            if self._is_live(entry):
+                live.append(entry)
+            elif not _is_releasing(entry):
+                with self._lock:
+                    del self._renewals[entry.timer]
+        self._start_renewals(live)
+
     def _entries(self) -> list[_Entry]:
         with self._lock:
             return list(self._renewals.values())
 
-    def _run(self) -> None:
-        while True:
-            time.sleep(_TICK)
-            ended = [entry.timer for entry in self._entries() if not self._is_live(entry)]
-            with self._lock:
-                for timer in ended:
-                    self._renewals.pop(timer, None)
-                if not self._renewals:
-                    return
-            self._start_renewals(self._entries())
-
     def _is_live(self, entry: _Entry) -> bool:
-        try:
-            # In this order, a grant that is released and then dropped causes no warning.
-            is_unreachable = entry.holder is not None and entry.holder() is None
-            if not entry.timer.is_live():
-                return False
-            if is_unreachable:
-                entry.holder = None
-                self._api.log.warning(_UNREACHABLE, entry.timer.subject, entry.place)
-        except RuntimeError as no_more_threads:
-            entry.timer.renewal_failed(no_more_threads)
+        # In this order, a grant that is released and then dropped causes no warning.
+        is_unreachable = entry.holder is not None and entry.holder() is None
+        if not entry.timer.is_live():
+            return False
+        if is_unreachable:
+            entry.holder = None
+            self._api.log.warning(_UNREACHABLE, entry.timer.subject, entry.place)
         return True
 
     def _start_renewals(self, entries: list[_Entry]) -> None:
@@ -123,10 +119,7 @@ class Renewer:
             self._start(due[start : start + size])
 
     def _start(self, batch: list[_Entry]) -> None:
-        try:
-            self._senders.run(partial(self._renew, batch))
-        except RuntimeError as no_more_threads:
-            _fail(batch, no_more_threads)
+        self._senders.submit(partial(self._renew, batch))
 
     def _renew(self, due: list[_Entry]) -> None:
         batch = due
@@ -136,8 +129,9 @@ class Renewer:
                 self._renew_in_bulk(batch)
             elif batch:
                 self._renew_alone(batch[0])
-        except Exception as error:
-            _fail(batch, error)
+        except BaseException as error:  # No signal handler runs on this thread.
+            for entry in batch:
+                entry.timer.renewal_failed(error)
 
     def _renew_alone(self, entry: _Entry) -> None:
         try:
@@ -183,9 +177,8 @@ class Renewer:
         def has_ended() -> bool:
             return not any(entry.timer.is_live() for entry in batch)
 
-        return self._api.call(
-            replace(request, timeout=limit, attempt_timeout=limit, cancelled=has_ended)
-        )
+        request = replace(request, timeout=limit, attempt_timeout=limit, cancelled=has_ended)
+        return self._api.call(replace(request, purpose="renewal"))
 
 
 def _record(entry: _Entry, renewed: Response) -> None:
@@ -200,6 +193,7 @@ def _confirms_grant(result: Json) -> bool:
     return is_complete and bool(result.get("grants_held"))
 
 
-def _fail(batch: list[_Entry], error: Exception) -> None:
-    for entry in batch:
-        entry.timer.renewal_failed(error)
+def _is_releasing(entry: _Entry) -> bool:
+    """A release needs the spare socket, and the clean-up if it fails."""
+    is_released = entry.timer.state() is GrantState.RELEASED
+    return is_released and entry.cleanup.timer is entry.timer and entry.cleanup.is_open()

@@ -4,9 +4,12 @@ import json
 import math
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from typing import Literal
 from urllib.parse import quote, urlencode
 
 from ._encoding import Json, without_none
+
+Purpose = Literal["call", "renewal", "release"]
 
 
 @dataclass(frozen=True)
@@ -24,6 +27,8 @@ class Request:
         awaits_credentials: after a 401, the call looks for new credentials until its timeout.
         cancelled: ends the call when it returns True.
         after_close: the call also runs on a closed client.
+        purpose: renewals and releases may use the reserved connections.
+        is_stream: the caller reads the body of a successful response.
     """
 
     method: str
@@ -40,6 +45,8 @@ class Request:
     awaits_credentials: bool = False
     cancelled: Callable[[], bool] | None = None
     after_close: bool = False
+    purpose: Purpose = "call"
+    is_stream: bool = False
 
     @property
     def needs_key(self) -> bool:

@@ -64,6 +64,8 @@ class Routes:
             if name.value is None:
                 name.refresh(_AGE_MAX)
         if (cached := self._names.get(route.endpoint)) and not cached.get(_AGE_MAX, deadline):
+            if cached.lacks_thread:
+                raise NetworkError("no thread can start for the look-up")
             raise NetworkError("unknown host" if cached.error else "the look-up timed out")
         return self._known(route)
 
@@ -71,7 +73,7 @@ class Routes:
         """Returns the next route. All calls move to it, unless they have already left this one."""
         if name := self._names.get(failed.endpoint):
             name.refresh(_AGE_AFTER_FAILURE_MAX)
-        following = self._after(failed)
+        following = self.after(failed)
         if self.is_same(self.current, failed):
             self.current = following
             self._left = self._left or (failed, reason)
@@ -84,7 +86,7 @@ class Routes:
             if self._known(left[0]) != route:
                 self._log.info("The client now uses %s, because %s failed (%s).", route, *left)
 
-    def _after(self, route: Route) -> Route:
+    def after(self, route: Route) -> Route:
         addresses = self._addresses(route.endpoint)
         if route.address and route.address in addresses[:-1]:
             return Route(route.endpoint, addresses[addresses.index(route.address) + 1])

@@ -6,6 +6,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TypeVar
 
+from ._waiting_room import Waiter
+
 T = TypeVar("T")
 
 
@@ -17,11 +19,13 @@ class Scope:
         queued_at: the start of the first call's timeout, on the client's clock.
         place: the file and line from which the task has called the client.
         is_cancelled: each call and wait ends with CancelledError, and sends nothing more.
+        waiter: the wait for which the task has already queued in the client.
     """
 
     queued_at: float | None = None
     place: str = ""
     is_cancelled: bool = False
+    waiter: Waiter | None = None
 
     def run(self, function: Callable[[], T]) -> T:
         _current.scope = self

@@ -6,6 +6,7 @@ import threading
 from collections.abc import Callable
 from functools import partial
 
+from ._bodies import UnguardedBodyError, finish_work
 from ._encoding import Duration, Json, millis, ttl_text
 from ._errors import LockstepError
 from ._grant import Target
@@ -50,7 +51,10 @@ class ShardGroup:
         if cancel and cancel.is_set():
             return
         try:
-            worker.start(_ThreadRunner(worker, task))
+            while not worker.start(_ThreadRunner(worker, task)):
+                self._leases.api.pause(TICK)
+                if cancel and cancel.is_set():
+                    return
             while not (worker.ended.wait(TICK) or (cancel and cancel.is_set())):
                 pass
         finally:
@@ -103,6 +107,8 @@ class ShardGroup:
 
 
 class _ThreadRunner:
+    repeats_stop = False
+
     def __init__(self, worker: ShardWorker, task: Callable[[Shard], object]) -> None:
         self._worker = worker
         self._task = task
@@ -119,9 +125,10 @@ class _ThreadRunner:
     def _run(self, shard: Shard) -> None:
         failure = None
         try:
-            if not shard.stop.is_set() and inspect.iscoroutine(result := self._task(shard)):
-                result.close()
-                self._worker.fail(_needs_loop())
+            if not shard.stop.is_set():
+                finish_work(self._task(shard))
+        except UnguardedBodyError as error:
+            self._worker.fail(error)
         except Exception as error:
             failure = error
         except BaseException as error:

@@ -56,6 +56,7 @@ class Joiner:
                         logged.add(error.code)
                         api.log.warning("%s waits to join. %s", self._subject, str(error))
                     api.pause(_RETRY_PAUSE)
+                    api.check_wait()
 
     def _take(self, count: int | None, cleanups: list[Cleanup]) -> WorkerLease:
         request = self._group.acquisition({**self._fields, "count": count})

@@ -8,7 +8,7 @@ from functools import partial
 from ._api import Api
 from ._errors import GrantLostError, LockstepError, UnavailableError
 from ._grant import Target
-from ._process import start_thread
+from ._process import try_start_thread
 from ._scope import Scope
 from ._shard_assignment import AssignmentWatch, OwnedShard, Update
 from ._shard_join import WorkerLease
@@ -28,10 +28,14 @@ class WorkerLink:
         self._scope = Scope()
         self._ready = queue.SimpleQueue[list[OwnedShard]]()
         self._unreleased: list[OwnedShard] = []
+        self._has_releaser = self._has_watch = False
 
-    def start(self, listener: Callable[[Update], None]) -> None:
-        self._start("shard-watch", partial(self._watch, listener))
-        self._start("shard-release", self._send_releases)
+    def start(self, listener: Callable[[Update], None]) -> bool:
+        """Returns False if a thread is still missing. No shard arrives before it can leave."""
+        self._has_releaser = self._has_releaser or self._start("shard-release", self._send_releases)
+        if self._has_releaser and not self._has_watch:
+            self._has_watch = self._start("shard-watch", partial(self._watch, listener))
+        return self._has_watch
 
     def release(self, shards: list[OwnedShard]) -> None:
         self._ready.put(shards)
@@ -40,8 +44,8 @@ class WorkerLink:
         self._scope.is_cancelled = True
         self._ready.put([])
 
-    def _start(self, name: str, step: Callable[[], None]) -> None:
-        start_thread(name, lambda: self._scope.run(partial(self._repeat, step)))
+    def _start(self, name: str, step: Callable[[], None]) -> bool:
+        return try_start_thread(name, lambda: self._scope.run(partial(self._repeat, step)))
 
     def _repeat(self, step: Callable[[], None]) -> None:
         while self._is_open():
@@ -83,5 +87,5 @@ class WorkerLink:
             shards = [{"shard": owned.number, "token": owned.token} for owned in batch]
             body = {"lease": self._lease.id, "shards": shards}
             request = Target("shard", (self._lease.group,)).repeatable("release", body)
-            self._api.call(replace(request, awaits_credentials=True))
+            self._api.call(replace(request, awaits_credentials=True, purpose="release"))
             del self._unreleased[: len(batch)]

@@ -1,6 +1,7 @@
 """Decides when the task of each shard starts and stops."""
 
 import heapq
+import math
 import traceback
 from typing import Protocol
 
@@ -12,10 +13,21 @@ from ._timer import GrantState
 
 _PAUSE_MIN = 0.1
 _PAUSE_MAX = 10.0
+_LOSS_GRACE = 0.5
+_OUTLASTS_LOSS = "The shard %r is lost, but its task goes on. It must return when stop is set."
+_DELAYS_MOVE = (
+    "The shard %r must move, but its task has not ended for a ttl. It must end when told to stop."
+)
 
 
 class TaskRunner(Protocol):
-    """Runs tasks on threads or on a loop, and reports each end to `ShardWorker.task_ended`."""
+    """Runs tasks on threads or on a loop, and reports each end to `ShardWorker.task_ended`.
+
+    Attributes:
+        repeats_stop: after a loss, it interrupts a task until it has ended, and logs that.
+    """
+
+    repeats_stop: bool
 
     def start(self, shard: Shard) -> None:
         """Raises RuntimeError if it cannot. Skips the task if `stop` is set by its turn."""
@@ -38,7 +50,9 @@ class Scheduler:
         self._running: dict[int, tuple[Shard, float]] = {}
         self._changed: set[int] = set()
         self._restarts: list[tuple[float, int]] = []
-        self._may_run = True
+        # The tasks that were told to stop, and when the log complains.
+        self._complaints: dict[str, dict[Shard, float]] = {_OUTLASTS_LOSS: {}, _DELAYS_MOVE: {}}
+        self._may_run = self._is_live = True
         self._doubts = self._timer.doubts
 
     def is_idle(self) -> bool:
@@ -53,6 +67,8 @@ class Scheduler:
             return
         del self._running[shard.number]
         self._changed.add(shard.number)
+        for tasks in self._complaints.values():
+            tasks.pop(shard, None)
         shard._stop.set()
         if not was_stopped:
             self._restart_later(shard, started_at, error)
@@ -64,9 +80,9 @@ class Scheduler:
         """Starts and stops tasks. Returns the shards that the caller must now release."""
         may_run = not is_ending and self._timer.state() is GrantState.HELD
         # A renewal can end a doubt between two steps.
-        doubts = self._timer.doubts
-        if (may_run, doubts) != (self._may_run, self._doubts):
-            self._may_run, self._doubts = may_run, doubts
+        doubts, is_live = self._timer.doubts, self._timer.is_live()
+        if (may_run, doubts, is_live) != (self._may_run, self._doubts, self._is_live):
+            self._may_run, self._doubts, self._is_live = may_run, doubts, is_live
             self._changed.update(self._assignment.shards)
         while self._restarts and self._restarts[0][0] <= self._api.clock():
             self._changed.add(heapq.heappop(self._restarts)[1])
@@ -82,12 +98,25 @@ class Scheduler:
                 ready.append(owned)
             elif may_run and owned.start_at <= self._api.clock():
                 self._start(Shard(self._assignment, owned))
+        self._complain()
         return ready
 
     def _stop_if_due(self, shard: Shard) -> None:
         if not self._may_run or shard._owned.is_moving or shard.stop.is_set():
             shard._stop.set()
             self._runner.interrupt(shard)
+            now = self._api.clock()
+            if shard.state is GrantState.LOST and not self._runner.repeats_stop:
+                self._complaints[_OUTLASTS_LOSS].setdefault(shard, now + _LOSS_GRACE)
+            if shard._owned.is_moving:
+                self._complaints[_DELAYS_MOVE].setdefault(shard, now + self._timer.expiry.ttl)
+
+    def _complain(self) -> None:
+        now = self._api.clock()
+        for message, tasks in self._complaints.items():
+            for shard in [shard for shard, due_at in tasks.items() if now >= due_at]:
+                tasks[shard] = math.inf
+                self._api.log.warning(message, shard.name)
 
     def _start(self, shard: Shard) -> None:
         self._running[shard.number] = shard, self._api.clock()

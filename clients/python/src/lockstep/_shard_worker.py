@@ -7,7 +7,7 @@ from functools import partial
 
 from ._errors import CancelledError, LockstepError, client_closed
 from ._leases import Leases
-from ._process import Flag, start_thread
+from ._process import Flag, try_start_thread
 from ._scope import Scope
 from ._shard import Shard
 from ._shard_assignment import Assignment
@@ -34,12 +34,17 @@ class ShardWorker:
         self._leases = leases
         self._joiner = joiner
         self._count = count
-        self._has_begun = False
+        self._has_begun = self._has_lacked_thread = False
         self._inbox = queue.SimpleQueue[Callable[[], None]]()
         self._scheduler: Scheduler | None = None
 
-    def start(self, runner: TaskRunner) -> None:
-        start_thread("shards", partial(self._run, runner))
+    def start(self, runner: TaskRunner) -> bool:
+        """Returns False if no thread can start. The caller then tries again."""
+        self._leases.api.check_open()
+        has_started = try_start_thread("shards", partial(self._run, runner))
+        if not has_started:
+            self._report_no_thread()
+        return has_started
 
     def has_ended(self) -> bool:
         """A thread that begins after the cancellation does nothing, and may never begin."""
@@ -55,6 +60,11 @@ class ShardWorker:
         was_stopped = self.scope.is_cancelled or shard.stop.is_set()
         if scheduler := self._scheduler:
             self._inbox.put(partial(scheduler.task_ended, shard, error, was_stopped))
+
+    def _report_no_thread(self) -> None:
+        if not self._has_lacked_thread:
+            self._has_lacked_thread = True
+            self._leases.api.log.warning("A worker of shards waits until a thread can start.")
 
     def _wake(self) -> None:
         self._inbox.put(lambda: None)
@@ -94,10 +104,11 @@ class ShardWorker:
         scheduler = self._scheduler = Scheduler(api, assignment, runner)
         with contextlib.closing(WorkerLink(api, assignment.lease, self.fail)) as link:
             timer.on_doubt(self._wake)
-            link.start(lambda update: self._inbox.put(partial(scheduler.apply, update)))
             is_ending = False
             while not (is_ending and scheduler.is_idle()):
                 try:
+                    if not link.start(lambda new: self._inbox.put(partial(scheduler.apply, new))):
+                        self._report_no_thread()
                     self._read_inbox()
                     if api.closed or runner.is_closed():
                         self._close()

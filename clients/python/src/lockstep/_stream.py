@@ -7,9 +7,9 @@ from abc import ABC, abstractmethod
 from typing import Any, Generic, TypeVar
 
 from ._api import Api
-from ._channel import NetworkError
+from ._channel import BROKEN, NetworkError
 from ._connection import Connection
-from ._encoding import Data, Json, key_target, parse_json
+from ._encoding import Data, Json, json_object, key_target
 from ._errors import LockstepError, UnavailableError, bad_response
 from ._problem import describe
 from ._request import Request
@@ -99,13 +99,15 @@ class Stream(ABC, Generic[E]):
         if self._stream is None:
             return self._reconnect()
         try:
-            line = self._stream.read_line()
+            frame = json_object(self._stream.read_line())
+            if frame is None or "event" not in frame:
+                raise NetworkError(BROKEN)  # An intermediary has put its own text in the stream.
         except NetworkError as error:
             self._api.connections.get().discard_idle()
             self._leave_node(str(error))
             self._pause()
             return []
-        return self._handle(parse_json(line))
+        return self._handle(frame)
 
     def _reconnect(self) -> list[E]:
         try:
@@ -142,6 +144,8 @@ class Stream(ABC, Generic[E]):
         )
         try:
             self._stream = self._api.open(request)
+        except UnavailableError:
+            raise  # Its status may be that of an intermediary.
         except LockstepError as error:
             if error.status == 410 and self._from is not None:
                 return self._start_again(error.code)

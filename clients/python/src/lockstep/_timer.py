@@ -9,7 +9,7 @@ from ._clock import Clock
 from ._errors import GrantLostError
 from ._expiry import Expiry
 from ._log import Log
-from ._process import Flag, start_thread
+from ._process import Flag
 
 Callback = Callable[[], object]
 
@@ -28,7 +28,7 @@ class GrantState(enum.Enum):
 
 
 class LeaseTimer:
-    """Each method reads the clock itself. Each callback runs on a new thread, so it may block."""
+    """Each method reads the clock itself. Callbacks run inline, so they must not block."""
 
     def __init__(
         self, subject: str, clock: Clock, log: Log, expiry: Expiry, cancel: threading.Event | None
@@ -138,7 +138,7 @@ class LeaseTimer:
                 self._log.info("%s is held again.", self.subject)
             _notify(self._on_renewed)
 
-    def renewal_failed(self, error: Exception) -> None:
+    def renewal_failed(self, error: BaseException) -> None:
         with self._lock:
             self._has_failed = True
             self._renewal_failure = f" The last one failed: {error}"
@@ -191,5 +191,5 @@ class LeaseTimer:
 
 
 def _notify(callbacks: list[Callback]) -> None:
-    for callback in callbacks:
-        start_thread("callback", callback)
+    for callback in callbacks.copy():
+        callback()

@@ -3,9 +3,12 @@
 import asyncio
 import sys
 import weakref
+from functools import partial
 from typing import Any
 
+from .._log import Log
 from .._timer import GrantState, LeaseTimer
+from ._canceller import Canceller
 from ._threads import on_loop
 
 if sys.version_info >= (3, 11):
@@ -26,27 +29,37 @@ else:
 class Block:
     """The time that the present task spends in an `async with` block."""
 
-    def __init__(self, timer: LeaseTimer) -> None:
+    def __init__(self, timer: LeaseTimer, log: Log) -> None:
         task = asyncio.current_task()
         if task is None:
             raise RuntimeError("Doubt could not cancel this block. Enter it in a task.")
-        self.was_cancelled = False
+        self._canceller = Canceller(task, log, partial(_count_cancellations, task, 1))
         self._task = task
         self._timer = timer
         self._earlier_cancellations = _count_cancellations(task, 0)
         self._is_running = True
         timer.on_doubt(on_loop(self._cancel))
+        timer.on_lost(on_loop(self._insist))
+
+    @property
+    def was_cancelled(self) -> bool:
+        return self._canceller.count > 0
 
     def end(self) -> bool:
-        """Takes its cancellation back. Returns whether there was one, and no other."""
+        """Takes its cancellations back. Returns whether there were any, and no others."""
         self._is_running = False
-        if not self.was_cancelled:
-            return False
-        return _count_cancellations(self._task, -1) <= self._earlier_cancellations
+        self._canceller.stop()
+        for _ in range(self._canceller.count):
+            _count_cancellations(self._task, -1)
+        has_others = _count_cancellations(self._task, 0) > self._earlier_cancellations
+        return self.was_cancelled and not has_others
 
     def _cancel(self) -> None:
         # This runs on the loop, so the task is suspended and gets the exception inside the block.
         is_needed = self._is_running and self._timer.state() is not GrantState.RELEASED
         if is_needed and not self.was_cancelled:
-            self.was_cancelled = self._task.cancel(f"{self._timer.subject} is in doubt.")
-            _count_cancellations(self._task, int(self.was_cancelled))
+            self._canceller.cancel(f"{self._timer.subject} is in doubt.")
+
+    def _insist(self) -> None:
+        if self._is_running:
+            self._canceller.insist(self._timer.subject)

@@ -11,7 +11,7 @@ from .._monitor import ConnectionState, Subscription
 from .._settings import Settings, read_settings
 from .._watch import Event
 from ._election import Election
-from ._held import Claim, Grant, Lease, acquire
+from ._held import Claim, Grant, Lease, Wait, acquire
 from ._keys import Ids, Keys
 from ._mutex import Mutex
 from ._opening import Opening
@@ -44,7 +44,7 @@ class Client:
 
     def __init__(self, settings: Settings) -> None:
         self._blocking = _client.Client(settings)
-        self._threads = Threads(settings.clock)
+        self._threads = Threads(self._blocking._leases)
         self.kv = Keys(self._threads, self._blocking.kv)
         self.ids = Ids(self._threads, self._blocking.ids)
 
@@ -58,7 +58,7 @@ class Client:
     ) -> Opening[Grant]:
         """Acquires a lock, or several together. Raises BusyError when the wait is over."""
         lock = partial(self._blocking.lock, name, *more_names, wait=wait, ttl=ttl, shared=shared)
-        return acquire(self._threads, Grant, lock, waits=bool(wait))
+        return acquire(self._threads, Grant, lock, Wait(wait, "lock", (name, *more_names)))
 
     def mutex(
         self, name: str, *, wait: Duration = math.inf, ttl: Duration = 15, shared: bool = False
@@ -75,7 +75,7 @@ class Client:
         function = partial(
             self._blocking.semaphore, name, limit=limit, permits=permits, wait=wait, ttl=ttl
         )
-        return acquire(self._threads, Grant, function, waits=bool(wait))
+        return acquire(self._threads, Grant, function, Wait(wait, "semaphore", (name,)))
 
     def election(
         self,

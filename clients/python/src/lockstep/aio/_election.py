@@ -7,8 +7,9 @@ from functools import partial
 
 from .. import _election
 from .._encoding import Duration
-from .._errors import LockstepError
-from ._held import Leadership, acquire
+from .._errors import LockstepError, UnavailableError
+from ._bodies import finish_work
+from ._held import Leadership, Wait, acquire
 from ._opening import Opening
 from ._threads import Threads, on_thread
 from ._watch import Watch, open_watch
@@ -30,7 +31,8 @@ class Election:
     def campaign(self, *, wait: Duration = 0) -> Opening[Leadership]:
         """Becomes the leader, or raises BusyError after `wait`."""
         campaign = partial(self._blocking.campaign, wait=wait)
-        return acquire(self._threads, Leadership, campaign, waits=bool(wait))
+        names, priority = self._blocking._target.names, self._blocking._fields["priority"]
+        return acquire(self._threads, Leadership, campaign, Wait(wait, "election", names, priority))
 
     async def run(self, work: Callable[[Leadership], Awaitable[object]]) -> None:
         """Awaits `work` as the leader, and resigns when it has ended.
@@ -38,15 +40,16 @@ class Election:
         In doubt, the client cancels the work and campaigns again, also during an outage. `run`
         returns when the work returns without doubt.
         """
-        election = self._blocking
-
-        def campaign() -> _election.Leadership:
-            return election._await_leadership(
-                lambda cleanups: election._take(math.inf, None)(cleanups), None
-            )
-
-        while not await _lead(work, await acquire(self._threads, Leadership, campaign, waits=True)):
+        while not await _lead(work, await self._await_leadership()):
             pass
+
+    async def _await_leadership(self) -> Leadership:
+        while True:
+            try:
+                return await self.campaign(wait=math.inf)
+            except UnavailableError as error:
+                self._blocking._log_outage(error)
+            await asyncio.sleep(_election.RETRY_PAUSE)
 
 
 async def _lead(work: Callable[[Leadership], Awaitable[object]], leadership: Leadership) -> bool:
@@ -56,7 +59,7 @@ async def _lead(work: Callable[[Leadership], Awaitable[object]], leadership: Lea
     before = cancellations()
     try:
         async with leadership:
-            await work(leadership)
+            await finish_work(work(leadership))
             is_done = timer.is_live() and not timer.was_doubted
     except LockstepError as error:
         if timer.was_doubted and cancellations() > before:

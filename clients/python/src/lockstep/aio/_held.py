@@ -2,17 +2,21 @@
 
 import asyncio
 from collections.abc import Callable
+from dataclasses import dataclass
 from functools import partial
 from types import TracebackType
 from typing import Any, Generic, TypeVar
 
 from .. import _election, _grant, _ids, _lease, _once
+from .._encoding import Duration, seconds
 from .._errors import GrantLostError
 from .._scope import calling_place
 from .._timer import Callback, GrantState
+from .._waiting_room import Waiter
 from ._block import Block
 from ._opening import Opening
 from ._threads import Threads, on_loop, on_thread
+from ._waiting import await_turn
 
 B = TypeVar("B", bound=_lease.Held)
 H = TypeVar("H", bound="Held[Any]")
@@ -22,6 +26,7 @@ class Held(Generic[B]):
     """A lease or grant. Threads renew it, and its state needs no turn of the event loop.
 
     In doubt, the client cancels its `async with` block, which then raises GrantLostError.
+    After a loss, it cancels the block again until it has ended.
     Callbacks run on the loop that registered them, and may be coroutine functions.
     """
 
@@ -48,13 +53,13 @@ class Held(Generic[B]):
 
     def on_doubt(self, callback: Callback) -> None:
         """Calls back whenever doubt begins, and at a loss without earlier doubt."""
-        self._blocking.on_doubt(on_loop(callback))
+        self._blocking._timer.on_doubt(on_loop(callback))
 
     def on_lost(self, callback: Callback) -> None:
-        self._blocking.on_lost(on_loop(callback))
+        self._blocking._timer.on_lost(on_loop(callback))
 
     def on_renewed(self, callback: Callback) -> None:
-        self._blocking.on_renewed(on_loop(callback))
+        self._blocking._timer.on_renewed(on_loop(callback))
 
     async def release(self) -> None:
         """Ends it, also if the task is cancelled meanwhile. A lost grant raises GrantLostError."""
@@ -65,7 +70,7 @@ class Held(Generic[B]):
         self._check_not_ending()
         self._blocking.__enter__()
         try:
-            self._block = Block(self._blocking._timer)
+            self._block = Block(self._blocking._timer, self._blocking._leases.api.log)
         except BaseException:
             self._blocking._abandon()
             raise
@@ -116,17 +121,57 @@ class Held(Generic[B]):
         return GrantLostError("grant-in-doubt", message)
 
 
+@dataclass(frozen=True)
+class Wait:
+    """The arguments of an acquire that decide where and how long it queues in the client."""
+
+    duration: Duration
+    kind: _grant.Kind
+    names: tuple[str, ...]
+    priority: int | None = None
+
+
 def acquire(
-    threads: Threads, kind: type[H], function: Callable[[], _lease.Held], waits: bool = False
+    threads: Threads, kind: type[H], function: Callable[[], _lease.Held], wait: Wait | None = None
 ) -> Opening[H]:
     """Runs a blocking acquire. After a cancellation, the client ends what it has got."""
     place = calling_place()
 
     async def run() -> H:
-        held = await threads.call(function, lambda held: held._abandon(), waits, place)
-        return kind(threads, held)
+        if wait and (duration := seconds("wait", wait.duration)):
+            target = _grant.Target(wait.kind, tuple(dict.fromkeys(wait.names)))
+            room = threads.leases.room
+            waiter = Waiter(room, target.line(wait.priority), target.subject(), duration)
+            return kind(threads, await _acquire_in_turn(threads, function, waiter, place))
+        return kind(threads, await threads.call(function, _abandon, place=place))
 
     return Opening(run())
+
+
+async def _acquire_in_turn(
+    threads: Threads, function: Callable[[], _lease.Held], waiter: Waiter, place: str
+) -> _lease.Held:
+    """A cancelled wait keeps its place until its thread has ended, so that the bounds hold."""
+    has_begun = False
+
+    def run() -> _lease.Held:
+        nonlocal has_begun
+        has_begun = True
+        try:
+            return function()
+        finally:
+            waiter.room.leave(waiter)
+
+    try:
+        await await_turn(waiter)
+        return await threads.call(run, _abandon, True, place, waiter)
+    finally:
+        if not has_begun:
+            waiter.room.leave(waiter)
+
+
+def _abandon(held: _lease.Held) -> None:
+    held._abandon()
 
 
 class Grant(Held[_grant.Grant], _grant.Guard):

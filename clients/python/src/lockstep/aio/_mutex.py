@@ -7,6 +7,7 @@ from types import TracebackType
 from typing import Any, ParamSpec, TypeVar
 
 from .._mutex import is_generator
+from ._bodies import finish
 from ._held import Grant
 from ._opening import Opening
 
@@ -52,13 +53,17 @@ class Mutex:
         await self._grants.pop(task).__aexit__(kind, error, traceback)
 
     def __call__(self, function: Callable[P, Awaitable[T]]) -> Callable[P, Coroutine[Any, Any, T]]:
-        """Returns a coroutine function that holds the lock during each call."""
+        """Returns a coroutine function that holds the lock during each call.
+
+        If the result is a future, the function waits for it. If it is a further coroutine or a
+        generator, the function closes that and raises TypeError.
+        """
         if is_generator(function):
             raise TypeError("The body of a generator would run after the release. Use async with.")
 
         @functools.wraps(function)
         async def guarded(*arguments: P.args, **options: P.kwargs) -> T:
             async with self:
-                return await function(*arguments, **options)
+                return await finish(function(*arguments, **options))
 
         return guarded

@@ -3,14 +3,17 @@
 import asyncio
 import contextlib
 import contextvars
-import inspect
 from collections import deque
 from collections.abc import Awaitable, Callable
 
 from .. import _shard_group
+from .._bodies import UnguardedBodyError
+from .._log import Log
 from .._shard import Shard
 from .._shard_worker import TICK, ShardWorker
 from .._timer import GrantState
+from ._bodies import finish_work
+from ._canceller import Canceller
 from ._threads import Threads, on_thread
 
 
@@ -29,14 +32,16 @@ class ShardGroup:
     async def run(self, task: Callable[[Shard], Awaitable[object]]) -> None:
         """Joins the group, and awaits `task` in a new task for each shard that this worker owns.
 
-        The client cancels a task when its shard must move, and again in doubt. A cancelled `run`
-        cancels all tasks, waits for them, and leaves the group. After a second cancellation, that
-        goes on in the background. The rest is as in `lockstep.ShardGroup`.
+        The client cancels a task when its shard must move, again in doubt, and after a loss until
+        it has ended. A cancelled `run` cancels all tasks, waits for them, and leaves the group.
+        After a second cancellation, that goes on in the background. The rest is as in
+        `lockstep.ShardGroup`.
         """
         worker = self._blocking._new_worker(task)
-        runner = _LoopRunner(worker, task)
+        runner = _LoopRunner(worker, task, self._threads.leases.api.log)
         try:
-            worker.start(runner)
+            while not worker.start(runner):
+                await asyncio.sleep(TICK)
             await runner.await_end()
         except BaseException as error:
             worker.scope.is_cancelled = True
@@ -53,13 +58,18 @@ class ShardGroup:
 class _LoopRunner:
     """The worker's thread queues the shards that need attention, and the loop visits them."""
 
-    def __init__(self, worker: ShardWorker, task: Callable[[Shard], Awaitable[object]]) -> None:
+    repeats_stop = True
+
+    def __init__(
+        self, worker: ShardWorker, task: Callable[[Shard], Awaitable[object]], log: Log
+    ) -> None:
+        self._log = log
         self._worker = worker
         self._task = task
         self._loop = asyncio.get_running_loop()
         self._context = contextvars.copy_context()
         self._tasks: dict[Shard, asyncio.Task[None] | None] = {}
-        self._cancelled: set[Shard] = set()
+        self._cancellers: dict[Shard, Canceller] = {}
         self._cancelled_in_doubt: set[Shard] = set()
         self._queued = deque[Shard]()
         self._is_scheduled = False
@@ -122,28 +132,31 @@ class _LoopRunner:
             task.add_done_callback(lambda _: self._visit(shard))
         elif task is None or task.done():
             self._worker.task_ended(shard, _failure(task) if task else None)
-            self._cancelled.discard(shard)
+            self._cancellers.pop(shard, None)
             self._cancelled_in_doubt.discard(shard)
             del self._tasks[shard]
-        elif shard.state is not GrantState.HELD and shard not in self._cancelled_in_doubt:
+        else:
+            canceller = self._cancellers.setdefault(shard, Canceller(task, self._log))
+            self._stop_if_due(shard, canceller, is_shutdown)
+
+    def _stop_if_due(self, shard: Shard, canceller: Canceller, is_shutdown: bool) -> None:
+        state = shard.state
+        if state is not GrantState.HELD and shard not in self._cancelled_in_doubt:
             # This also ends the clean-up after a move, which must not outlast the lease.
             shard._stop.set()
-            task.cancel(f"The shard {shard.name!r} is in doubt or lost.")
-            self._cancelled.add(shard)
+            canceller.cancel(f"The shard {shard.name!r} is in doubt or lost.")
             self._cancelled_in_doubt.add(shard)
-        elif shard.stop.is_set() and not is_shutdown and shard not in self._cancelled:
-            task.cancel(f"The task of the shard {shard.name!r} must stop.")
-            self._cancelled.add(shard)
+        elif shard.stop.is_set() and not is_shutdown and not canceller.count:
+            canceller.cancel(f"The task of the shard {shard.name!r} must stop.")
+        if state is GrantState.LOST:
+            canceller.insist(f"The shard {shard.name!r}")
 
     async def _run(self, shard: Shard) -> None:
         try:
-            if shard.stop.is_set():
-                return
-            if inspect.isawaitable(result := self._task(shard)):
-                await result
-            else:
-                message = "task has returned no awaitable. Give a coroutine function."
-                self._worker.fail(TypeError(message))
+            if not shard.stop.is_set():
+                await finish_work(self._task(shard))
+        except UnguardedBodyError as error:
+            self._worker.fail(error)
         except (Exception, asyncio.CancelledError, GeneratorExit):
             raise
         except BaseException as error:

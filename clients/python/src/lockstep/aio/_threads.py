@@ -11,9 +11,11 @@ import weakref
 from collections.abc import Callable, Coroutine
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 
-from .._clock import Clock
+from .._errors import NoResourcesError
+from .._leases import Leases
 from .._process import PerProcess
 from .._scope import Scope
+from .._waiting_room import Waiter
 from .._workers import Workers
 
 P = ParamSpec("P")
@@ -65,18 +67,18 @@ class Job(Generic[T]):
     def _discard_if_abandoned(self) -> None:
         with self._lock:
             if self._is_abandoned and self._results and self._discard:
-                # If no thread can start the clean-up, the lease expires.
-                with contextlib.suppress(RuntimeError):
-                    self._discard(self._results.pop())
+                self._discard(self._results.pop())
 
 
 class Threads:
     """Short calls share a limited pool. Waits and releases never queue, and hold up no call."""
 
-    def __init__(self, clock: Clock) -> None:
-        self._clock = clock
+    def __init__(self, leases: Leases) -> None:
+        self.leases = leases
+        self._clock = leases.api.clock
         self._short = PerProcess(lambda: Workers("call", _SHORT_CALLS_MAX))
         self._long = PerProcess(lambda: Workers("wait"))
+        self._releases = PerProcess(lambda: leases.reserve.new_pool("release"))
         self._abandoned = PerProcess(weakref.WeakSet[Job[Any]])
         self._lock = PerProcess(threading.Lock)
         _all.get().add(self)
@@ -87,17 +89,20 @@ class Threads:
         discard: Callable[[T], object] | None = None,
         waits: bool = False,
         place: str = "",
+        waiter: Waiter | None = None,
     ) -> T:
-        """A cancellation ends the function's calls.
+        """A cancellation ends the function's calls. Raises NoResourcesError without a thread.
 
         Args:
             discard: ends a result that arrives in spite of a cancellation, and must not block.
             waits: the function can take longer than the client's timeout.
             place: the place of the call in the program, for the log.
+            waiter: the admitted waiter of the function's acquire.
         """
-        job = Job(function, Scope(None if waits else self._clock(), place), discard)
+        self._releases.get()  # In a forked process, this makes it a part of the new reserve.
+        job = Job(function, Scope(None if waits else self._clock(), place, waiter=waiter), discard)
         try:
-            (self._long if waits else self._short).get().run(job.run)
+            (self._long if waits else self._short).get().run(job.run, may_queue=not waits)
             return await job.result()
         except BaseException:
             job.scope.is_cancelled = True
@@ -106,7 +111,11 @@ class Threads:
 
     async def finish(self, function: Callable[[], T]) -> T:
         """A cancellation reaches the caller at once, but the function runs to its end."""
-        job = self.start(function)
+        job = Job(function, Scope(), None)
+        try:
+            self._releases.get().run(job.run, may_queue=True)
+        except NoResourcesError:
+            job.run()  # Without a reserve nothing is held, so it has no request to wait for.
         try:
             return await job.result()
         except BaseException:

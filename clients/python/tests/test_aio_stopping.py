@@ -1,0 +1,101 @@
+"""After a loss, the client cancels the work until it has ended."""
+
+import asyncio
+import contextlib
+import sys
+import time
+import unittest
+
+import lockstep
+from support import BOUND, TTL, node_url, send
+from test_aio import AioTestCase, until
+
+
+class Backlog(asyncio.Queue):
+    """Is never empty, but fails the test in the end."""
+
+    def __init__(self):
+        super().__init__()
+        self.end = time.monotonic() + BOUND
+
+    async def get(self):
+        assert time.monotonic() < self.end, "the work goes on"
+
+
+async def swallow(count):
+    for _ in range(count):
+        with contextlib.suppress(asyncio.CancelledError):
+            await asyncio.sleep(BOUND)
+            raise AssertionError("no cancellation came")
+
+
+class StoppingTest(AioTestCase):
+    def lose(self, grant):
+        grant._blocking._timer.lose("a test")
+
+    async def test_blocks_that_consume_a_backlog_with_wait_for_end(self):
+        async def consume(number):
+            backlog = Backlog()
+            with self.assert_code("grant-lost", lockstep.GrantLostError):
+                async with self.aio.lock(f"{self.name}-{number}", ttl=TTL) as grant:
+                    self.lose(grant)
+                    while True:
+                        await asyncio.wait_for(backlog.get(), 5)
+                        # From Python 3.12 on, this wait_for never lets the loop run.
+                        for _ in range(number % 3 + (sys.version_info >= (3, 12))):
+                            await asyncio.sleep(0)
+
+        await asyncio.gather(*map(consume, range(10)))
+
+    async def test_block_is_logged_once_and_its_task_goes_on_unharmed(self):
+        with self.assert_logged(f"{self.name}.* its work goes on") as lines:
+            with self.assert_code("grant-lost"):
+                async with self.aio.lock(self.name, ttl=TTL) as grant:
+                    self.lose(grant)
+                    await swallow(25)
+                    await asyncio.sleep(BOUND)
+            await asyncio.sleep(0.25)
+        self.assertEqual(1, sum("goes on" in line for line in lines))
+        self.assertEqual(0, getattr(asyncio.current_task(), "cancelling", int)())
+
+    async def test_doubt_cancels_only_once_until_the_loss(self):
+        with self.assert_code("grant-lost"):
+            async with self.aio.lock(self.name, ttl=TTL) as grant:
+                self.cause_doubt()
+                await swallow(1)
+                await asyncio.sleep(0.25)
+                self.jumped += TTL
+                await swallow(2)
+        self.assertIs(lockstep.GrantState.LOST, grant.state)
+
+    @unittest.skipIf(sys.version_info < (3, 11), "Python 3.10 has neither")
+    async def test_timeout_and_task_group_work_around_and_inside_the_block(self):
+        with self.assertRaises(TimeoutError):
+            async with asyncio.timeout(None) as timeout, asyncio.TaskGroup():
+                with self.assert_code("grant-lost"):
+                    async with self.aio.lock(self.name, ttl=TTL) as grant:
+                        self.lose(grant)
+                        await swallow(3)
+                        async with asyncio.timeout(BOUND), asyncio.TaskGroup() as group:
+                            group.create_task(asyncio.sleep(BOUND))
+                timeout.reschedule(0)
+                await asyncio.sleep(BOUND)
+
+    async def test_shard_is_cancelled_once_for_a_move_and_then_until_its_task_ends(self):
+        async def task(shard):
+            if shard.number == 1 and not steps:
+                steps.append("started")
+                await swallow(1)
+                await asyncio.sleep(0.25)
+                send("DELETE", f"/v1/leases/{shard.lease_id}")
+                await swallow(15)
+                steps.append("ended")
+            await asyncio.Future()
+
+        steps, group = [], self.connect_aio(node_url()).shards(self.name, 2, ttl=TTL)
+        with self.assert_logged(f"{self.name}/1.* its work goes on"):
+            run = asyncio.create_task(group.run(task))
+            await until(lambda: steps)
+            await group.resize(1)
+            await until(lambda: "ended" in steps)
+            await self.cancel(run)
