@@ -5,6 +5,7 @@ import contextlib
 import sys
 import time
 import unittest
+from functools import partial
 
 import lockstep
 from support import BOUND, TTL, node_url, send
@@ -22,6 +23,15 @@ class Backlog(asyncio.Queue):
         assert time.monotonic() < self.end, "the work goes on"
 
 
+async def consume(pauses):
+    backlog = Backlog()
+    while True:
+        await asyncio.wait_for(backlog.get(), 5)
+        # From Python 3.12 on, this wait_for never lets the loop run.
+        for _ in range(pauses + (sys.version_info >= (3, 12))):
+            await asyncio.sleep(0)
+
+
 async def swallow(count):
     for _ in range(count):
         with contextlib.suppress(asyncio.CancelledError):
@@ -33,19 +43,37 @@ class StoppingTest(AioTestCase):
     def lose(self, grant):
         grant._blocking._timer.lose("a test")
 
-    async def test_blocks_that_consume_a_backlog_with_wait_for_end(self):
-        async def consume(number):
-            backlog = Backlog()
-            with self.assert_code("grant-lost", lockstep.GrantLostError):
-                async with self.aio.lock(f"{self.name}-{number}", ttl=TTL) as grant:
-                    self.lose(grant)
-                    while True:
-                        await asyncio.wait_for(backlog.get(), 5)
-                        # From Python 3.12 on, this wait_for never lets the loop run.
-                        for _ in range(number % 3 + (sys.version_info >= (3, 12))):
-                            await asyncio.sleep(0)
+    async def assert_ends_after_a_loss(self, name, work):
+        with self.assert_code("grant-lost", lockstep.GrantLostError):
+            async with self.aio.lock(f"{self.name}-{name}", ttl=TTL) as grant:
+                self.lose(grant)
+                await work()
 
-        await asyncio.gather(*map(consume, range(10)))
+    async def test_blocks_that_consume_a_backlog_with_wait_for_end(self):
+        blocks = (self.assert_ends_after_a_loss(n, partial(consume, n % 3)) for n in range(10))
+        await asyncio.gather(*blocks)
+
+    async def test_tasks_that_a_block_awaits_end(self):
+        await self.assert_ends_after_a_loss("task", lambda: asyncio.create_task(consume(0)))
+        await self.assert_ends_after_a_loss("gather", lambda: asyncio.gather(consume(0)))
+
+    @unittest.skipIf(sys.version_info < (3, 11), "Python 3.10 has no TaskGroup")
+    async def test_children_of_a_task_group_end(self):
+        async def work():
+            async with asyncio.TaskGroup() as group:
+                group.create_task(consume(0))
+                group.create_task(swallow(3))
+
+        await self.assert_ends_after_a_loss("group", work)
+
+    async def test_shielded_task_goes_on(self):
+        async def work():
+            await swallow(1)
+            await asyncio.shield(shielded)
+
+        shielded = asyncio.create_task(asyncio.sleep(BOUND))
+        await self.assert_ends_after_a_loss("shield", work)
+        self.assertFalse(shielded.done())
 
     async def test_block_is_logged_once_and_its_task_goes_on_unharmed(self):
         with self.assert_logged(f"{self.name}.* its work goes on") as lines:

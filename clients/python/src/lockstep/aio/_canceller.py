@@ -1,13 +1,12 @@
 """Cancels a task: once before a loss, and again and again after it."""
 
 import asyncio
-import inspect
 import math
-import sys
 from collections.abc import Callable
 from typing import Any
 
 from .._log import Log
+from ._children import unreached_children
 
 _INTERVAL = 0.1
 # Work can swallow the cancellations that arrive in some turns of its cycle.
@@ -57,24 +56,10 @@ class Canceller:
     def _repeat(self, message: str, turns: int) -> None:
         if self._task.done():
             return
-        if sys.version_info < (3, 12):
-            _cancel_operand_of_wait_for(self._task)
+        for child in unreached_children(self._task):
+            child.cancel(message)
         self.cancel(message)
         if turns > 1:
             self._next = self._loop.call_soon(self._repeat, message, turns - 1)
         else:
             self._next = self._loop.call_later(_INTERVAL, self._repeat, message, _TURNS)
-
-
-def _cancel_operand_of_wait_for(task: asyncio.Task[Any]) -> None:
-    """Before Python 3.12, `wait_for` swallows a cancellation if its operand ends first.
-
-    An operand that needs no wait, such as `get` on a full queue, always does.
-    """
-    coroutine: object = task.get_coro()
-    while inspect.iscoroutine(coroutine):
-        if coroutine.cr_code is asyncio.wait_for.__code__ and coroutine.cr_frame:
-            operand = coroutine.cr_frame.f_locals.get("fut")
-            if asyncio.isfuture(operand):
-                operand.cancel()
-        coroutine = coroutine.cr_await
