@@ -17,12 +17,15 @@ public interface Election {
   }
 
   /** Sets the time after which the grant ends without a renewal: 1 s to 24 h, by default 15 s. */
+  @CheckReturnValue
   Election ttl(Duration ttl);
 
   /** Sets the value that the candidate publishes when it is elected, such as its address. */
+  @CheckReturnValue
   Election value(String value);
 
   /** Sets the priority, by default 0. The waiting candidate with the highest one is next. */
+  @CheckReturnValue
   Election priority(int priority);
 
   /** Returns the present leader, or nothing if the election is vacant. */
@@ -43,6 +46,7 @@ public interface Election {
   }
 
   /** Campaigns without waiting. The result is empty only if another candidate leads or is next. */
+  @CheckReturnValue
   Optional<Leadership> tryCampaign();
 
   /**
@@ -53,6 +57,7 @@ public interface Election {
    *
    * @throws BusyException with the code {@code lock-held} when the wait is over
    */
+  @CheckReturnValue
   Leadership campaign(Duration wait) throws InterruptedException;
 
   /**
@@ -71,6 +76,7 @@ public interface Election {
    * Campaigns on a thread of its own, again after each term, until you close the candidacy. It
    * keeps trying while the cluster is unreachable.
    */
+  @CheckReturnValue
   default Candidacy start(Candidacy.Listener listener) {
     throw Defaults.unsupported(this, "start");
   }

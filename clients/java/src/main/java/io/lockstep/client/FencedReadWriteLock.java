@@ -12,8 +12,10 @@ import java.util.concurrent.locks.ReadWriteLock;
  */
 public interface FencedReadWriteLock extends ReadWriteLock {
   @Override
+  @CheckReturnValue
   FencedLock readLock();
 
   @Override
+  @CheckReturnValue
   FencedLock writeLock();
 }

@@ -5,7 +5,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Describes a request for a lock. It is immutable: each setter returns a new builder. */
+/**
+ * Describes a request for a lock. It is immutable: each setter returns a new builder.
+ *
+ * <p>Prefer {@link #run} and {@link #call}: only they stop the work when the lock is in doubt.
+ */
 public interface LockBuilder {
   /** The work under a lock. */
   @FunctionalInterface
@@ -26,15 +30,19 @@ public interface LockBuilder {
   }
 
   /** Sets the time after which the grant ends without a renewal: 1 s to 24 h, by default 15 s. */
+  @CheckReturnValue
   LockBuilder ttl(Duration ttl);
 
   /** Shares the lock with other shared holders. Several locks together cannot be shared. */
+  @CheckReturnValue
   LockBuilder shared();
 
   /** Acquires the lock without waiting. The result is empty only if the lock is busy. */
+  @CheckReturnValue
   Optional<Grant> tryAcquire();
 
   /** As {@link #acquire}, but the result is empty when the wait is over. */
+  @CheckReturnValue
   default Optional<Grant> tryAcquire(Duration wait) throws InterruptedException {
     try {
       return Optional.of(acquire(wait));
@@ -49,6 +57,7 @@ public interface LockBuilder {
    *
    * @param time 1 s to 24 h
    */
+  @CheckReturnValue
   Optional<FixedLock> tryAcquireFor(Duration time);
 
   /**
@@ -59,22 +68,28 @@ public interface LockBuilder {
    *
    * @throws BusyException with the code {@code lock-held} when the wait is over
    */
+  @CheckReturnValue
   Grant acquire(Duration wait) throws InterruptedException;
 
   /**
    * Starts {@link #acquire} on a thread of the client. If you cancel or complete this future, the
    * client leaves the queue, and releases a grant that came too late. If {@code cancel} returns
-   * false, the future may have a grant, which you must close. Cancelling a dependent future does
-   * not end the wait.
+   * false, the future may have a grant, which you must close.
+   *
+   * <p>Cancelling a dependent future does not end the wait. But if the end of each chain is
+   * cancelled or has timed out when the grant arrives, the client releases the grant and cancels
+   * this future. A function that has got the grant must close it.
    */
+  @CheckReturnValue
   default CompletableFuture<Grant> acquireAsync(Duration wait) {
     throw Defaults.unsupported(this, "acquireAsync");
   }
 
   /**
    * Acquires the lock, runs the task, and releases the lock when the task has ended. If the lock
-   * comes into doubt, the client interrupts the task. The task runs on a new thread, so it does not
-   * see the caller's thread-local state, such as a transaction.
+   * comes into doubt, the client interrupts the task, and after a loss again until it ends. The
+   * task runs on a new thread, so it does not see the caller's thread-local state, such as a
+   * transaction.
    *
    * @throws BusyException when the wait is over; the task has not run
    * @throws GrantLostException if the lock was in doubt or lost before its release, even if the
@@ -96,12 +111,17 @@ public interface LockBuilder {
     throw Defaults.unsupported(this, "call");
   }
 
-  /** Returns the lock as a re-entrant {@link java.util.concurrent.locks.Lock}. */
+  /**
+   * Returns the lock as a re-entrant {@link java.util.concurrent.locks.Lock}. It never stops the
+   * work: guard each write with its grant.
+   */
+  @CheckReturnValue
   default FencedLock asLock() {
     throw Defaults.unsupported(this, "asLock");
   }
 
   /** Returns the shared and the exclusive side of the lock. It needs a builder with one name. */
+  @CheckReturnValue
   default FencedReadWriteLock asReadWriteLock() {
     throw Defaults.unsupported(this, "asReadWriteLock");
   }

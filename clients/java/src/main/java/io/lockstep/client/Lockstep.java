@@ -38,12 +38,15 @@ public interface Lockstep extends AutoCloseable {
   }
 
   /** Describes a lock, or up to 32 locks that the cluster grants together or not at all. */
+  @CheckReturnValue
   LockBuilder lock(String name, String... moreNames);
 
   /** Describes a semaphore. All its users must give the same total number of permits. */
+  @CheckReturnValue
   SemaphoreBuilder semaphore(String name, int limit);
 
   /** Describes an election. */
+  @CheckReturnValue
   Election election(String name);
 
   /**
@@ -51,17 +54,21 @@ public interface Lockstep extends AutoCloseable {
    * 1970-01-01 at 00:00 UTC, so those of 24 h begin at midnight UTC. The wall clock of this machine
    * selects the period at each claim.
    */
+  @CheckReturnValue
   Once once(String name, Duration every);
 
   /** Describes the work of a period that you name, such as {@code 2026-11-21}. */
+  @CheckReturnValue
   Once once(String name, String period);
 
   /** Describes a group of 1 to 10,000 shards. All its workers must give the same count. */
+  @CheckReturnValue
   default ShardGroup shards(String group, int count) {
     throw Defaults.unsupported(this, "shards");
   }
 
   /** Describes an existing group of shards, whatever its count. */
+  @CheckReturnValue
   default ShardGroup shards(String group) {
     throw Defaults.unsupported(this, "shards");
   }
@@ -146,7 +153,8 @@ public interface Lockstep extends AutoCloseable {
    * up to 2 s for it.
    *
    * <p>Before that, each {@link ShardGroup#run} stops its tasks and leaves its group. This method
-   * waits for them for up to the client's timeout.
+   * waits for them for up to the client's timeout. A worker whose tasks take longer keeps its
+   * shards, and renews its lease, until they have ended.
    */
   @Override
   void close();

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code interrupted}: the thread was interrupted; its flag is still set
  *   <li>{@code closed}: the client, watch or cache is closed
  *   <li>{@code bad-response}: the response did not come from Lockstep
+ *   <li>{@code no-resources}: the process could start no thread or open no socket for the call
  *   <li>{@code grant-in-doubt}, {@code grant-lost}: a grant is no longer held
  *   <li>{@code result-not-stored}: see {@link TransactionResult}
  *   <li>{@code worker-removed}: an operator has removed the worker from its group of shards
@@ -62,7 +63,12 @@ public class LockstepException extends RuntimeException {
           new GrantLostException(code, outcome, status, message, cause);
       case "revision-mismatch", "key-exists", "key-missing", "keys-changed", "conditions-false" ->
           new ConflictException(code, outcome, status, message, cause);
-      case "unreachable", "answers-full", "rate-limited", "too-many-connections" ->
+      case "unreachable",
+          "bad-response",
+          "no-resources",
+          "answers-full",
+          "rate-limited",
+          "too-many-connections" ->
           new UnavailableException(code, outcome, status, message, cause);
       default ->
           status == 408 || (status >= 502 && status <= 504)

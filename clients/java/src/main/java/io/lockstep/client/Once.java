@@ -6,9 +6,11 @@ import java.util.Optional;
 /** Describes work that one client does in each period. Each setter returns a new object. */
 public interface Once {
   /** Sets the time after which the grant ends without a renewal: 1 s to 24 h, by default 15 s. */
+  @CheckReturnValue
   Once ttl(Duration ttl);
 
   /** Claims the period. The result is empty only if its work is running or done. */
+  @CheckReturnValue
   Optional<Claim> tryClaim();
 
   /**
@@ -16,5 +18,6 @@ public interface Once {
    *
    * @throws LockstepException with the code {@code period-running} or {@code period-done}
    */
+  @CheckReturnValue
   Claim claim();
 }

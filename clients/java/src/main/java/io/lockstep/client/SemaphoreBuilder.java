@@ -7,15 +7,19 @@ import java.util.concurrent.CompletableFuture;
 /** Describes a request for permits. It is immutable: each setter returns a new builder. */
 public interface SemaphoreBuilder {
   /** Sets the time after which the grant ends without a renewal: 1 s to 24 h, by default 15 s. */
+  @CheckReturnValue
   SemaphoreBuilder ttl(Duration ttl);
 
   /** Sets the number of permits, by default 1. */
+  @CheckReturnValue
   SemaphoreBuilder permits(int permits);
 
   /** Acquires the permits without waiting. The result is empty only if too few are free. */
+  @CheckReturnValue
   Optional<Grant> tryAcquire();
 
   /** As {@link #acquire}, but the result is empty when the wait is over. */
+  @CheckReturnValue
   default Optional<Grant> tryAcquire(Duration wait) throws InterruptedException {
     try {
       return Optional.of(acquire(wait));
@@ -32,9 +36,11 @@ public interface SemaphoreBuilder {
    *
    * @throws BusyException with the code {@code lock-held} when the wait is over
    */
+  @CheckReturnValue
   Grant acquire(Duration wait) throws InterruptedException;
 
   /** Starts {@link #acquire}, as {@link LockBuilder#acquireAsync} does. */
+  @CheckReturnValue
   default CompletableFuture<Grant> acquireAsync(Duration wait) {
     throw Defaults.unsupported(this, "acquireAsync");
   }

@@ -6,9 +6,20 @@ import java.util.Optional;
  * A shard that this worker owns, for one run of a {@link ShardGroup.Task}. Its name is {@code
  * GROUP/NUMBER}. All shards of a worker share one lease and its deadline.
  *
- * <p>A shard that must move stays {@link State#HELD} until its task has ended, so the task can
- * write a last checkpoint. After the task, this object is {@link State#RELEASED} or {@link
- * State#LOST}, and its listeners get no further events.
+ * <p>Work until {@link #stopReason} has a value:
+ *
+ * <pre>{@code
+ * client.shards("orders", 64).run(shard -> {
+ *   while (shard.stopReason().isEmpty()) {
+ *     consume(shard);
+ *   }
+ * });
+ * }</pre>
+ *
+ * <p>{@link #isHeld} and {@link #check} do not show a move. A shard that must move stays {@link
+ * State#HELD} until its task has ended, so the task can write a last checkpoint. After the task,
+ * this object is {@link State#RELEASED} or {@link State#LOST}, and its listeners get no further
+ * events.
  */
 public interface Shard extends Grant {
   /** The reasons for which the client interrupts a task. */

@@ -12,7 +12,7 @@ public interface ShardGroup {
   /** The work on one shard. */
   @FunctionalInterface
   interface Task {
-    /** Works until its thread is interrupted, and then returns or throws soon. */
+    /** Works while {@link Shard#stopReason} is empty. The client also interrupts the thread. */
     void run(Shard shard) throws Exception;
   }
 
@@ -20,27 +20,33 @@ public interface ShardGroup {
    * Sets the name of the worker: 1 to 256 bytes, unique in the group. The default is the client's
    * owner with a random suffix. While another worker has the name, {@link #run} waits.
    */
+  @CheckReturnValue
   ShardGroup worker(String name);
 
   /** Sets the time after which the lease ends without a renewal: 1 s to 24 h, by default 15 s. */
+  @CheckReturnValue
   ShardGroup ttl(Duration ttl);
 
   /** Sets the worker's share relative to the others: 1 to 1,000, by default 1. */
+  @CheckReturnValue
   ShardGroup weight(int weight);
 
   /** Sets the most shards that the worker takes: 1 to 10,000, by default without a limit. */
+  @CheckReturnValue
   ShardGroup max(int shards);
 
   /**
    * Reserves the worker's shards for up to 1 h after its lease has ended, so that it gets them back
    * after a restart. Nobody works on them meanwhile. It needs a name from {@link #worker}.
    */
+  @CheckReturnValue
   ShardGroup grace(Duration grace);
 
   /**
    * Sets the source of the tasks' threads, by default daemon threads of the platform. For thousands
    * of shards, give {@code Thread.ofVirtual().factory()} on Java 21 or newer.
    */
+  @CheckReturnValue
   ShardGroup threadFactory(ThreadFactory threads);
 
   /**
@@ -49,6 +55,7 @@ public interface ShardGroup {
    * code it gets the first. It runs on the thread of {@link #run}, and its exception ends that
    * call.
    */
+  @CheckReturnValue
   ShardGroup onRetry(Consumer<LockstepException> listener);
 
   /**
@@ -58,7 +65,8 @@ public interface ShardGroup {
    * <ul>
    *   <li>If a shard must move, the client interrupts its task, waits for its end, and releases it.
    *   <li>In doubt it interrupts all tasks, and starts them again after a renewal. After a loss it
-   *       joins again. It keeps trying while the cluster is unreachable.
+   *       interrupts them until they have ended, and joins again. It keeps trying while the cluster
+   *       is unreachable.
    *   <li>If a task returns or throws without such an interrupt, the client logs that and starts it
    *       again after 0.1 to 10 s. An {@link Error} of a task ends this method.
    * </ul>

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Method;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ class PublicApiTest {
   private static final Pattern PUBLIC_TYPE =
       Pattern.compile(
           "(io\\.lockstep\\.client|javax\\.net\\.ssl"
-              + "|java\\.(lang|io|time|nio\\.file"
+              + "|java\\.(lang(\\.annotation)?|io|time|nio\\.file"
               + "|util(\\.concurrent(\\.locks)?|\\.function|\\.stream)?))\\.\\w+");
   private static final Pattern DEPENDENCY = Pattern.compile("(?m)^ +io\\.lockstep\\S* +-> +(\\S+)");
   private static final Pattern ALLOWED_PACKAGE =
@@ -46,6 +47,30 @@ class PublicApiTest {
         List.of(), types.stream().filter(PUBLIC_TYPE.asMatchPredicate().negate()).toList());
   }
 
+  @Test
+  void eachMethodThatReturnsAGrantOrItsBuilderIsMarkedToBeChecked() {
+    Pattern result =
+        Pattern.compile(
+            "client\\.(Grant|Claim|Leadership|Candidacy|\\w+Lock|\\w+Builder|Election|Once"
+                + "|ShardGroup)>?$");
+    List<Method> methods =
+        Stream.of(
+                Lockstep.class,
+                LockBuilder.class,
+                SemaphoreBuilder.class,
+                Election.class,
+                Once.class,
+                ShardGroup.class)
+            .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+            .filter(method -> result.matcher(method.getGenericReturnType().getTypeName()).find())
+            .toList();
+
+    assertTrue(methods.size() > 30, methods::toString);
+    assertEquals(
+        List.of(),
+        methods.stream().filter(m -> !m.isAnnotationPresent(CheckReturnValue.class)).toList());
+  }
+
   /** The annotations of JSpecify need not be present at run time. */
   @Test
   void clientUsesOnlyTheJdkJacksonCoreAndHttpCore() throws Exception {
@@ -60,7 +85,8 @@ class PublicApiTest {
   }
 
   /**
-   * The conformance driver is part of the client's tests: it replaces the clock and the resolver.
+   * The conformance driver is part of the client's tests: it replaces the clock, the resolver and
+   * the resources.
    */
   @Test
   void mainCodeOfOtherModulesUsesNoInternalClass() throws IOException {
@@ -83,7 +109,7 @@ class PublicApiTest {
     }
 
     assertEquals(
-        List.of("JavaDriverClient.java", "JavaDriverResolver.java"),
+        List.of("JavaDriverClient.java", "JavaDriverResolver.java", "JavaDriverResources.java"),
         users.stream().sorted().toList());
   }
 

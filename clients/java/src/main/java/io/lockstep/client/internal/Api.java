@@ -5,7 +5,7 @@ import io.lockstep.client.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -13,9 +13,15 @@ import java.util.concurrent.TimeUnit;
  * failure, becomes a {@link LockstepException}.
  */
 public final class Api implements AutoCloseable {
-  private static final int ASYNC_CALLS_MAX = 64;
+  final Threads threads;
+  final Sockets sockets;
+  final ConnectionPool connections;
 
-  final ConnectionPool connections = new ConnectionPool();
+  /** Limits the open requests that are {@link Request#ofWait}. */
+  final Semaphore shortRequestsOfWaits = new Semaphore(64, true);
+
+  final LongPolls grantPolls = new LongPolls(this, 256);
+  final LongPolls latchPolls = new LongPolls(this, 128);
   final IdempotencyKeys keys = new IdempotencyKeys();
   final Counters counters = new Counters();
   final Log log;
@@ -25,15 +31,17 @@ public final class Api implements AutoCloseable {
   final Cleanups cleanups;
   private final Settings settings;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final ExecutorService asyncCalls = Threads.pool("call", ASYNC_CALLS_MAX);
 
   /** Throws IllegalArgumentException if the folder of certificates is not usable. */
   public Api(Settings settings) {
     this.settings = settings;
-    this.log = new Log(settings.logger());
-    this.routes = new Routes(settings, log);
+    this.threads = new Threads(settings.resources());
+    this.sockets = new Sockets(settings);
+    this.connections = new ConnectionPool(sockets, threads.timeouts);
+    this.log = new Log(settings.logger(), threads.log);
+    this.routes = new Routes(settings, log, threads.tasks);
     this.leader = new LeaderRoute(this);
-    this.credentials = new Credentials(settings, settings.sslContext(), log);
+    this.credentials = new Credentials(settings, settings.sslContext(), log, threads.tasks);
     this.cleanups = new Cleanups(this);
   }
 
@@ -58,23 +66,9 @@ public final class Api implements AutoCloseable {
     return new Call(this, request).response();
   }
 
-  /** Makes a call without a key, and continues it after an interrupt, which stays set. */
+  /** Makes a short call, and continues it after an interrupt, which stays set. */
   Response callUninterruptibly(Request request) {
-    Call call = new Call(this, request);
-    boolean interrupted = false;
-    try {
-      while (true) {
-        try {
-          return call.response();
-        } catch (InterruptedException e) {
-          interrupted = true;
-        }
-      }
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    return new Call(this, request).responseUninterruptibly();
   }
 
   /**
@@ -86,17 +80,24 @@ public final class Api implements AutoCloseable {
     Call call = new Call(this, request);
     CompletableFuture<Response> result = new CompletableFuture<>();
     result.whenComplete((response, failure) -> call.cancel());
-    // The program's callbacks may block, also for another call, so they get threads of their own.
-    asyncCalls.execute(
-        () -> {
-          try {
-            Response response = call.response();
-            Threads.unlimited().execute(() -> result.complete(response));
-          } catch (InterruptedException | RuntimeException e) {
-            Threads.unlimited().execute(() -> result.completeExceptionally(e));
-          }
-        });
+    if (!threads.calls.tryExecute(() -> complete(result, call))) {
+      result.completeExceptionally(Threads.noResources("start a thread"));
+    }
     return result;
+  }
+
+  private void complete(CompletableFuture<Response> result, Call call) {
+    Runnable completion;
+    try {
+      Response response = call.response();
+      completion = () -> result.complete(response);
+    } catch (Throwable e) {
+      completion = () -> result.completeExceptionally(e);
+    }
+    // The program's callbacks may block, also for another call, so they get threads of their own.
+    if (!threads.tasks.tryExecuteNow(completion)) {
+      completion.run();
+    }
   }
 
   /** Retries until the headers of a successful response arrive. The caller closes the stream. */

@@ -56,7 +56,7 @@ final class Attempt {
 
   ResponseStream send(Request request, Map<String, String> headers, Credentials.Used credentials)
       throws IOException, InterruptedException {
-    Connection connection = connect(credentials);
+    Connection connection = connect(credentials, request.purpose);
     long left = timeLeft.getAsLong();
     if (left <= 0) {
       api.connections.giveBack(connection);
@@ -78,7 +78,7 @@ final class Attempt {
     }
   }
 
-  private Connection connect(Credentials.Used credentials)
+  private Connection connect(Credentials.Used credentials, Sockets.Purpose purpose)
       throws IOException, InterruptedException {
     long limit = Math.min(share, timeLeft.getAsLong());
     long readyBy = System.nanoTime() + limit;
@@ -91,6 +91,6 @@ final class Attempt {
     long now = System.nanoTime();
     long connectBy = now + Math.min(connectLimit, readyBy - now);
     return api.connections.take(
-        route, api.credentials.context(endpoint, credentials), connectBy, readyBy);
+        route, api.credentials.context(endpoint, credentials), purpose, connectBy, readyBy);
   }
 }

@@ -26,6 +26,7 @@ final class CachedValue<T> {
   }
 
   private final Clock clock;
+  private final Workers threads;
   private final Source<T> source;
   private final Consumer<Throwable> onFirstFailure;
   private final ReentrantLock lock = new ReentrantLock();
@@ -37,12 +38,18 @@ final class CachedValue<T> {
   private long patience = LOAD_TIME_MAX;
 
   /** The listener gets the first failure of a series, if there is an earlier value to keep. */
-  CachedValue(@Nullable T initial, Source<T> source, Consumer<Throwable> onFirstFailure) {
-    this(initial, source, onFirstFailure, System::nanoTime);
+  CachedValue(
+      @Nullable T initial, Source<T> source, Consumer<Throwable> onFirstFailure, Workers threads) {
+    this(initial, source, onFirstFailure, threads, System::nanoTime);
   }
 
   CachedValue(
-      @Nullable T initial, Source<T> source, Consumer<Throwable> onFirstFailure, Clock clock) {
+      @Nullable T initial,
+      Source<T> source,
+      Consumer<Throwable> onFirstFailure,
+      Workers threads,
+      Clock clock) {
+    this.threads = threads;
     this.clock = clock;
     this.loadedAt = clock.nanos();
     this.value = initial;
@@ -117,8 +124,12 @@ final class CachedValue<T> {
         patience = hangs ? 2 * patience : LOAD_TIME_MAX;
         startedAt = clock.nanos();
         CountDownLatch done = new CountDownLatch(1);
-        Threads.unlimited().execute(() -> load(done));
         load = done;
+        if (!threads.tryExecuteNow(() -> load(done))) {
+          store(done, null, new IOException("The client cannot start a thread."));
+          loadedAt = clock.nanos();
+          done.countDown();
+        }
       }
       return load;
     } finally {

@@ -45,6 +45,8 @@ final class Call {
   private boolean retrying;
   private int rateRefusals;
   private boolean maybeApplied;
+  private boolean interruptible = true;
+  private boolean lacksSocket;
   private volatile boolean cancelled;
 
   Call(Api api, Request request) {
@@ -73,10 +75,19 @@ final class Call {
     return now + Math.max(left, outageEnd - now);
   }
 
-  /** Makes the call. After an interrupt, the caller may continue a call without a key. */
+  /** Makes the call, and continues it after an interrupt, which stays set. */
+  Response responseUninterruptibly() {
+    interruptible = false;
+    try {
+      return response();
+    } catch (InterruptedException e) {
+      throw new AssertionError("the call handles its interrupts", e);
+    }
+  }
+
   Response response() throws InterruptedException {
     if (request.retry != Retry.KEYED) {
-      return run(Call::readAll);
+      return run(Call::readSuccess);
     }
     IdempotencyKeys.Key key = api.keys.take();
     headers.put("Idempotency-Key", key.header());
@@ -85,7 +96,7 @@ final class Call {
       return responseOrUndo(key, undo);
     }
     try {
-      return run(Call::readAll);
+      return run(Call::readSuccess);
     } finally {
       api.keys.finish(key);
     }
@@ -97,7 +108,7 @@ final class Call {
     boolean known = false;
     api.cleanups.beginCall();
     try {
-      Response response = run(Call::readAll);
+      Response response = run(Call::readSuccess);
       known = true;
       return response;
     } catch (LockstepException e) {
@@ -115,7 +126,7 @@ final class Call {
 
   ResponseStream stream() throws InterruptedException {
     patient = true;
-    return run((stream, sentAt) -> stream.withoutDeadline());
+    return run(Call::beginStream);
   }
 
   /** Prevents further attempts. Any thread may call this. */
@@ -130,9 +141,22 @@ final class Call {
 
   private <T> T run(Reader<T> reader) throws InterruptedException {
     long start = System.nanoTime();
+    boolean interrupted = false;
     try {
-      return attemptUntilTimeout(reader);
+      while (true) {
+        try {
+          return attemptUntilTimeout(reader);
+        } catch (InterruptedException e) {
+          if (interruptible) {
+            throw e;
+          }
+          interrupted = true;
+        }
+      }
     } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
       if (request.wait.isZero()) {
         api.counters.calls.increment();
         api.counters.callNanos.add(System.nanoTime() - start);
@@ -152,6 +176,9 @@ final class Call {
           throw failure();
         }
         api.counters.failedAttempts.increment();
+        if (lacksSocket) {
+          break; // The node is not at fault, and renewals have their connection to it.
+        }
         api.leader.forget(route);
         route = api.routes.failOver(route, failures.reason(route));
         if (maybeApplied && (request.retry == Retry.NEVER || request.retry == Retry.AT_MOST_ONCE)) {
@@ -170,6 +197,10 @@ final class Call {
   private <T> @Nullable T callRoute(Reader<T> reader) throws InterruptedException {
     while (true) {
       Credentials.Used used = prepare();
+      if (request.ofWait
+          && !api.shortRequestsOfWaits.tryAcquire(timeLeft(), TimeUnit.NANOSECONDS)) {
+        throw failure();
+      }
       try {
         return attempt(used, reader);
       } catch (LockstepException problem) {
@@ -195,6 +226,7 @@ final class Call {
   private <T> @Nullable T attempt(Credentials.Used used, Reader<T> reader)
       throws InterruptedException {
     Attempt attempt = new Attempt(api, route, share, this::timeLeft);
+    lacksSocket = false;
     try {
       ResponseStream stream = attempt.send(withRemainingWait(), headers, used);
       if (stream.status() < 300 || STORED_REFUSALS.contains(stream.status())) {
@@ -203,7 +235,7 @@ final class Call {
           api.leader.observe(stream);
         }
       }
-      if (stream.status() >= 300) {
+      if (stream.status() >= 300 || stream.status() < 200) {
         throw Problems.toException(readAll(stream, attempt.sentAt()));
       }
       T result = reader.read(stream, attempt.sentAt());
@@ -211,8 +243,10 @@ final class Call {
       return result;
     } catch (IOException e) {
       maybeApplied |= attempt.wasSent();
+      lacksSocket = e instanceof Sockets.Exhausted;
       failures.add(attempt.route(), e);
-      if (attempt.wasSent() || e instanceof SocketTimeoutException) {
+      if (e instanceof SocketTimeoutException
+          || (attempt.wasSent() && !(e instanceof ForeignResponse))) {
         api.connections.closeIdle();
       }
       return null;
@@ -221,6 +255,9 @@ final class Call {
       throw e;
     } finally {
       route = attempt.route();
+      if (request.ofWait) {
+        api.shortRequestsOfWaits.release();
+      }
     }
   }
 
@@ -263,7 +300,7 @@ final class Call {
   }
 
   private void pause(long nanos) throws InterruptedException {
-    if (request.cleanup) {
+    if (request.afterClose) {
       TimeUnit.NANOSECONDS.sleep(nanos);
     } else {
       api.pause(Duration.ofNanos(nanos));
@@ -275,7 +312,22 @@ final class Call {
   }
 
   private boolean isStopped() {
-    return cancelled || (api.isClosed() && !request.cleanup);
+    return cancelled || (api.isClosed() && !request.afterClose);
+  }
+
+  private static Response readSuccess(ResponseStream stream, long sentAt)
+      throws IOException, InterruptedException {
+    return ForeignResponse.requireSuccess(readAll(stream, sentAt));
+  }
+
+  private static ResponseStream beginStream(ResponseStream stream, long sentAt)
+      throws ForeignResponse {
+    if (!ForeignResponse.hasHeadersOfNode(stream)
+        && !stream.header("Content-Type").orElse("").startsWith("application/x-ndjson")) {
+      stream.close();
+      throw new ForeignResponse(new Response(stream, new byte[0], sentAt));
+    }
+    return stream.withoutDeadline();
   }
 
   private static Response readAll(ResponseStream stream, long sentAt)

@@ -28,7 +28,7 @@ final class CandidacyThread implements Candidacy {
 
   static Candidacy start(Candidate candidate, Listener listener) {
     CandidacyThread candidacy = new CandidacyThread(candidate, listener);
-    candidacy.thread.start();
+    candidate.grants().api.threads.start(candidacy.thread);
     return candidacy;
   }
 
@@ -41,7 +41,7 @@ final class CandidacyThread implements Candidacy {
           GuardedTask.release(won);
         }
       }
-    } catch (InterruptedException | RuntimeException | Error e) {
+    } catch (Throwable e) {
       listener.failed(e);
     }
   }
@@ -65,7 +65,7 @@ final class CandidacyThread implements Candidacy {
     if (!setCloseAction(term::end) || !term.isActive()) {
       return;
     }
-    term.leadership.onDoubt(term::end);
+    term.leadership.timer.onDoubt(term.leadership.timer.signals, term::end);
     try {
       listener.elected(term);
       // No listener reports that the program has closed the grant itself.

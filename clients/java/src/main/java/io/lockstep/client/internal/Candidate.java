@@ -6,6 +6,7 @@ import io.lockstep.client.Json;
 import io.lockstep.client.LeaderObserver;
 import io.lockstep.client.Leadership;
 import io.lockstep.client.LockstepException;
+import io.lockstep.client.UnavailableException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -81,15 +82,22 @@ record Candidate(GrantClient grants, WatchClient watches, GrantRequest request)
   }
 
   /** Runs the task to its end and resigns. Returns false if the leadership failed first. */
-  private static boolean lead(Task task, HeldLeadership leadership) throws InterruptedException {
-    GuardedTask<Boolean> run =
-        GuardedTask.run(
-            "leader",
-            leadership,
-            () -> {
-              task.lead(leadership);
-              return true;
-            });
+  private boolean lead(Task task, HeldLeadership leadership) throws InterruptedException {
+    GuardedTask<Boolean> run;
+    try {
+      run =
+          GuardedTask.run(
+              "leader",
+              leadership,
+              () -> {
+                task.lead(leadership);
+                return true;
+              });
+    } catch (UnavailableException noThread) {
+      grants.api.log.warn(request.subject() + " cannot begin. " + noThread.getMessage());
+      grants.api.pause(RETRY_PAUSE);
+      return false;
+    }
     // The task can fail before a renewal shows the loss. The resignation then shows it.
     if (run.wasDoubted() || (run.failure() != null && leadership.timer.wasDoubted())) {
       return false;

@@ -5,8 +5,6 @@ import io.lockstep.client.Outcome;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -30,7 +28,6 @@ final class Cleanups {
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
   private static final String CLOSED = "The client is closed.";
   private static final int TASKS_MAX = 10_000;
-  private static final int THREADS_MAX = 16;
 
   /** Makes one call, and throws a LockstepException if it fails. */
   @FunctionalInterface
@@ -58,7 +55,7 @@ final class Cleanups {
 
   private final Api api;
   private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
-  private final ExecutorService threads = Threads.pool("cleanup", THREADS_MAX);
+  private volatile boolean closed;
 
   /** The calls that would need a clean-up if the client closed now. */
   private final AtomicInteger openCalls = new AtomicInteger();
@@ -135,7 +132,8 @@ final class Cleanups {
         interrupted = true;
       }
     }
-    threads.shutdownNow();
+    closed = true;
+    api.threads.cleanups.cancelAll();
     tasks.forEach(task -> abandon(task, CLOSED));
     if (interrupted) {
       Thread.currentThread().interrupt();
@@ -161,13 +159,12 @@ final class Cleanups {
   }
 
   private boolean enqueue(Task task) {
-    try {
-      threads.execute(() -> takeTurn(task));
-      return true;
-    } catch (RejectedExecutionException e) {
+    if (closed) {
       abandon(task, CLOSED);
       return false;
     }
+    api.threads.cleanups.execute(() -> takeTurn(task));
+    return true;
   }
 
   /** Makes one attempt. Then an unfinished task queues again, so that all tasks get their turn. */
@@ -184,8 +181,12 @@ final class Cleanups {
       } else if (canSucceedLater(e) && System.nanoTime() - task.startedAt < AGE_MAX.toNanos()) {
         retry(task);
       } else {
-        abandon(task, threads.isShutdown() ? CLOSED : e.getMessage());
+        abandon(task, closed ? CLOSED : e.getMessage());
       }
+    } catch (RuntimeException e) {
+      abandon(task, e.toString());
+    } catch (OutOfMemoryError e) {
+      retry(task);
     }
   }
 

@@ -6,7 +6,6 @@ import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -53,12 +52,11 @@ final class Connection {
   private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(HTTP);
   private final AtomicLong deadline = new AtomicLong(NO_DEADLINE);
 
-  Connection(Route route, @Nullable SSLContext tls) throws IOException {
+  Connection(Route route, @Nullable SSLContext tls, SocketChannel channel) throws IOException {
     this.route = route;
     this.tls = tls;
-    boolean unix = route.endpoint().socket != null;
-    this.channel = unix ? SocketChannel.open(StandardProtocolFamily.UNIX) : SocketChannel.open();
-    this.socket = unix ? new UnixSocket(channel) : channel.socket();
+    this.channel = channel;
+    this.socket = route.endpoint().socket != null ? new UnixSocket(channel) : channel.socket();
   }
 
   /** Opens the TCP connection, or the Unix socket. */
@@ -116,6 +114,8 @@ final class Connection {
         new BasicClassicHttpRequest(request.method, null, null, origin + request.target());
     message.addHeader("Host", endpoint.authority);
     message.addHeader("User-Agent", "lockstep-java");
+    // Without this header, a proxy may compress the response (RFC 9110, section 12.5.3).
+    message.addHeader("Accept-Encoding", "identity");
     headers.forEach(message::addHeader);
     if (!request.method.equals("GET")) {
       message.addHeader("Content-Length", request.body.length);
@@ -142,7 +142,7 @@ final class Connection {
         }
       }
       ClassicHttpResponse response = http.receiveResponseHeader();
-      while (response.getCode() < 200) {
+      while (response.getCode() < 200 && response.getCode() != 101) {
         response = http.receiveResponseHeader();
       }
       if (MessageSupport.canResponseHaveBody(request.getMethod(), response)) {
@@ -208,10 +208,6 @@ final class Connection {
 
   /** Closes the channel and not the TLS socket, whose last message could block. */
   void close() {
-    try {
-      channel.close();
-    } catch (IOException ignored) {
-      // The channel counts as closed all the same.
-    }
+    Sockets.close(channel);
   }
 }

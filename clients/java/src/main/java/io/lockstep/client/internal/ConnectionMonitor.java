@@ -53,7 +53,13 @@ final class ConnectionMonitor {
     Listener listener = new Listener(consumer);
     listeners.add(listener);
     if (running.compareAndSet(false, true)) {
-      Threads.daemon("connection", this::run).start();
+      try {
+        api.threads.start(Threads.daemon("connection", this::run));
+      } catch (LockstepException e) {
+        listener.close();
+        running.set(false);
+        throw e;
+      }
     }
     return listener;
   }

@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import java.io.IOException;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Iterator;
@@ -14,8 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of a client. Their number has no limit, so a renewal never waits for one. While
- * any is open, a thread closes those that have passed their deadline: a socket's own timeout would
- * cover neither a write nor a response that arrives byte by byte.
+ * the client has a lease, the last idle one of a route serves only renewals and releases.
+ *
+ * <p>While any is open, a thread closes those that have passed their deadline: a socket's own
+ * timeout would cover neither a write nor a response that arrives byte by byte.
  */
 final class ConnectionPool {
   /** Nodes close an idle connection after 75 s, and many balancers after 60 s. */
@@ -29,7 +32,20 @@ final class ConnectionPool {
   private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
 
   private final AtomicBoolean checking = new AtomicBoolean();
+  private final Sockets sockets;
+  private final Workers timeouts;
+  private volatile boolean keepsOne;
   private volatile boolean closed;
+
+  ConnectionPool(Sockets sockets, Workers timeouts) {
+    this.sockets = sockets;
+    this.timeouts = timeouts;
+  }
+
+  /** Sets whether the client has a lease to renew. */
+  void keepOne(boolean keep) {
+    keepsOne = keep;
+  }
 
   /**
    * Returns an idle or a new connection. No request was sent if this fails.
@@ -37,19 +53,24 @@ final class ConnectionPool {
    * @param connectBy the {@link System#nanoTime} by which TCP must be connected
    * @param readyBy the time by which TLS must be set up
    */
-  Connection take(Route route, @Nullable SSLContext tls, long connectBy, long readyBy)
+  Connection take(
+      Route route, @Nullable SSLContext tls, Sockets.Purpose purpose, long connectBy, long readyBy)
       throws IOException, InterruptedException {
-    Connection reused = takeIdle(route, tls, readyBy);
+    Connection reused = takeIdle(route, tls, keepsOne && purpose == Sockets.Purpose.CALL, readyBy);
     if (reused != null) {
       return reused;
     }
-    Connection connection = new Connection(route, tls);
+    Connection connection = new Connection(route, tls, openSocket(purpose));
     connection.closeAt(connectBy);
     open.add(connection);
     if (checking.compareAndSet(false, true)) {
-      Threads.unlimited().execute(this::checkDeadlines);
+      timeouts.execute(this::checkDeadlines);
     }
     try {
+      if (!timeouts.catchUp()) {
+        open.remove(connection);
+        throw new Sockets.Exhausted(new IOException("no thread can start to watch its timeout"));
+      }
       connection.connect();
       connection.closeAt(readyBy);
       connection.handshake();
@@ -59,10 +80,28 @@ final class ConnectionPool {
     }
   }
 
+  private SocketChannel openSocket(Sockets.Purpose purpose) throws Sockets.Exhausted {
+    try {
+      return sockets.open(purpose);
+    } catch (Sockets.Exhausted e) {
+      if (purpose != Sockets.Purpose.RENEWAL) {
+        throw e;
+      }
+      closeIdle(); // Connections to other nodes have files.
+      return sockets.open(purpose);
+    }
+  }
+
   @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // Only remove tells which thread won.
-  private @Nullable Connection takeIdle(Route route, @Nullable SSLContext tls, long deadline) {
+  private @Nullable Connection takeIdle(
+      Route route, @Nullable SSLContext tls, boolean leaveOne, long deadline) {
+    boolean skip = leaveOne;
     for (Connection connection : idle) {
-      if (connection.route.equals(route) && idle.remove(connection)) {
+      if (!connection.route.equals(route)) {
+        continue;
+      } else if (skip) {
+        skip = false;
+      } else if (idle.remove(connection)) {
         connection.closeAt(deadline);
         // A connection keeps the certificate with which it was opened.
         if (connection.tls == tls && connection.isOpen() && connection.isUsable()) {
@@ -102,10 +141,20 @@ final class ConnectionPool {
   private void checkDeadlines() {
     do {
       while (!open.isEmpty()) {
-        LockSupport.parkNanos(closeExpired());
+        LockSupport.parkNanos(closeExpiredOrReport());
+        Thread.interrupted();
       }
       checking.set(false);
     } while (!open.isEmpty() && checking.compareAndSet(false, true));
+  }
+
+  private long closeExpiredOrReport() {
+    try {
+      return closeExpired();
+    } catch (Throwable e) {
+      Threads.report(e);
+      return CHECK_INTERVAL_MAX;
+    }
   }
 
   /** Returns the time until the next check. */

@@ -34,7 +34,7 @@ final class Credentials {
   private volatile @Nullable Used accepted;
 
   /** Uses {@code context}, if there is one, in place of the folder of certificates. */
-  Credentials(Settings settings, @Nullable SSLContext context, Log log) {
+  Credentials(Settings settings, @Nullable SSLContext context, Log log, Workers threads) {
     Supplier<String> source = settings.tokenSource();
     Path folder = settings.certificates();
     this.fixedToken = settings.token();
@@ -48,14 +48,16 @@ final class Credentials {
                 e ->
                     log.warn(
                         "The client keeps its token, because it cannot get a new one. "
-                            + e.getMessage()));
+                            + e.getMessage()),
+                threads);
     this.certificates =
         folder == null || context != null || !settings.usesTls()
             ? null
             : new CachedValue<>(
                 CertificateFolder.read(folder, null),
                 previous -> CertificateFolder.read(folder, previous),
-                e -> log.warn("The client keeps its certificates: " + e.getMessage()));
+                e -> log.warn("The client keeps its certificates: " + e.getMessage()),
+                threads);
   }
 
   /** Returns the present credentials. It waits only for the first token of a supplier. */

@@ -42,7 +42,7 @@ final class Endpoint {
   private final Resolver resolver;
   private final CachedValue<List<InetAddress>> addresses;
 
-  Endpoint(String url, Resolver resolver, Log log) {
+  Endpoint(String url, Resolver resolver, Log log, Workers threads) {
     this.socket = url.startsWith(UNIX) ? Path.of(url.substring(UNIX.length())) : null;
     URI uri = URI.create(socket == null ? url : "http://127.0.0.1");
     this.url = url;
@@ -58,7 +58,7 @@ final class Endpoint {
         "The client keeps the last addresses of " + firstHop + ". The look-up failed: ";
     List<InetAddress> literal = literal(firstHop);
     this.needsLookUp = literal == null;
-    this.addresses = new CachedValue<>(literal, this::lookUp, e -> log.warn(keeping + e));
+    this.addresses = new CachedValue<>(literal, this::lookUp, e -> log.warn(keeping + e), threads);
   }
 
   /** Returns the addresses that the client knows, without a look-up. */

@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.ApiResponse;
+import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.UnavailableException;
@@ -26,6 +27,7 @@ final class Failures {
   private final Map<Route, String> reasons = new LinkedHashMap<>();
   private @Nullable LockstepException lastProblem;
   private @Nullable IOException lastFailure;
+  private @Nullable Response lastForeign;
 
   /** Returns whether the same request can succeed when the cluster has recovered. */
   static boolean isTemporary(LockstepException error) {
@@ -46,6 +48,9 @@ final class Failures {
 
   void add(Route route, IOException failure) {
     lastFailure = failure;
+    if (failure instanceof ForeignResponse foreign) {
+      lastForeign = foreign.response;
+    }
     reasons.put(route, describe(failure));
   }
 
@@ -75,6 +80,13 @@ final class Failures {
     }
     StringJoiner tried = new StringJoiner(", ");
     reasons.forEach((route, reason) -> tried.add(route + " (" + reason + ")"));
+    if (lastForeign != null) {
+      String message =
+          "No node responded: %s. Check that each endpoint is a Lockstep node, or a proxy that"
+                  .formatted(tried)
+              + " reaches one and passes its headers on.";
+      return LockstepException.of(lastForeign, Json.object(), outcome, message);
+    }
     String remedy =
         reasons.containsValue(UNTRUSTED)
             ? "Give the cluster's ca.crt, and use a host name that the node's certificate has."
@@ -84,7 +96,9 @@ final class Failures {
   }
 
   private static String describe(IOException failure) {
-    if (failure instanceof UnknownHostException || failure instanceof ProtocolException) {
+    if (failure instanceof UnknownHostException
+        || failure instanceof ProtocolException
+        || failure instanceof Sockets.Exhausted) {
       return String.valueOf(failure.getMessage());
     } else if (failure instanceof SocketTimeoutException) {
       return "timed out";

@@ -23,11 +23,13 @@ final class GrantClient {
   final Api api;
   final LeaseClient leases;
   final ThreadHolds holds = new ThreadHolds();
+  private final LocalQueues queues;
   private volatile boolean guardsAcceptLease;
 
   GrantClient(Api api, LeaseClient leases) {
     this.api = api;
     this.leases = leases;
+    this.queues = new LocalQueues(api.settings().clock());
   }
 
   /** Describes a grant that names this client as its owner. */
@@ -42,6 +44,12 @@ final class GrantClient {
 
   Optional<Acquired> tryAcquire(GrantRequest request) {
     return unlessBusy(() -> acquireNow(request, Duration.ZERO));
+  }
+
+  /** Continues the request after an interrupt, which stays set. */
+  Optional<Acquired> tryAcquireUninterruptibly(GrantRequest request) {
+    return unlessBusy(
+        () -> hold(request, api.callUninterruptibly(prepareImmediate(request, Duration.ZERO))));
   }
 
   Optional<Acquired> tryAcquire(GrantRequest request, Duration wait) throws InterruptedException {
@@ -69,15 +77,24 @@ final class GrantClient {
 
   /** Asks for the grant without a queue, and without renewing it. */
   Response send(GrantRequest request, Duration outageMax) {
-    return api.call(
+    return api.call(prepareImmediate(request, outageMax));
+  }
+
+  private Request prepareImmediate(GrantRequest request, Duration outageMax) {
+    leases.reserve();
+    Request immediate =
         request
             .immediate()
             .outlastsOutage(outageMax)
-            .undoIfUnknown(request.subject(), late -> request.granted(late.json()).release()));
+            .undoIfUnknown(request.subject(), late -> request.granted(late.json()).release());
+    return outageMax.isZero() ? immediate : immediate.ofWait();
   }
 
   Acquired acquireNow(GrantRequest request, Duration outageMax) {
-    Response response = send(request, outageMax);
+    return hold(request, send(request, outageMax));
+  }
+
+  private Acquired hold(GrantRequest request, Response response) {
     Json body = response.json();
     GrantId id = request.granted(body);
     LeaseTimer timer = leases.startRenewing(id.lease(), id, Expiry.of(body, response.sentAt()));
@@ -88,25 +105,41 @@ final class GrantClient {
   Acquired acquire(GrantRequest request, Duration wait) throws InterruptedException {
     checkWait(wait);
     Duration limited = wait.compareTo(FOREVER) > 0 ? FOREVER : wait;
-    Waiter waiter = new Waiter(this, request, api.settings().clock().nanos() + limited.toNanos());
     try {
-      Acquired acquired = wait.isZero() ? null : waiter.awaitWithIdleLease();
-      if (acquired != null) {
-        return acquired;
-      }
-      try {
-        return acquireNow(request, limited);
-      } catch (LockstepException e) {
-        if (wait.isZero() || !waiter.continuesAfter(e)) {
-          throw e;
-        }
-      }
-      return waiter.await();
+      return wait.isZero()
+          ? acquireNow(request, wait)
+          : await(request, api.settings().clock().nanos() + limited.toNanos());
     } catch (LockstepException e) {
       if (e.code().equals("interrupted") && Thread.interrupted()) {
         throw new InterruptedException("The wait for " + request.names() + " was interrupted.");
       }
       throw e;
+    }
+  }
+
+  private Acquired await(GrantRequest request, long end) throws InterruptedException {
+    try (LocalQueues.Turn turn = queues.enter(request)) {
+      if (!turn.await(end)) {
+        if (turn.isKnownToBeBusy()) {
+          throw Waiter.stayedBusy(request);
+        }
+        // The grant may be free for all, as a shared lock is, or the cluster may be unreachable.
+        return hold(request, api.call(prepareImmediate(request, Duration.ZERO).ofWait()));
+      }
+      Waiter waiter = new Waiter(this, request, turn, end);
+      Acquired acquired = waiter.awaitWithIdleLease();
+      if (acquired != null) {
+        return acquired;
+      }
+      try {
+        long left = end - api.settings().clock().nanos();
+        return acquireNow(request, Duration.ofNanos(Math.max(1, left)));
+      } catch (LockstepException e) {
+        if (!waiter.continuesAfter(e)) {
+          throw e;
+        }
+      }
+      return waiter.await();
     }
   }
 

@@ -1,8 +1,12 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.LockstepException;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +14,16 @@ import org.jspecify.annotations.Nullable;
  * mistaken for an interrupt of the caller.
  */
 final class GuardedTask<T extends @Nullable Object> {
+  /** The time between interrupts of work that goes on after a loss. */
+  static final Duration REMINDER_INTERVAL = Duration.ofMillis(100);
+
+  private enum Event {
+    DOUBT,
+    LOSS,
+    END
+  }
+
+  private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
   private @Nullable T result;
   private @Nullable Throwable failure;
   private boolean doubted;
@@ -27,9 +41,8 @@ final class GuardedTask<T extends @Nullable Object> {
     boolean interrupted;
     try {
       Thread thread = Threads.daemon(threadName, () -> task.call(work));
-      thread.start();
-      grant.onDoubt(thread::interrupt);
-      interrupted = join(thread);
+      grant.leases.api.threads.start(thread);
+      interrupted = task.supervise(thread, grant);
       task.doubted = grant.timer.wasDoubted();
     } finally {
       release(grant);
@@ -67,21 +80,44 @@ final class GuardedTask<T extends @Nullable Object> {
       result = work.call();
     } catch (Throwable e) {
       failure = e;
+    } finally {
+      events.add(Event.END);
     }
   }
 
-  /** Passes interrupts on to the work. Returns whether there was one. */
-  private static boolean join(Thread thread) {
+  /**
+   * Interrupts the work once in doubt, and again and again after a loss. It also passes the
+   * caller's interrupts on, and returns whether there was one.
+   */
+  private boolean supervise(Thread thread, HeldGrant grant) {
+    LeaseTimer timer = grant.timer;
+    timer.onDoubt(timer.signals, () -> events.add(Event.DOUBT));
+    timer.onLost(timer.signals, () -> events.add(Event.LOSS));
     boolean interrupted = false;
+    boolean lost = false;
+    int reminders = 0;
     while (true) {
       try {
-        thread.join();
-        return interrupted;
+        Event event =
+            events.poll(lost ? REMINDER_INTERVAL.toNanos() : Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+        if (event == Event.END) {
+          return interrupted;
+        } else if (event == Event.LOSS) {
+          lost = true;
+          continue;
+        } else if (event == null && reminders++ == 0) {
+          grant.leases.api.log.warn(goesOn(grant.id.subject()));
+        }
       } catch (InterruptedException e) {
         interrupted = true;
-        thread.interrupt();
       }
+      thread.interrupt();
     }
+  }
+
+  /** Returns the warning for work that has not ended after a loss. */
+  static String goesOn(String subject) {
+    return subject + " is lost, but its work goes on. The client interrupts it until it ends.";
   }
 
   static void release(HeldGrant grant) {

@@ -24,7 +24,7 @@ public class HeldGrant extends Held implements Grant {
   final GrantId id;
   final AtomicBoolean closed = new AtomicBoolean();
   final Cleanups cleanups;
-  private final LeaseClient leases;
+  final LeaseClient leases;
   private final Acquired acquired;
 
   HeldGrant(LeaseClient leases, Acquired acquired) {
@@ -98,6 +98,15 @@ public class HeldGrant extends Held implements Grant {
     }
     if (state() == State.LOST) {
       throw timer.lostError();
+    }
+  }
+
+  /** Ends a grant that has reached nobody. It does not block. */
+  void abandon() {
+    if (!closed.getAndSet(true)) {
+      timer.lose("each future that waited for it has ended.");
+      cleanups.runQuietly(
+          id.subject(), acquired.separateLease != null ? leaseDeletion() : id.release());
     }
   }
 

@@ -17,12 +17,13 @@ final class HeldShard implements Shard {
   private final WorkerLease lease;
   private final int number;
   private final long token;
-  private final Listeners listeners = new Listeners();
+  private final Listeners listeners;
   private final AtomicReference<Optional<StopReason>> stopReason =
       new AtomicReference<>(Optional.empty());
   private volatile @Nullable State finalState;
 
   HeldShard(WorkerLease lease, int number, long token) {
+    this.listeners = new Listeners(lease.api.threads);
     this.lease = lease;
     this.number = number;
     this.token = token;

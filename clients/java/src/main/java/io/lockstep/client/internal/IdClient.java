@@ -21,6 +21,7 @@ record IdClient(Api api, LeaseClient leases) implements Ids {
 
   @Override
   public WorkerId leaseWorkerId(String pool, int bits, Duration ttl) {
+    leases.reserve();
     Response response =
         api.call(
             Request.post("/v1/worker-ids/" + Request.escape(pool) + ":lease")

@@ -66,7 +66,7 @@ final class LeaderRoute {
             == FORWARDED_WRITES_MIN
         && api.routes.count() > 1
         && beginSearch()) {
-      Threads.unlimited().execute(() -> search(leader, response.route));
+      api.threads.tasks.tryExecuteNow(() -> search(leader, response.route));
     }
   }
 

@@ -27,9 +27,15 @@ public final class LeaseClient implements Leases {
 
   @Override
   public Lease grant(Duration ttl, Map<String, String> labels) {
+    reserve();
     Json body = Json.object().put("ttl", ttl).put("labels", labels.isEmpty() ? null : labels);
     Response response = api.call(creation(body));
     return hold(response.json().text("id"), Expiry.of(response));
+  }
+
+  /** Gets the threads and sockets that a lease needs, or throws. Call it before the request. */
+  void reserve() {
+    renewer.reserve();
   }
 
   /** Starts to renew the lease in the field {@code lease} of a response. */
@@ -61,7 +67,8 @@ public final class LeaseClient implements Leases {
           String message = subject + " expires before the responses arrive. Use a longer ttl.";
           throw new GrantLostException("grant-lost", Outcome.APPLIED, 0, message, null);
         }
-        expiry = Expiry.of(api.call(grant == null ? renewal(lease) : grant.renewal()));
+        Request request = grant == null ? renewal(lease) : grant.renewal();
+        expiry = Expiry.of(api.callUninterruptibly(request.asRenewal(false)));
       }
       if (api.isClosed()) {
         throw Api.closedError(Outcome.APPLIED);
@@ -70,7 +77,7 @@ public final class LeaseClient implements Leases {
       api.cleanups.run(subject, grant == null ? deletion(lease) : grant.release());
       throw LockstepException.of(e.code(), Outcome.APPLIED, e.status(), e.getMessage(), e);
     }
-    LeaseTimer timer = new LeaseTimer(subject, clock, expiry, log);
+    LeaseTimer timer = new LeaseTimer(subject, clock, expiry, log, api.threads);
     renewer.add(timer, lease, grant);
     return timer;
   }
@@ -79,9 +86,9 @@ public final class LeaseClient implements Leases {
     return renewer.heldGrants();
   }
 
-  /** Marks all leases and grants as lost, because nothing renews them any more. */
+  /** Marks the leases and grants as lost. Only those of workers are renewed from now on. */
   void close() {
-    renewer.loseAll();
+    renewer.loseAllButWorkers();
     idle.deleteAll();
   }
 

@@ -21,7 +21,10 @@ final class LeaseTimer {
   private final Clock clock;
   private final Log log;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Listeners own = new Listeners();
+  private final Listeners own;
+
+  /** The client's own listeners. They need no thread, so they must neither block nor call back. */
+  final Listeners signals = new Listeners(Runnable::run, Runnable::run);
 
   /** Each shard on the lease has its own listeners, which end with its task. */
   private final Set<Listeners> subscribers = new LinkedHashSet<>();
@@ -39,7 +42,8 @@ final class LeaseTimer {
   private record Handle(WeakReference<Object> object, Throwable origin) {}
 
   /** The subject begins messages, such as "The lock 'backup'". */
-  LeaseTimer(String subject, Clock clock, Expiry expiry, Log log) {
+  LeaseTimer(String subject, Clock clock, Expiry expiry, Log log, Threads threads) {
+    this.own = new Listeners(threads);
     this.log = log;
     this.subject = subject;
     this.clock = clock;

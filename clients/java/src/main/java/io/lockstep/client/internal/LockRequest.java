@@ -51,7 +51,7 @@ record LockRequest(GrantClient grants, GrantRequest request) implements LockBuil
   @Override
   public CompletableFuture<Grant> acquireAsync(Duration wait) {
     GrantClient.checkWait(wait);
-    return AsyncAcquire.start(() -> acquire(wait));
+    return GrantFuture.start(grants.api.threads, () -> acquire(wait));
   }
 
   @Override

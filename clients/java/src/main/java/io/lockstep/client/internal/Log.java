@@ -2,7 +2,6 @@ package io.lockstep.client.internal;
 
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -11,15 +10,17 @@ import org.jspecify.annotations.Nullable;
  * renewal. Lines beyond the limit of its queue are dropped.
  */
 final class Log {
-  static final Log NONE = new Log(null);
+  static final Log NONE = new Log(null, new Workers(Resources.SYSTEM, "log", 1));
 
   private static final int QUEUED_LINES_MAX = 1_000;
   private static final int FLUSH_MILLIS_MAX = 500;
 
   private final System.@Nullable Logger logger;
-  private final ThreadPoolExecutor writer = Threads.pool("log", 1);
+  private final Workers writer;
+  private volatile boolean used;
 
-  Log(System.@Nullable Logger logger) {
+  Log(System.@Nullable Logger logger, Workers writer) {
+    this.writer = writer;
     this.logger = logger;
   }
 
@@ -41,16 +42,16 @@ final class Log {
 
   /** Waits briefly for the queued lines, because the program may exit next. */
   void flush() throws InterruptedException {
-    if (writer.getPoolSize() > 0) {
-      CountDownLatch written = new CountDownLatch(1);
-      writer.execute(written::countDown);
+    CountDownLatch written = new CountDownLatch(1);
+    if (used && writer.tryExecute(written::countDown)) {
       written.await(FLUSH_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }
   }
 
   private void write(Level level, String message, @Nullable Throwable trace) {
     System.Logger target = logger;
-    if (target != null && writer.getQueue().size() < QUEUED_LINES_MAX) {
+    if (target != null && writer.queued() < QUEUED_LINES_MAX) {
+      used = true;
       writer.execute(() -> target.log(level, oneLine(message), trace));
     }
   }

@@ -8,6 +8,7 @@ import io.lockstep.client.Outcome;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Sends the requests for one latch. */
 record NamedLatch(Api api, String name) implements Latch {
@@ -31,9 +32,10 @@ record NamedLatch(Api api, String name) implements Latch {
     do {
       Duration round = Duration.ofNanos(Math.min(left, ROUND_NANOS));
       Duration outage = Duration.ofNanos(Math.min(left, GrantClient.FOREVER.toNanos()));
-      Request request = Request.waiting(round, rest -> arrival(id, parties, rest));
+      Function<Duration, Request> request =
+          time -> Request.waiting(time, rest -> arrival(id, parties, rest)).outlastsOutage(outage);
       try {
-        if (stateOf(api.callInterruptibly(request.outlastsOutage(outage))).isOpen()) {
+        if (stateOf(api.latchPolls.send(round, earlier != Outcome.APPLIED, request)).isOpen()) {
           return true;
         }
       } catch (LockstepException e) {

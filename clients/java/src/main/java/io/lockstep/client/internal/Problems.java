@@ -9,22 +9,12 @@ import java.util.StringJoiner;
 final class Problems {
   private Problems() {}
 
-  static LockstepException toException(Response response) {
-    Json problem;
-    try {
-      problem = Json.parse(response.body());
-    } catch (IllegalArgumentException e) {
-      problem = Json.NULL;
+  static LockstepException toException(Response response) throws ForeignResponse {
+    if (response.status() == 304 && ForeignResponse.hasHeadersOfNode(response.head)) {
+      String message = "The resource has not changed. Omit If-None-Match to read it.";
+      return new LockstepException("bad-response", Outcome.NOT_APPLIED, 304, message, null);
     }
-    if (!problem.get("code").isText()) {
-      String message =
-          response.endpoint()
-              + " responded with status "
-              + response.status()
-              + " and no error code. Check that it is a Lockstep node.";
-      Outcome outcome = response.status() >= 500 ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
-      return LockstepException.of(response, Json.object(), outcome, message);
-    }
+    Json problem = ForeignResponse.requireProblem(response);
     Outcome outcome =
         switch (problem.text("outcome", "unknown")) {
           case "applied" -> Outcome.APPLIED;

@@ -86,7 +86,7 @@ final class RegisteredKey implements Registration {
       if (e.status() == 413 || e.status() == 422) {
         value = before; // No retry could write this value.
       }
-      Threads.unlimited().execute(this::repair);
+      api.threads.tasks.tryExecuteNow(this::repair); // Otherwise the next renewal repairs it.
       throw e;
     }
   }

@@ -10,17 +10,20 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Renews the leases and grants of a client. One thread compares their deadlines with the clock at
  * short intervals, because a timer would miss a suspension of the machine. It never waits for the
  * network: threads that do nothing else send the renewals, in bulk if several are due.
+ *
+ * <p>The lease of a worker outlasts the client, because its shards must not move while a task runs.
  */
 final class Renewer {
   private static final Duration TICK = Duration.ofMillis(50);
+  private static final String CLOSED = "the client was closed.";
   private static final int BULK_MAX = 10_000;
   private static final long BULK_PAUSE = Duration.ofMinutes(1).toNanos();
 
@@ -48,7 +51,6 @@ final class Renewer {
   private final IdleLeases idle;
   private final Clock clock;
   private final Map<LeaseTimer, Entry> entries = new ConcurrentHashMap<>();
-  private final ExecutorService senders = Threads.pool("renewal", 64);
   private final AtomicBoolean started = new AtomicBoolean();
   private volatile long bulkAllowedAt;
 
@@ -59,16 +61,28 @@ final class Renewer {
     this.bulkAllowedAt = clock.nanos();
   }
 
+  /** Gets all that renewals, listeners and releases need, until the client is closed. */
+  void reserve() {
+    api.requireOpen();
+    if (started.compareAndSet(false, true)) {
+      api.threads.deadlines.execute(this::run);
+    }
+    if (!api.threads.reserve()) {
+      throw Threads.noResources("start the threads that keep a grant");
+    } else if (!api.sockets.reserve()) {
+      throw Threads.noResources("open the sockets that keep a grant");
+    }
+  }
+
   /** Renews a lease, or the grant on it, until the timer is released or lost. */
   void add(LeaseTimer timer, String lease, @Nullable GrantId grant) {
     if (grant != null) {
-      timer.onLost(api.counters.lostGrants::increment);
+      timer.onLost(timer.signals, api.counters.lostGrants::increment);
     }
     entries.put(timer, new Entry(timer, lease, grant));
+    api.connections.keepOne(true);
     if (api.isClosed()) {
-      loseAll();
-    } else if (started.compareAndSet(false, true)) {
-      Threads.daemon("deadlines", this::run).start();
+      timer.lose(CLOSED);
     }
   }
 
@@ -77,26 +91,33 @@ final class Renewer {
     return entries.values().stream().filter(e -> e.grant != null && e.timer.tick(now)).count();
   }
 
-  void loseAll() {
-    entries.keySet().forEach(timer -> timer.lose("the client was closed."));
+  void loseAllButWorkers() {
+    entries.values().stream().filter(e -> !e.isWorker()).forEach(e -> e.timer.lose(CLOSED));
   }
 
+  /** No error and no interrupt ends this loop. */
   private void run() {
-    try {
-      while (!api.isClosed()) {
-        api.pause(TICK);
+    while (!api.isClosed() || !entries.isEmpty()) {
+      try {
+        Thread.interrupted();
+        LockSupport.parkNanos(TICK.toNanos());
         tick();
+      } catch (Throwable e) {
+        Threads.report(e);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      loseAll();
     }
+    api.sockets.endReserve();
+    api.threads.endReserve();
   }
 
   private void tick() {
+    if (api.isClosed()) {
+      loseAllButWorkers();
+    }
     long now = clock.nanos();
     entries.keySet().removeIf(timer -> !timer.tick(now));
+    api.connections.keepOne(!entries.isEmpty());
+    api.threads.catchUp();
     idle.deleteUnusable(now);
     if (entries.keySet().stream().noneMatch(timer -> timer.isDue(now))) {
       return;
@@ -114,12 +135,24 @@ final class Renewer {
     }
     for (int from = 0; from < due.size(); from += BULK_MAX) {
       List<Entry> batch = due.subList(from, Math.min(due.size(), from + BULK_MAX));
-      senders.execute(() -> renewInBulk(batch));
+      start(batch, () -> renewInBulk(batch));
     }
   }
 
   private void renewSingly(Entry entry) {
-    senders.execute(() -> renew(entry));
+    start(List.of(entry), () -> renew(entry));
+  }
+
+  /** Each renewal must report its end, or no further one would begin. */
+  private void start(List<Entry> batch, Runnable renewal) {
+    api.threads.renewals.execute(
+        () -> {
+          try {
+            renewal.run();
+          } catch (Throwable e) {
+            batch.forEach(entry -> entry.timer.renewalFailed(e.toString()));
+          }
+        });
   }
 
   private void renew(Entry entry) {
@@ -130,7 +163,7 @@ final class Renewer {
     try {
       Request request =
           entry.grant == null ? LeaseClient.renewal(entry.lease) : entry.grant.renewal();
-      Response response = send(request, remaining);
+      Response response = send(request.asRenewal(entry.isWorker()), remaining);
       entry.renewed(response.json(), response.sentAt());
     } catch (LockstepException e) {
       if (LeaseClient.hasEnded(e)) {
@@ -157,6 +190,7 @@ final class Renewer {
     Json body = Json.object().put("ids", batch.stream().map(Entry::lease).toList());
     Request request =
         Request.post("/v1/leases:renew").body(body).retry(ApiRequest.Retry.REPEATABLE);
+    request.asRenewal(batch.stream().anyMatch(Entry::isWorker));
     try {
       Response response = send(request, Collections.min(times));
       List<Json> results = response.json().list("results");

@@ -41,7 +41,9 @@ public final class Request implements ApiRequest {
   Duration outageMax = Duration.ZERO;
   @Nullable Function<Duration, Request> withWait;
   @Nullable Undo undo;
-  boolean cleanup;
+  Sockets.Purpose purpose = Sockets.Purpose.CALL;
+  boolean afterClose;
+  boolean ofWait;
   private boolean logged;
 
   private Request(String method, String path, Retry retry) {
@@ -174,9 +176,23 @@ public final class Request implements ApiRequest {
     return logged || (retry != Retry.READ && !method.equals("GET"));
   }
 
-  /** Lets the client send the request also after it is closed. */
+  /** Lets the request use the reserve for releases, also after the client is closed. */
   Request asCleanup() {
-    this.cleanup = true;
+    this.purpose = Sockets.Purpose.RELEASE;
+    this.afterClose = true;
+    return this;
+  }
+
+  /** Lets the request use the reserve for renewals. */
+  Request asRenewal(boolean alsoAfterClose) {
+    this.purpose = Sockets.Purpose.RENEWAL;
+    this.afterClose = alsoAfterClose;
+    return this;
+  }
+
+  /** Marks a short request of a wait. The client has only a few of them open at a time. */
+  Request ofWait() {
+    this.ofWait = true;
     return this;
   }
 

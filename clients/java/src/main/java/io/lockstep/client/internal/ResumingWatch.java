@@ -100,10 +100,7 @@ final class ResumingWatch implements ApiWatch {
       outageLogged = false;
     } catch (LockstepException e) {
       boolean temporary =
-          e.code().equals("unreachable")
-              || e.status() >= 500
-              || e.status() == 408
-              || e.status() == 429;
+          Failures.isTemporary(e) || e.status() >= 500 || e.status() == 408 || e.status() == 429;
       if (!temporary || staysOverQuota(e)) {
         throw e;
       }

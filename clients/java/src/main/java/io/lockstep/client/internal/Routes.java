@@ -22,9 +22,9 @@ final class Routes {
 
   private record Failure(Route route, String reason) {}
 
-  Routes(Settings settings, Log log) {
+  Routes(Settings settings, Log log, Workers threads) {
     for (String url : settings.endpoints()) {
-      endpoints.add(new Endpoint(url, settings.resolver(), log));
+      endpoints.add(new Endpoint(url, settings.resolver(), log, threads));
     }
     this.current = new AtomicReference<>(new Route(endpoints.get(0), null));
     this.log = log;

@@ -29,13 +29,13 @@ record SemaphoreRequest(GrantClient grants, GrantRequest request) implements Sem
   }
 
   @Override
-  public Grant acquire(Duration wait) throws InterruptedException {
+  public HeldGrant acquire(Duration wait) throws InterruptedException {
     return new HeldGrant(grants.leases, grants.acquire(request, wait));
   }
 
   @Override
   public CompletableFuture<Grant> acquireAsync(Duration wait) {
     GrantClient.checkWait(wait);
-    return AsyncAcquire.start(() -> acquire(wait));
+    return GrantFuture.start(grants.api.threads, () -> acquire(wait));
   }
 }

@@ -35,6 +35,7 @@ public record Settings(
     @Nullable Runnable onQueued,
     Clock clock,
     Resolver resolver,
+    Resources resources,
     System.@Nullable Logger logger)
     implements ClientSettings {
   private static final List<String> DEFAULT_ENDPOINTS =
@@ -63,6 +64,7 @@ public record Settings(
         onQueued,
         clock,
         resolver,
+        resources,
         logger);
   }
 
@@ -70,7 +72,8 @@ public record Settings(
   public Settings withSocket(Path file) {
     List<String> socket = List.of(Endpoint.UNIX + file);
     return new Settings(
-        socket, null, null, null, timeout, owner, null, onQueued, clock, resolver, logger);
+        socket, null, null, null, timeout, owner, null, onQueued, clock, resolver, resources,
+        logger);
   }
 
   boolean usesTls() {
@@ -101,6 +104,7 @@ public record Settings(
     private @Nullable Runnable onQueued;
     private Clock clock = Clock.system();
     private Resolver resolver = Resolver.system();
+    private Resources resources = Resources.SYSTEM;
     private System.@Nullable Logger logger;
 
     private Builder() {}
@@ -186,6 +190,12 @@ public record Settings(
       return this;
     }
 
+    /** Replaces the source of threads and sockets, for tests. */
+    public Builder resources(Resources resources) {
+      this.resources = resources;
+      return this;
+    }
+
     /** Lets the client log to the logger {@code io.lockstep.client}. */
     public Builder logging() {
       return logging(System.getLogger("io.lockstep.client"));
@@ -229,6 +239,7 @@ public record Settings(
           onQueued,
           clock,
           resolver,
+          resources,
           logger);
     }
   }

@@ -6,7 +6,6 @@ import io.lockstep.client.ShardGroup;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -66,21 +65,28 @@ final class ShardClient {
     }
   }
 
-  /** Waits at most for the client's timeout, because a task may never end. */
+  /**
+   * Waits at most for the client's timeout, because a task may never end. Its worker then keeps its
+   * lease in the background.
+   */
   void close() {
     closing = true;
     loops.forEach(ShardLoop::close);
     // A task that closes the client would wait for itself.
-    CompletableFuture<?>[] ends =
-        loops.stream()
-            .filter(loop -> !loop.ownsCurrentThread())
-            .map(loop -> loop.ended)
-            .toArray(CompletableFuture<?>[]::new);
-    if (!api.isClosed()) {
-      CompletableFuture.allOf(ends)
-          .thenApply(all -> true)
-          .completeOnTimeout(false, api.settings().timeout().toNanos(), TimeUnit.NANOSECONDS)
-          .join();
+    List<ShardLoop> others = loops.stream().filter(loop -> !loop.ownsCurrentThread()).toList();
+    long end = System.nanoTime() + (api.isClosed() ? 0 : api.settings().timeout().toNanos());
+    boolean interrupted = false;
+    for (ShardLoop loop : others) {
+      while (loop.ended.getCount() > 0 && end - System.nanoTime() > 0) {
+        try {
+          loop.ended.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 }

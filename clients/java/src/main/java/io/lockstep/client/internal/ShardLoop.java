@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * task runs.
  */
 final class ShardLoop implements WatchThread.Receiver {
-  /** Completes when the tasks have ended and the worker has left. */
-  final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+  /** Opens when the tasks have ended and the worker has left. */
+  final CountDownLatch ended = new CountDownLatch(1);
 
   private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
   private final WorkerLease lease;
@@ -44,9 +44,10 @@ final class ShardLoop implements WatchThread.Receiver {
   void run() throws InterruptedException {
     WatchThread watch = watches.ofWorker(lease, this);
     try {
-      lease.timer.onDoubt(() -> events.add(() -> tasks.stopAll(StopReason.DOUBT)));
-      lease.timer.onLost(this::wake);
-      lease.timer.onRenewed(this::wake);
+      Listeners signals = lease.timer.signals;
+      lease.timer.onDoubt(signals, () -> events.add(() -> tasks.stopAll(StopReason.DOUBT)));
+      lease.timer.onLost(signals, this::wake);
+      lease.timer.onRenewed(signals, this::wake);
       releaser.start();
       watch.start();
       while (tasks.anyRuns()
@@ -58,7 +59,7 @@ final class ShardLoop implements WatchThread.Receiver {
       watch.stop();
       releaser.stop();
       lease.leave();
-      ended.complete(true);
+      ended.countDown();
     }
     throwIfLeaving();
   }
@@ -101,10 +102,10 @@ final class ShardLoop implements WatchThread.Receiver {
   private void step() {
     try {
       long wait = mayStart() ? tasks.nanosUntilStart() : Long.MAX_VALUE;
-      Runnable event = events.poll(wait, TimeUnit.NANOSECONDS);
+      Runnable event = events.poll(Math.min(wait, tasks.remind()), TimeUnit.NANOSECONDS);
       if (event != null) {
         event.run();
-      } else if (mayStart()) {
+      } else if (mayStart() && tasks.nanosUntilStart() <= 0) {
         tasks.startNext();
       }
     } catch (InterruptedException e) {

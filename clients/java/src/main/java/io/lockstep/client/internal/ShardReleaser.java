@@ -25,7 +25,7 @@ final class ShardReleaser {
   }
 
   void start() {
-    thread.start();
+    lease.api.threads.start(thread);
   }
 
   void stop() {

@@ -4,6 +4,7 @@ import io.lockstep.client.Grant.State;
 import io.lockstep.client.GrantLostException;
 import io.lockstep.client.Shard.StopReason;
 import io.lockstep.client.ShardGroup;
+import io.lockstep.client.UnavailableException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,6 +46,7 @@ final class ShardTasks {
   private final ShardGroup.Task task;
   private final Executor loop;
   private final ShardReleaser releaser;
+  private final StoppingTasks stopping;
 
   /** The last grant of each shard. A released one stays, so that no event can start it again. */
   private final Map<Integer, Entry> entries = new HashMap<>();
@@ -63,6 +65,7 @@ final class ShardTasks {
     this.task = task;
     this.loop = loop;
     this.releaser = releaser;
+    this.stopping = new StoppingTasks(lease);
   }
 
   void acquired(int number, long token) {
@@ -104,6 +107,11 @@ final class ShardTasks {
     threads.keySet().forEach(shard -> stop(shard, reason));
   }
 
+  /** See {@link StoppingTasks#remind}. */
+  long remind() {
+    return stopping.remind();
+  }
+
   boolean anyRuns() {
     return !threads.isEmpty();
   }
@@ -132,7 +140,10 @@ final class ShardTasks {
     }
     threads.put(shard, thread);
     try {
-      thread.start();
+      lease.api.threads.start(thread);
+    } catch (UnavailableException noThread) {
+      finished(entry, shard, 0, noThread);
+      return;
     } catch (RuntimeException | Error e) {
       threads.remove(shard);
       throw e;
@@ -142,7 +153,7 @@ final class ShardTasks {
 
   private void stop(HeldShard shard, StopReason reason) {
     if (shard.requestStop(reason)) {
-      Objects.requireNonNull(threads.get(shard)).interrupt();
+      stopping.interrupt(shard, Objects.requireNonNull(threads.get(shard)));
     }
   }
 
@@ -171,6 +182,7 @@ final class ShardTasks {
 
   private void finished(Entry entry, HeldShard shard, long duration, @Nullable Throwable failure) {
     threads.remove(shard);
+    stopping.remove(shard);
     entry.running = null;
     if (entry.moving) {
       releaser.add(entry.number, entry.token);

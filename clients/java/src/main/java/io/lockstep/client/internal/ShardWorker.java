@@ -25,12 +25,26 @@ final class ShardWorker {
     WorkerLease lease = join(group.count());
     while (true) {
       long joinedAt = System.nanoTime();
-      client.run(new ShardLoop(lease, client.watches, group.threads(), task));
+      LockstepException reason = serve(lease);
       client.requireOpen();
-      group.retryListener().accept(lease.timer.lostError());
+      group.retryListener().accept(reason);
       // Each join moves shards, so a worker that loses every lease at once must not spin.
       client.api.pause(RETRY_PAUSE.minusNanos(System.nanoTime() - joinedAt));
       lease = rejoin(lease.count);
+    }
+  }
+
+  /** Returns the reason for which the worker must join again. */
+  private LockstepException serve(WorkerLease lease) throws InterruptedException {
+    try {
+      client.run(new ShardLoop(lease, client.watches, group.threads(), task));
+      return lease.timer.lostError();
+    } catch (LockstepException e) {
+      if (!e.code().equals("no-resources")) {
+        throw e;
+      }
+      client.api.log.warn(lease.id.subject() + " joins again. " + e.getMessage());
+      return e;
     }
   }
 

@@ -47,14 +47,7 @@ record ThreadLock(GrantClient grants, GrantRequest request) implements FencedLoc
 
   @Override
   public boolean tryLock() {
-    boolean interrupted = Thread.interrupted();
-    try {
-      return reenter() || enter(grants.tryAcquire(request));
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    return reenter() || enter(grants.tryAcquireUninterruptibly(request));
   }
 
   @Override

@@ -25,6 +25,7 @@ final class Waiter {
   private final GrantClient grants;
   private final Api api;
   private final GrantRequest request;
+  private final LocalQueues.Turn turn;
   private final long end;
   private @Nullable Position position;
   private @Nullable String ticket;
@@ -34,10 +35,11 @@ final class Waiter {
 
   private boolean announced;
 
-  Waiter(GrantClient grants, GrantRequest request, long end) {
+  Waiter(GrantClient grants, GrantRequest request, LocalQueues.Turn turn, long end) {
     this.grants = grants;
     this.api = grants.api;
     this.request = request;
+    this.turn = turn;
     this.end = end;
   }
 
@@ -94,9 +96,13 @@ final class Waiter {
     if (failure != null && Failures.isTemporary(failure) && !announced) {
       throw failure; // No node has said that the lock is busy.
     }
+    throw stayedBusy(request);
+  }
+
+  static BusyException stayedBusy(GrantRequest request) {
     String message =
         request.subject() + " did not become free in time. Wait longer, or try again later.";
-    throw new BusyException("lock-held", Outcome.NOT_APPLIED, 423, message, null);
+    return new BusyException("lock-held", Outcome.NOT_APPLIED, 423, message, null);
   }
 
   /** Prepares another step after a failed one, or throws the failure. */
@@ -133,8 +139,12 @@ final class Waiter {
     }
     Position present = position == null ? grantLease() : position;
     Duration wait = Duration.ofMillis(Math.max(0, Math.min(left(), POLL_MAX)) / 1_000_000 + 1);
-    Request next = ticket == null ? request.queued(present.lease.id, wait) : poll(ticket, wait);
-    Response response = api.callInterruptibly(next);
+    String known = ticket;
+    Response response =
+        api.grantPolls.send(
+            wait,
+            known == null,
+            time -> known == null ? request.queued(present.lease.id, time) : poll(known, time));
     idle = null;
     if (response.status() == 202) {
       ticket = response.json().text("ticket");
@@ -164,7 +174,8 @@ final class Waiter {
   }
 
   private Position grantLease() throws InterruptedException {
-    Request creation = LeaseClient.creation(Json.object().put("ttl", request.ttl()));
+    grants.leases.reserve();
+    Request creation = LeaseClient.creation(Json.object().put("ttl", request.ttl())).ofWait();
     Response response = api.callInterruptibly(creation.outlastsOutage(Duration.ofNanos(left())));
     WaiterLease lease = new WaiterLease(response.json().text("id"), request.ttl());
     if (api.settings().onQueued() != null) {
@@ -183,6 +194,7 @@ final class Waiter {
     Runnable listener = api.settings().onQueued();
     boolean first = !announced;
     announced = true;
+    turn.markBusy();
     if (first && listener != null) {
       listener.run();
     }

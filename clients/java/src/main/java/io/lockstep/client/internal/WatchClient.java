@@ -28,7 +28,7 @@ final class WatchClient implements AutoCloseable {
 
   PrefixCache cache(Bytes prefix) throws InterruptedException {
     ResumingWatch frames = ResumingWatch.open(api, new Target("key", prefix, true, true, 0, false));
-    WatchedPrefix cache = new WatchedPrefix(frames, running, api.settings().clock());
+    WatchedPrefix cache = new WatchedPrefix(frames, running, api);
     cache.load(api.settings().timeout());
     return cache;
   }

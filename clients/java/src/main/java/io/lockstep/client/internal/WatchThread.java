@@ -29,7 +29,13 @@ final class WatchThread {
 
   void start() {
     running.add(this);
-    thread.start();
+    try {
+      thread.start();
+    } catch (OutOfMemoryError e) {
+      running.remove(this);
+      frames.close();
+      throw Threads.noResources("start a thread");
+    }
   }
 
   void stop() {

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,6 +27,7 @@ import java.util.function.Supplier;
 /** The copy of a prefix, which the thread of a watch updates. */
 final class WatchedPrefix implements PrefixCache, KeyEventReceiver {
   private final Clock clock;
+  private final Executor threads;
   private final WatchThread thread;
   private final List<Consumer<WatchEvent>> listeners = new CopyOnWriteArrayList<>();
   private final CompletableFuture<LockstepException> end = new CompletableFuture<>();
@@ -42,8 +44,9 @@ final class WatchedPrefix implements PrefixCache, KeyEventReceiver {
   private long confirmedAt;
   private boolean awaitsState = true;
 
-  WatchedPrefix(ResumingWatch frames, Set<WatchThread> running, Clock clock) {
-    this.clock = clock;
+  WatchedPrefix(ResumingWatch frames, Set<WatchThread> running, Api api) {
+    this.clock = api.settings().clock();
+    this.threads = api.threads.tasks;
     this.thread = new WatchThread(frames, this, running);
   }
 
@@ -127,7 +130,7 @@ final class WatchedPrefix implements PrefixCache, KeyEventReceiver {
   @SuppressWarnings("FutureReturnValueIgnored") // Listeners.call reports a failure.
   public void onEnd(Consumer<LockstepException> listener) {
     Objects.requireNonNull(listener, "listener");
-    end.thenAcceptAsync(reason -> Listeners.call(listener, reason), Threads.unlimited());
+    end.thenAcceptAsync(reason -> Listeners.call(listener, reason), threads);
   }
 
   @Override

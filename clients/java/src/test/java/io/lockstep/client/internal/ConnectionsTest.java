@@ -39,7 +39,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Faults below HTTP. */
 @Timeout(120)
 class ConnectionsTest {
-  private static final String OK = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}";
+  private static final String OK =
+      "HTTP/1.1 200 OK\r\nLockstep-Node: a\r\nContent-Length: 2\r\n\r\n{}";
 
   private static Api connect(String... endpoints) {
     return new Api(
@@ -198,7 +199,8 @@ class ConnectionsTest {
                 connection -> {
                   SocketNode.readHead(connection);
                   SocketNode.write(
-                      connection, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3");
+                      connection,
+                      "HTTP/1.1 200 OK\r\nLockstep-Node: a\r\nTransfer-Encoding: chunked\r\n\r\n3");
                 });
         Api api = connect("127.0.0.1:" + node.port());
         ResponseStream stream =

@@ -139,7 +139,11 @@ class CredentialsTest {
     CompletableFuture<String> stale = new CompletableFuture<>();
     CachedValue<String> token =
         new CachedValue<>(
-            "old", _ -> loads.incrementAndGet() == 1 ? stale.join() : "new", _ -> {}, now::get);
+            "old",
+            _ -> loads.incrementAndGet() == 1 ? stale.join() : "new",
+            _ -> {},
+            new Threads(Resources.SYSTEM).tasks,
+            now::get);
     assertTrue(token.refreshIfOlder(Duration.ZERO));
     Waits.until(() -> loads.get() == 1);
     assertFalse(token.refreshIfOlder(Duration.ZERO));

@@ -179,7 +179,12 @@ class GrantStatesTest {
   void renewalThatArrivesAfterTheDeadlineDoesNotReviveTheLease() {
     long ttl = SECONDS.toNanos(120);
     LeaseTimer timer =
-        new LeaseTimer("The lease", now::get, new Expiry(ttl, ttl / 3, ttl), Log.NONE);
+        new LeaseTimer(
+            "The lease",
+            now::get,
+            new Expiry(ttl, ttl / 3, ttl),
+            Log.NONE,
+            new Threads(Resources.SYSTEM));
     advance(120);
 
     timer.renewed(new Expiry(ttl, 2 * ttl, 3 * ttl));

@@ -3,12 +3,14 @@ package io.lockstep.client.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
+import io.lockstep.client.UnavailableException;
 import io.lockstep.client.internal.ScriptedNode.Reply;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,6 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class RetriesTest {
@@ -191,10 +195,66 @@ class RetriesTest {
   }
 
   @Test
-  void responseOfAnotherServiceIsABadResponse() {
-    first.script = _ -> new Reply(404, "<html>", true);
+  void responsesOfAnotherServiceEndInABadResponseWithAnUnknownOutcome() {
+    first.script = _ -> after(40, Reply.foreign(404, "<html>"));
+    second.script = first.script;
 
-    assertEquals("bad-response", failure(Request.get("/v1/kv/a")).code());
+    LockstepException failure = failure(write());
+
+    assertEquals("bad-response", failure.code());
+    assertEquals(404, failure.status());
+    assertEquals(Outcome.UNKNOWN, failure.outcome());
+    assertInstanceOf(UnavailableException.class, failure);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "200|<html>",
+        "200|{'status':'ok'}",
+        "200|[1]",
+        "302|moved",
+        "401|{'message':'Unauthorized'}",
+        "404|404 page not found",
+        "409|{'code':'not-holder'}",
+        "413|too large",
+        "500|{'code':13}"
+      })
+  void responseOfAnIntermediarySendsTheClientToTheNextEndpoint(int status, String body) {
+    first.script = _ -> Reply.foreign(status, body);
+
+    assertEquals(second.endpoint(), api.call(write()).endpoint());
+    assertEquals(second.endpoint(), api.call(write()).endpoint());
+    assertEquals(1, first.seen.size());
+    assertEquals(first.seen.get(0).key(), second.seen.get(0).key());
+  }
+
+  @Test
+  void streamOfAnIntermediarySendsTheClientToTheNextEndpoint() throws Exception {
+    first.script = _ -> Reply.foreign(200, "<html>");
+
+    try (ResponseStream stream = api.open(Request.get("/v1/watch/a"))) {
+      assertEquals(second.endpoint(), stream.endpoint());
+    }
+  }
+
+  @Test
+  void compressedResponseIsForeignBecauseTheClientAsksForNone() {
+    first.headers = Map.of("Content-Encoding", "gzip");
+
+    assertEquals(second.endpoint(), api.call(write()).endpoint());
+    assertEquals("identity", first.seen.get(0).headers().getFirst("Accept-Encoding"));
+  }
+
+  @Test
+  void nodeBehindAProxyThatHidesItsHeadersStillCounts() {
+    first.script = _ -> Reply.foreign(200, "{'revision':7}");
+    assertEquals(first.endpoint(), api.call(write()).endpoint());
+
+    first.script = _ -> Reply.foreign(412, "{'code':'key-exists','outcome':'not_applied'}");
+    assertEquals(Outcome.NOT_APPLIED, failure(write()).outcome());
   }
 
   @Test

@@ -28,8 +28,17 @@ final class ScriptedNode implements AutoCloseable {
   }
 
   /** An incomplete reply announces more bytes than it sends, and keeps its connection open. */
-  record Reply(int status, String body, boolean complete) {
+  record Reply(int status, String body, boolean complete, boolean foreign) {
     static final Reply DROP = new Reply(0, "", true);
+
+    Reply(int status, String body, boolean complete) {
+      this(status, body, complete, false);
+    }
+
+    /** Returns the response of a proxy, which lacks the headers of a node. */
+    static Reply foreign(int status, String body) {
+      return new Reply(status, body.replace('\'', '"'), true, true);
+    }
 
     static Reply ok(String body) {
       return new Reply(200, body.replace('\'', '"'), true);
@@ -116,6 +125,9 @@ final class ScriptedNode implements AutoCloseable {
     }
     if (reply.status != 0) {
       byte[] body = reply.body.getBytes(UTF_8);
+      if (!reply.foreign) {
+        exchange.getResponseHeaders().set("Lockstep-Node", "scripted");
+      }
       headers.forEach(exchange.getResponseHeaders()::set);
       exchange.sendResponseHeaders(reply.status, body.length + (reply.complete ? 0 : 1));
       exchange.getResponseBody().write(body);

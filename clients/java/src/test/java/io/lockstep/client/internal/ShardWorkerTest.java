@@ -38,7 +38,11 @@ class ShardWorkerTest {
 
   private final ScriptedNode node = new ScriptedNode();
   private final AtomicLong now = new AtomicLong();
-  private final Client client = new Client(node.settings().clock(now::get).build(Map.of()));
+  private final RecordingLogger log = new RecordingLogger();
+  private final ScarceResources resources = new ScarceResources();
+  private final Settings.Builder settings =
+      node.settings().clock(now::get).logging(log).resources(resources);
+  private Client client = new Client(settings.build(Map.of()));
   private final BlockingQueue<Shard> started = new LinkedBlockingQueue<>();
   private volatile String state = "{'type':'acquired','shards':[0],'token':7}";
   private volatile String lost = "";
@@ -114,6 +118,66 @@ class ShardWorkerTest {
   }
 
   @Test
+  void taskThatSwallowsInterruptsGetsMoreAfterALoss() throws Exception {
+    CompletableFuture<LockstepException> end =
+        start(
+            _ -> {
+              now.addAndGet(Duration.ofMinutes(3).toNanos());
+              for (int i = 0; i < 3; i++) {
+                assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+              }
+            });
+
+    assertEquals("grant-lost", end.get().code());
+    assertTrue(log.await("its work goes on").contains("'g/0'"));
+  }
+
+  @Test
+  void closedClientRenewsUntilTheTaskHasEndedAndLogsItAsOverdue() throws Exception {
+    client = new Client(settings.timeout(Duration.ofSeconds(2)).build(Map.of()));
+    CompletableFuture<Boolean> returns = new CompletableFuture<>();
+    CompletableFuture<LockstepException> end =
+        start(
+            shard -> {
+              started.add(shard);
+              returns.join();
+            });
+    Shard shard = started.take();
+
+    client.close();
+    for (int i = 0; i < 4; i++) {
+      now.addAndGet(Duration.ofSeconds(41).toNanos());
+      Waits.until(() -> shard.remaining().equals(Duration.ofMinutes(2)));
+    }
+
+    assertTrue(log.await("has not ended one ttl").contains("stopReason()"));
+    assertFalse(node.lines().contains(LEAVE));
+    returns.complete(true);
+    assertEquals("closed", end.get().code());
+    node.awaitRequest(LEAVE);
+  }
+
+  @Test
+  void taskThatGetsNoThreadStartsLater() throws Exception {
+    CompletableFuture<LockstepException> end =
+        start(
+            shard -> {
+              if (resources.refused.isEmpty()) {
+                resources.noThreads = true;
+              } else {
+                idle(shard);
+              }
+            });
+    Waits.until(() -> resources.refused.contains("lockstep-shard"));
+
+    resources.noThreads = false;
+
+    log.await("has failed");
+    assertEquals(Grant.State.HELD, started.take().state());
+    assertFalse(end.isDone());
+  }
+
+  @Test
   void nodeWithoutShardsGivesAdviceToUpgrade() throws Exception {
     node.script = request -> Reply.problem(404, "no-such-route", "not_applied");
 
@@ -130,7 +194,8 @@ class ShardWorkerTest {
                   throw reason;
                 });
     return CompletableFuture.supplyAsync(
-        () -> assertThrows(LockstepException.class, () -> group.run(task)), Threads.unlimited());
+        () -> assertThrows(LockstepException.class, () -> group.run(task)),
+        work -> Threads.daemon("test", work).start());
   }
 
   private void idle(Shard shard) throws InterruptedException {

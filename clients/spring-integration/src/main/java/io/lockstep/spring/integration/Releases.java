@@ -11,7 +11,11 @@ final class Releases {
   static void closeInBackground(Grant grant) {
     Thread closer = new Thread(() -> closeOrLog(grant), "lockstep-release");
     closer.setDaemon(true);
-    closer.start();
+    try {
+      closer.start();
+    } catch (OutOfMemoryError noThread) {
+      closeOrLog(grant);
+    }
   }
 
   static void closeOrLog(Grant grant) {

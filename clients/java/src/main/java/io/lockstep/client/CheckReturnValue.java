@@ -1,0 +1,16 @@
+package io.lockstep.client;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks a method whose result the caller must use. Error Prone and IDEs know this annotation by its
+ * name, so the client needs no library for it.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+@interface CheckReturnValue {}

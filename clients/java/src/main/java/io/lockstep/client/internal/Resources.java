@@ -1,0 +1,21 @@
+package io.lockstep.client.internal;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.SocketChannel;
+
+/** The threads and sockets of the operating system. Tests replace them to make them run out. */
+public interface Resources {
+  /** The resources of this process. */
+  Resources SYSTEM = new Resources() {};
+
+  /** Throws OutOfMemoryError if the process can start no thread. */
+  default void start(Thread thread) {
+    thread.start();
+  }
+
+  /** Returns a socket that is not connected. */
+  default SocketChannel openSocket(boolean unix) throws IOException {
+    return unix ? SocketChannel.open(StandardProtocolFamily.UNIX) : SocketChannel.open();
+  }
+}

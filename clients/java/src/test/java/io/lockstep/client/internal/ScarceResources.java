@@ -1,0 +1,34 @@
+package io.lockstep.client.internal;
+
+import java.io.IOException;
+import java.nio.channels.SocketChannel;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The resources of a process that can reach its limits. */
+final class ScarceResources implements Resources {
+  final List<Thread> started = new CopyOnWriteArrayList<>();
+  final Set<String> refused = ConcurrentHashMap.newKeySet();
+  volatile boolean noThreads;
+  volatile boolean noSockets;
+
+  @Override
+  public void start(Thread thread) {
+    if (noThreads) {
+      refused.add(thread.getName());
+      throw new OutOfMemoryError("unable to create native thread");
+    }
+    thread.start();
+    started.add(thread);
+  }
+
+  @Override
+  public SocketChannel openSocket(boolean unix) throws IOException {
+    if (noSockets) {
+      throw new IOException("Too many open files");
+    }
+    return Resources.SYSTEM.openSocket(unix);
+  }
+}
