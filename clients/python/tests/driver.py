@@ -1,5 +1,7 @@
 """The driver of the Python client. clients/conformance/README.md describes the protocol."""
 
+import atexit
+import contextlib
 import json
 import queue
 import sys
@@ -8,11 +10,14 @@ import time
 from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 
+import driver_ways
 import lockstep
 from driver_base import ClientBase, Json, data, describe, describe_value, set_up, write
 from driver_task import SIGNAL_ERRORS, Task
 
 clients = {}
+# The commands for the main thread. An empty one ends the script, and None the process.
+commands = queue.SimpleQueue[Json | None]()
 
 
 def start(target, *arguments):
@@ -23,6 +28,7 @@ class DrivenClient(ClientBase):
     def __init__(self, command):
         super().__init__(command)
         self.ls = lockstep.Client(self.settings)
+        self.limit_sockets(self.ls)
         self.tasks = {}
         self.cancels = defaultdict(threading.Event)
         self.work_finished = threading.Event()
@@ -55,6 +61,17 @@ class DrivenClient(ClientBase):
 
     def acquire(self, command: Json) -> lockstep.Grant:
         return self.start_acquire(self.ls, command, cancel=self.cancels[command["handle"]])
+
+    def do_crowd(self, command: Json) -> None:
+        def wait() -> None:
+            with contextlib.suppress(lockstep.LockstepError):
+                self.start_acquire(self.ls, command).release()
+
+        threads = [threading.Thread(target=wait, daemon=True) for _ in range(command["count"])]
+        for thread in threads:
+            thread.start()
+        for thread in threads:
+            thread.join()
 
     def do_release(self, command):
         self.report(command["handle"], "stopped")
@@ -122,7 +139,11 @@ def serve(command):
     result = None
     try:
         if command["do"] == "ping":
-            result = {"signals": True, "shards": True}
+            result = {"signals": True, "shards": True, "ways": True}
+        elif command["do"] == "unused_ways":
+            result = driver_ways.compare(lockstep, command["tasks"], is_async=False)
+        elif command["do"] == "exit":
+            commands.put({})
         elif command["do"] == "connect":
             clients[command["client"]] = DrivenClient(command)
         else:
@@ -134,20 +155,25 @@ def serve(command):
     write({"id": command["id"], **(result or {})})
 
 
-def read_commands(for_main_thread: queue.SimpleQueue[Json | None]) -> None:
+def read_commands() -> None:
     for line in sys.stdin.buffer:
         command = json.loads(line)
         if command.get("by") in SIGNAL_ERRORS:
-            for_main_thread.put(command)
+            commands.put(command)
         else:
             start(serve, command)
-    for_main_thread.put(None)
+    commands.put(None)
+
+
+def serve_on_main_thread() -> None:
+    """Python runs signal handlers only there. After `exit`, it goes on while Python exits."""
+    while command := commands.get():
+        serve(command)
+    if command is not None:
+        atexit.register(serve_on_main_thread)
 
 
 if __name__ == "__main__":
     set_up()
-    commands = queue.SimpleQueue[Json | None]()
-    start(read_commands, commands)
-    # Python runs signal handlers only on the main thread.
-    while next_command := commands.get():
-        serve(next_command)
+    start(read_commands)
+    serve_on_main_thread()

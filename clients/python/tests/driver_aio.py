@@ -1,21 +1,35 @@
 """The driver of lockstep.aio. It runs each command as a task of one event loop."""
 
 import asyncio
+import atexit
 import contextlib
 import inspect
 import json
 import sys
+import threading
 from collections import defaultdict
 
+import driver_ways
 import lockstep
 import lockstep.aio
-from driver_base import ClientBase, Json, boot_ms, data, describe, describe_value, set_up, write
+from driver_base import (
+    CallbackError,
+    ClientBase,
+    Json,
+    boot_ms,
+    data,
+    describe,
+    describe_value,
+    set_up,
+    write,
+)
 
 
 class DrivenClient(ClientBase):
     def __init__(self, command: Json) -> None:
         super().__init__(command)
         self.ls = lockstep.aio.Client(self.settings)
+        self.limit_sockets(self.ls._blocking)
         self.uses: dict[str, Use] = {}
         self.waits: dict[str, asyncio.Future[asyncio.Task]] = defaultdict(asyncio.Future)
         self.work_finished = asyncio.Event()
@@ -49,6 +63,13 @@ class DrivenClient(ClientBase):
         self.follow(command["handle"], grant, block)
         return {"state": grant.state.value}
 
+    async def do_crowd(self, command: Json) -> None:
+        async def wait() -> None:
+            with contextlib.suppress(lockstep.LockstepError):
+                await (await self.start_acquire(self.ls, command)).release()
+
+        await asyncio.gather(*(wait() for _ in range(command["count"])))
+
     async def do_release(self, command: Json) -> None:
         self.report(command["handle"], "stopped")
         await self.grants[command["handle"]].release()
@@ -62,7 +83,9 @@ class DrivenClient(ClientBase):
                 await self.work_finished.wait()
             except asyncio.CancelledError:
                 self.report(handle, "interrupted")
-                await self.work_finished.wait()
+                while not self.work_finished.is_set():  # A loss cancels the work again.
+                    with contextlib.suppress(asyncio.CancelledError):
+                        await self.work_finished.wait()
                 raise
             finally:
                 self.report(handle, "stopped")
@@ -134,9 +157,11 @@ class Use:
         self._handle = handle
         self._task = asyncio.Future[asyncio.Task]()
         self._result: Json = {"raised": []}
+        self._command: Json = {}
 
     async def run(self, command: Json) -> Json:
         self._task.set_result(asyncio.current_task())
+        self._command = command
         try:
             await self._use_once(command)
             await self._use_again(command.get("again"))
@@ -153,12 +178,39 @@ class Use:
             if command["kind"] == "counter":
                 self._result["value"] = await self._client.ls.kv.add(command["name"], 1)
                 return
-            async with self._client.start_acquire(self._client.ls, command) as self.grant:
-                self._result["token"] = self.grant.token
-                self._client.follow(self._handle, self.grant, None)
-                await self._block(command["block"])
+            self._result["way"] = driver_ways.choose(command, is_async=True)
+            await self._use(self._result["way"], command)
         except lockstep.LockstepError as error:
             self._result.update(describe(error), ended_ms=int(boot_ms()))
+
+    async def _use(self, way: str, command: Json) -> None:
+        ls = self._client.ls
+        if way == "Election.run":
+            self._result["quiet_release"] = True
+            await ls.election(command["name"], ttl=command["ttl_ms"] / 1000).run(self._work_under)
+        elif way == "Mutex.__call__":
+            mutex = self._client.mutex(ls, command)
+            await mutex(lambda: self._work_under(mutex.grant))()
+        elif way == "Mutex.__aenter__":
+            async with self._client.mutex(ls, command) as grant:
+                await self._work_under(grant)
+        else:
+            async with self._client.start_acquire(ls, command) as grant:
+                self._follow(grant)
+                await self._block(command["block"])
+
+    def _follow(self, grant: lockstep.aio.Grant) -> None:
+        self.grant = grant
+        self._result["token"] = grant.token
+        self._client.follow(self._handle, grant, None)
+        fault = self._command.get("callbacks", "")
+        self._client.add_faulty_callbacks(grant, fault, self._client.closed.wait)
+
+    async def _work_under(self, grant: lockstep.aio.Grant) -> None:
+        """Skips a later term of a leader."""
+        if self.grant is None:
+            self._follow(grant)
+            await self._work("held")
 
     async def _block(self, ending: str) -> None:
         if ending == "nest":
@@ -188,7 +240,12 @@ class Use:
     async def _work(self, state_before: str) -> None:
         self.running_block = self._blocks = self._blocks + 1
         try:
-            self._client.report(self._handle, "entered", block=self._blocks, before=state_before)
+            fields = {"block": self._blocks, "before": state_before, "stops": True}
+            self._client.report(self._handle, "entered", **fields)
+            for _ in range(self._command.get("swallow", 0)):
+                with contextlib.suppress(asyncio.CancelledError):
+                    await self.leaves.get()
+                    return
             await self.leaves.get()
         finally:
             self.running_block = 0
@@ -200,6 +257,7 @@ class BlockError(Exception):
 
 clients: dict[str, DrivenClient] = {}
 tasks: set[asyncio.Task] = set()
+loop = asyncio.new_event_loop()
 
 
 def start(coroutine) -> None:
@@ -212,7 +270,12 @@ async def serve(command: Json) -> None:
     result = None
     try:
         if command["do"] == "ping":
-            result = {"signals": False, "shards": True}
+            result = {"signals": False, "own_process": True, "shards": True, "ways": True}
+        elif command["do"] == "unused_ways":
+            result = driver_ways.compare(lockstep.aio, command["tasks"], is_async=True)
+        elif command["do"] == "exit":
+            atexit.register(loop.run_forever)  # All further commands run while Python exits.
+            loop.stop()
         elif command["do"] == "connect":
             clients[command["client"]] = DrivenClient(command)
         else:
@@ -228,11 +291,19 @@ async def serve(command: Json) -> None:
     write({"id": command["id"], **(result or {})})
 
 
-async def main() -> None:
-    while line := await asyncio.to_thread(sys.stdin.buffer.readline):
-        start(serve(json.loads(line)))
+def read_commands() -> None:
+    for line in sys.stdin.buffer:
+        loop.call_soon_threadsafe(start, serve(json.loads(line)))
+    loop.call_soon_threadsafe(loop.stop)
+
+
+def report_failure(_: object, context: Json) -> None:
+    if not isinstance(context.get("exception"), CallbackError):
+        loop.default_exception_handler(context)
 
 
 if __name__ == "__main__":
     set_up()
-    asyncio.run(main())
+    loop.set_exception_handler(report_failure)
+    threading.Thread(target=read_commands, daemon=True).start()
+    loop.run_forever()

@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
+import driver_resources
 import lockstep
 from driver_lookups import Host, hosts, look_up
 from lockstep._clock import system_clock
@@ -30,7 +31,18 @@ def data(command, field):
     return command[field] if field in command else base64.b64decode(command[f"{field}_base64"])
 
 
+class CallbackError(Exception):
+    """The exception that a program's callback raises on purpose."""
+
+
+def _fail() -> None:
+    raise CallbackError
+
+
 def set_up() -> None:
+    driver_resources.set_up()
+    report = threading.excepthook
+    threading.excepthook = lambda failure: failure.exc_type is CallbackError or report(failure)
     socket.getaddrinfo = look_up
     # The faults cause many warnings, and a failure shows the requests anyway.
     logging.getLogger("lockstep").addHandler(logging.NullHandler())
@@ -59,6 +71,7 @@ class ClientBase:
         self.name = command["client"]
         self.jumped = 0
         self.grants = {}
+        self.resources = driver_resources.Resources()
         self.host = hosts[command.get("host")] = Host(command.get("addresses", []))
         clock = system_clock()
         settings = read_settings(
@@ -78,6 +91,20 @@ class ClientBase:
     def do_look_ups(self, command: Json) -> None:
         self.host.failing = command.get("fail", False)
         self.host.delay = command.get("delay_ms", 0) / 1000
+
+    def limit_sockets(self, client: lockstep.Client) -> None:
+        client._api.connections.get().open_socket = self.resources.open_socket
+
+    def do_resources(self, command: Json) -> None:
+        self.resources.change(command)
+
+    def mutex(self, ls: Any, command: Json) -> Any:
+        wait, ttl = command.get("wait_ms", 0) / 1000, command["ttl_ms"] / 1000
+        return ls.mutex(command["name"], wait=wait, ttl=ttl, shared=command["kind"] == "shared")
+
+    def add_faulty_callbacks(self, grant: Any, fault: str, block: Callable[[], object]) -> None:
+        for subscribe in (grant.on_renewed, grant.on_lost) if fault else ():
+            subscribe(block if fault == "block" else _fail)
 
     def do_state(self, command):
         return {"state": self.grants[command["handle"]].state.value}

@@ -9,6 +9,7 @@ import threading
 from types import FrameType
 from typing import TYPE_CHECKING, Any
 
+import driver_ways
 import lockstep
 from driver_base import Json, boot_ms, describe
 
@@ -85,13 +86,47 @@ class Task:
             if self._command["kind"] == "counter":
                 self._result["value"] = self._client.ls.kv.add(self._command["name"], 1)
                 return
-            with self._client.acquire(self._command) as grant:
-                self._grant = grant
-                self._result["token"] = grant.token
-                self._client.observe(self._handle, grant, block_callbacks=False)
-                self._block(grant, self._command["block"])
+            self._result["way"] = driver_ways.choose(self._command, is_async=False)
+            self._use(self._result["way"])
         except lockstep.LockstepError as error:
             self._result.update(describe(error), ended_ms=int(boot_ms()))
+
+    def _use(self, way: str) -> None:
+        command, ls = self._command, self._client.ls
+        if way == "Election.run":
+            self._result["quiet_release"] = True
+            ls.election(command["name"], ttl=command["ttl_ms"] / 1000).run(self._work_under)
+        elif way.startswith("Mutex."):
+            self._use_mutex(way, self._client.mutex(ls, command))
+        else:
+            with self._client.acquire(command) as grant:
+                self._follow(grant)
+                self._block(grant, command["block"])
+
+    def _use_mutex(self, way: str, mutex: lockstep.Mutex) -> None:
+        if way == "Mutex.__call__":
+            mutex(lambda: self._work_under(mutex.grant))()
+        elif way == "Mutex.__enter__":
+            with mutex as grant:
+                self._work_under(grant)
+        elif mutex.acquire(timeout=self._command.get("wait_ms", 0) / 1000):
+            self._work_under(mutex.grant)
+            mutex.release()
+        else:
+            raise lockstep.BusyError("lock-held", "Busy.")
+
+    def _follow(self, grant: lockstep.Grant) -> None:
+        self._grant = grant
+        self._result["token"] = grant.token
+        self._client.observe(self._handle, grant, block_callbacks=False)
+        fault = self._command.get("callbacks", "")
+        self._client.add_faulty_callbacks(grant, fault, self._client.closed.wait)
+
+    def _work_under(self, grant: lockstep.Grant) -> None:
+        """Skips a later term of a leader."""
+        if self._grant is None:
+            self._follow(grant)
+            self._work("held")
 
     def _block(self, grant: lockstep.Grant, ending: str) -> None:
         if ending == "nest":

@@ -49,7 +49,7 @@ final class DrivenClient {
   /** Lets many writes overlap, so that the client keeps many idle connections afterwards. */
   void fillPool() throws IOException, InterruptedException {
     Pattern writes = Pattern.compile("^PUT /v1/kv/pool");
-    proxy.add(new Fault(Fault.Action.DELAY_REQUEST, writes, Integer.MAX_VALUE, 0, ""));
+    proxy.add(new Fault(Fault.Action.DELAY_REQUEST, writes, command("fault")));
     CompletableFuture<JsonNode> result =
         send(command("put_many").put("key", "pool").put("count", IDLE_CONNECTIONS));
     Await.until(

@@ -45,10 +45,14 @@ record Exchange(
       answer(200, "x-ndjson", fault.text + "\n");
       return true;
     }
-    if (is(Fault.Action.DUPLICATE_REQUEST)) {
+    if (is(Fault.Action.DUPLICATE_REQUEST) || is(Fault.Action.INTERCEPT_ANSWER)) {
       try (Socket first = send()) {
         first.getInputStream().transferTo(OutputStream.nullOutputStream());
       }
+    }
+    if (fault != null && fault.status != 0) {
+      answer(fault.status, "json", fault.status == 204 ? "" : fault.text);
+      return true;
     }
     try (Socket upstream = send()) {
       InputStream in = new BufferedInputStream(upstream.getInputStream());

@@ -1,5 +1,6 @@
 package io.lockstep.conformance;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
@@ -19,6 +20,10 @@ final class Fault {
     DROP_ANSWER,
     /** Answers 200 with a given line, and does not forward the request. */
     REPLACE_ANSWER,
+    /** Answers with a status and body of its own, as a proxy without a node does. */
+    INTERCEPT_REQUEST,
+    /** Forwards the request, but answers with a status and body of its own. */
+    INTERCEPT_ANSWER,
     /** Forwards the answer late. */
     DELAY_ANSWER,
     /** Closes the connection after a given text of the answer. */
@@ -30,19 +35,26 @@ final class Fault {
   final Action action;
   final long delayMs;
   final String text;
+  final int status;
+  private final int node;
   private final Pattern pattern;
   private final AtomicInteger left;
 
-  Fault(Action action, Pattern pattern, int times, long delayMs, String text) {
+  /** Takes the further settings from a step {@code fault}. */
+  Fault(Action action, Pattern pattern, JsonNode step) {
     this.action = action;
     this.pattern = pattern;
-    this.left = new AtomicInteger(times);
-    this.delayMs = delayMs;
-    this.text = text;
+    this.left = new AtomicInteger(step.path("times").asInt(Integer.MAX_VALUE));
+    this.delayMs = step.path("ms").asLong();
+    this.text = step.path("text").asText();
+    this.status = step.path("status").asInt();
+    this.node = step.path("node").asInt(-1);
   }
 
   /** Whether the fault applies to this request. If it does, it has one use less. */
   boolean take(ProxiedRequest request) {
-    return request.matches(pattern) && left.getAndUpdate(n -> Math.max(0, n - 1)) > 0;
+    return (node < 0 || node == request.node)
+        && request.matches(pattern)
+        && left.getAndUpdate(n -> Math.max(0, n - 1)) > 0;
   }
 }

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class FaultProxy implements AutoCloseable {
   private final Map<CompletableFuture<Boolean>, Pattern> awaited = new ConcurrentHashMap<>();
   private final Queue<Future<?>> exchanges = new ConcurrentLinkedQueue<>();
   private final Set<ProxyConnection> clients = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger connectionsPeak = new AtomicInteger();
 
   private FaultProxy(List<URI> nodes) {
     this.nodes = List.copyOf(nodes);
@@ -122,6 +124,11 @@ public final class FaultProxy implements AutoCloseable {
     faults.add(fault);
   }
 
+  /** The most connections that the client has had open at once. */
+  int connectionsPeak() {
+    return connectionsPeak.get();
+  }
+
   /** The matching requests, in the order of their arrival. */
   List<ProxiedRequest> requests(Pattern pattern) {
     return requests.stream().filter(request -> request.matches(pattern)).toList();
@@ -147,6 +154,7 @@ public final class FaultProxy implements AutoCloseable {
     ProxyConnection client = new ProxyConnection(socket);
     Future<?> open = null;
     clients.add(client);
+    connectionsPeak.accumulateAndGet(clients.size(), Math::max);
     try (socket) {
       socket.setTcpNoDelay(true);
       InputStream in = new BufferedInputStream(socket.getInputStream());

@@ -13,7 +13,9 @@ import java.io.PrintStream;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The driver of the Java client. The README describes the protocol. The suite also compiles the
@@ -25,15 +27,41 @@ public final class JavaDriver {
   private final PrintStream out = new PrintStream(System.out, true, UTF_8);
   private final Map<String, JavaDriverClient> clients = new ConcurrentHashMap<>();
 
-  private JavaDriver() {}
+  private final CompletableFuture<Boolean> inputEnded = new CompletableFuture<>();
+  private final AtomicBoolean exiting = new AtomicBoolean();
+  private final JavaDriverWays ways;
+
+  /** The error that a program's listener throws on purpose. */
+  static final class ListenerFailure extends Error {
+    private static final long serialVersionUID = 1;
+  }
+
+  private JavaDriver(JavaDriverWays ways) {
+    this.ways = ways;
+  }
 
   /** Serves commands until the end of the input. */
-  public static void main(String[] arguments) throws IOException {
-    JavaDriver driver = new JavaDriver();
+  public static void serve(JavaDriverWays ways) throws IOException {
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, failure) -> {
+          if (!(failure instanceof ListenerFailure)) {
+            failure.printStackTrace(System.err);
+          }
+        });
+    JavaDriver driver = new JavaDriver(ways);
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String line; (line = in.readLine()) != null; ) {
       JsonNode command = JSON.readTree(line);
       start(() -> driver.serve(command));
+    }
+    driver.inputEnded.complete(true);
+  }
+
+  /** All further commands run while the JVM waits for a shutdown hook. */
+  private void beginExit() {
+    if (!exiting.getAndSet(true)) {
+      Runtime.getRuntime().addShutdownHook(new Thread(inputEnded::join));
+      start(() -> System.exit(0));
     }
   }
 
@@ -56,10 +84,13 @@ public final class JavaDriver {
     String client = command.path("client").asText();
     try {
       switch (command.required("do").asText()) {
-        case "ping" -> result.put("signals", false).put("shards", true);
+        case "ping" -> result.put("signals", false).put("shards", true).put("ways", true);
+        case "unused_ways" -> ways.compare(command.required("tasks"), result);
+        case "exit" -> beginExit();
         case "connect" ->
             clients.put(
-                client, new JavaDriverClient(command, e -> out.println(e.put("client", client))));
+                client,
+                new JavaDriverClient(command, ways, e -> out.println(e.put("client", client))));
         default ->
             Objects.requireNonNull(clients.get(client), "not connected").perform(command, result);
       }

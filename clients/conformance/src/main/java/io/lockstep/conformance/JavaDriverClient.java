@@ -1,14 +1,16 @@
 package io.lockstep.conformance;
 
+import static io.lockstep.conformance.JavaDriverTask.orBusy;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Grant;
+import io.lockstep.client.LockBuilder;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.Outcome;
 import io.lockstep.client.ShardGroup;
 import io.lockstep.client.Watch;
 import io.lockstep.client.WatchEvent;
@@ -22,7 +24,6 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -33,7 +34,9 @@ import java.util.stream.Stream;
 
 /** Performs the commands of the driver protocol on one Java client. */
 final class JavaDriverClient {
-  private final Lockstep lockstep;
+  final Lockstep lockstep;
+  private final JavaDriverWays ways;
+  private final JavaDriverResources resources = new JavaDriverResources();
   private final Consumer<ObjectNode> events;
   private final AtomicLong jumpedNanos = new AtomicLong();
   private final Map<String, Grant> grants = new ConcurrentHashMap<>();
@@ -43,13 +46,15 @@ final class JavaDriverClient {
   private final CountDownLatch workFinished = new CountDownLatch(1);
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
-  JavaDriverClient(JsonNode connect, Consumer<ObjectNode> events) {
+  JavaDriverClient(JsonNode connect, JavaDriverWays ways, Consumer<ObjectNode> events) {
+    this.ways = ways;
     this.resolver = new JavaDriverResolver(connect);
     Settings.Builder settings =
         Settings.builder()
             .endpoints(connect.required("endpoints").valueStream().map(JsonNode::asText).toList())
             .timeout(duration(connect, "timeout_ms"))
             .resolver(resolver)
+            .resources(resources)
             .clock(() -> Clock.system().nanos() + jumpedNanos.get());
     if (connect.has("certificates")) {
       settings.certificates(Path.of(connect.get("certificates").asText()));
@@ -84,10 +89,12 @@ final class JavaDriverClient {
       case "shards" -> shards(handle, command);
       case "finish_work" -> workFinished.countDown();
       case "cancel" -> find(callers, handle).interrupt();
-      case "use" -> task(handle).run(command, result);
+      case "use" -> task(handle).run(command, ways, result);
       case "inspect" -> task(handle).inspect(result);
       case "leave" -> task(handle).leave();
       case "interrupt" -> task(handle).interrupt();
+      case "resources" -> resources.change(command);
+      case "crowd" -> crowd(command);
       case "look_ups" -> resolver.change(command);
       case "put" -> lockstep.kv().put(bytes(command, "key"), bytes(command, "value"));
       case "put_many" -> putMany(command.required("key").asText(), command.path("count").asInt());
@@ -118,15 +125,53 @@ final class JavaDriverClient {
     events.accept(event);
   }
 
-  Grant acquire(JsonNode command) throws InterruptedException {
+  LockBuilder lock(JsonNode command) {
+    String name = command.required("name").asText();
+    String kind = command.required("kind").asText();
+    var names = kind.equals("locks") ? lockstep.lock(name, name + "-2") : lockstep.lock(name);
+    return (kind.equals("shared") ? names.shared() : names).ttl(duration(command, "ttl_ms"));
+  }
+
+  /** Lets many threads wait for a grant that stays busy. */
+  private void crowd(JsonNode command) throws InterruptedException {
+    CountDownLatch ended = new CountDownLatch(command.required("count").asInt());
+    for (long i = ended.getCount(); i > 0; i--) {
+      JavaDriver.start(
+          () -> {
+            try {
+              acquire(command).close();
+            } catch (LockstepException | InterruptedException expected) {
+              ended.countDown();
+            }
+          });
+    }
+    ended.await();
+  }
+
+  /** Adds listeners that {@code throw} or {@code block}, after those that report. */
+  void addFaultyListeners(Grant grant, String fault) {
+    if (fault.equals("block")) {
+      grant.onRenewed(closed::join);
+      grant.onLost(closed::join);
+    } else if (fault.equals("throw")) {
+      Runnable failing =
+          () -> {
+            throw new JavaDriver.ListenerFailure();
+          };
+      grant.onRenewed(failing);
+      grant.onDoubt(failing);
+      grant.onLost(failing);
+    }
+  }
+
+  private Grant acquire(JsonNode command) throws InterruptedException {
     String name = command.required("name").asText();
     Duration ttl = duration(command, "ttl_ms");
     Duration wait = Duration.ofMillis(command.path("wait_ms").asLong());
     String kind = command.required("kind").asText();
     return switch (kind) {
       case "lock", "shared", "locks" -> {
-        var names = kind.equals("locks") ? lockstep.lock(name, name + "-2") : lockstep.lock(name);
-        var lock = (kind.equals("shared") ? names.shared() : names).ttl(ttl);
+        var lock = lock(command);
         yield wait.isZero() ? orBusy(lock.tryAcquire()) : lock.acquire(wait);
       }
       case "semaphore" -> {
@@ -250,10 +295,6 @@ final class JavaDriverClient {
   static ObjectNode event(String handle, String type) {
     ObjectNode event = JsonNodeFactory.instance.objectNode();
     return event.put("handle", handle).put("event", type).put("at_ms", BootClock.millis());
-  }
-
-  private static Grant orBusy(Optional<? extends Grant> grant) {
-    return grant.orElseThrow(() -> new LockstepException("busy", Outcome.NOT_APPLIED, "Busy."));
   }
 
   private static <T> T find(Map<String, T> objects, String handle) {

@@ -13,7 +13,8 @@ record LeaderStep(DrivenClient client, String key) {
   private static final Pattern PUT = Pattern.compile("^PUT ");
 
   void run() throws IOException, InterruptedException {
-    client.proxy.add(new Fault(Fault.Action.REFUSE, PUT, 1, 0, ""));
+    client.proxy.add(
+        new Fault(Fault.Action.REFUSE, PUT, DrivenClient.command("fault").put("times", 1)));
     Expectation.require(!putReachesLeader(), "the client stayed at a node that refused it");
     Await.until("a write at the leader", this::putReachesLeader);
   }

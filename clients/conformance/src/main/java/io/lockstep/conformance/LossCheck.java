@@ -20,7 +20,10 @@ record LossCheck(TaskRun task, List<Pauses> pauses) {
         task.events().stream()
             .filter(event -> event.path("deadline_ms").asLong() > event.path("at_ms").asLong())
             .toList();
-    if (lostMs == 0 || deadlines.isEmpty() || task.client.wasClosedBy(lostMs)) {
+    if (lostMs == 0
+        || deadlines.isEmpty()
+        || task.wasRevoked()
+        || task.client.wasClosedBy(lostMs)) {
       return;
     }
     long deadline = Hold.deadline(deadlines);

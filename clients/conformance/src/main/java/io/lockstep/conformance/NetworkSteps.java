@@ -32,13 +32,7 @@ record NetworkSteps(FaultProxy proxy, JsonNode step) {
 
   private void addFault() {
     String action = step.required("action").asText().toUpperCase(Locale.ROOT);
-    proxy.add(
-        new Fault(
-            Fault.Action.valueOf(action),
-            pattern(),
-            step.path("times").asInt(Integer.MAX_VALUE),
-            step.path("ms").asLong(),
-            step.path("text").asText()));
+    proxy.add(new Fault(Fault.Action.valueOf(action), pattern(), step));
   }
 
   private void listen() {

@@ -1,5 +1,7 @@
 package io.lockstep.conformance;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
@@ -43,9 +45,26 @@ public final class ProgramBatch {
     try (Pauses pauses = Pauses.start(this::writeThroughEachNode)) {
       Concurrently.run(Collections.nCopies(CONCURRENT_PROGRAMS_MAX, () -> work(pauses)));
     }
+    drivers.forEach(this::checkWays);
     // Few blocks mean that the machine was too busy for the programs to check much.
-    System.out.println(failures.size() + " random programs ran " + blocks + " guarded blocks");
+    System.out.println("The random programs ran " + blocks + " guarded blocks");
     return failures;
+  }
+
+  /** The everyday programs must use each public way to get a grant. */
+  private void checkWays(Suite.Client client, DriverProcess driver) {
+    if (client.seeds().isEmpty() || !driver.ping().path("ways").asBoolean()) {
+      return;
+    }
+    ObjectNode question = DrivenClient.command("unused_ways");
+    RandomProgram.EVERYDAY_SEEDS.stream()
+        .flatMap(seed -> RandomProgram.of(seed).parts().stream())
+        .forEach(part -> question.withArrayProperty("tasks").addAll(part.tasks()));
+    JsonNode answer = DriverProcess.await(driver.send(question));
+    boolean allUsed = answer.path("unused").isEmpty() && !answer.path("used").isEmpty();
+    failures.put(
+        client.prefix() + "ways",
+        allUsed ? Optional.empty() : Optional.of("no program uses some ways: " + answer));
   }
 
   private void writeThroughEachNode() throws IOException, InterruptedException {
@@ -75,7 +94,8 @@ public final class ProgramBatch {
     for (Entry entry; (entry = waiting.poll()) != null; ) {
       awaitTurn(pauses);
       // Signals go to the main thread, so such programs cannot share a process.
-      if (entry.driver.ping().path("signals").asBoolean()) {
+      JsonNode features = entry.driver.ping();
+      if (features.path("signals").asBoolean() || features.path("own_process").asBoolean()) {
         try (DriverProcess own = DriverProcess.start(entry.client.driver())) {
           perform(entry, own, pauses);
         }

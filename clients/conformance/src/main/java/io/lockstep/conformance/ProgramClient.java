@@ -18,6 +18,7 @@ final class ProgramClient implements AutoCloseable {
 
   final DrivenClient driven;
   final List<TaskRun> tasks = new ArrayList<>();
+  private final String program;
   private final List<ObjectNode> faults;
 
   /** Makes the client's TTLs unique, so that the server's list shows which leases it created. */
@@ -34,6 +35,7 @@ final class ProgramClient implements AutoCloseable {
       DrivenClient driven,
       ServerRecord server,
       Violations violations) {
+    this.program = program;
     this.driven = driven;
     this.faults = part.faults();
     for (ObjectNode task : part.tasks()) {
@@ -120,18 +122,23 @@ final class ProgramClient implements AutoCloseable {
   }
 
   private void apply(ObjectNode fault) throws IOException, InterruptedException {
+    String action = fault.required("do").asText();
     boolean inProxy = new NetworkSteps(driven.proxy, fault).perform();
     if (!inProxy) {
-      Expectation.check(fault, DriverProcess.await(driven.send(fault.deepCopy())));
+      ObjectNode command = fault.deepCopy();
+      if (action.equals("crowd")) {
+        command.put("handle", "crowd").put("name", program + ".taken").put("ttl_ms", longTtlMs());
+      }
+      Expectation.check(fault, DriverProcess.await(driven.send(command)));
     }
-    if (fault.required("do").asText().matches("listen|look_ups")) {
+    if (action.matches("listen|look_ups")) {
       // These faults concern only new connections.
       driven.proxy.disconnect();
     }
     Thread.sleep(fault.path("for_ms").asLong());
     driven.proxy.heal();
-    if (!inProxy) {
-      DriverProcess.await(driven.send(DrivenClient.command("look_ups")));
+    if (action.matches("look_ups|resources")) {
+      DriverProcess.await(driven.send(DrivenClient.command(action)));
     }
   }
 }

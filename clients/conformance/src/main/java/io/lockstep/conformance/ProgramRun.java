@@ -10,6 +10,9 @@ import java.util.Set;
 
 /** Runs one random program, and then checks it. */
 final class ProgramRun implements AutoCloseable {
+  /** Half of the usual limit on open files. */
+  private static final int CONNECTIONS_MAX = 512;
+
   private final String name;
   private final RandomProgram program;
   private final Cluster cluster;
@@ -36,9 +39,13 @@ final class ProgramRun implements AutoCloseable {
       Concurrently.run(jobs);
       checkNothingStays();
       for (ProgramClient client : clients) {
+        int connections = client.driven.proxy.connectionsPeak();
+        if (connections > CONNECTIONS_MAX) {
+          violations.add(Violations.UNBOUNDED, client.driven.id + " had " + connections);
+        }
         for (TaskRun task : client.tasks) {
           new LossCheck(task, List.of(clusterPauses, driverPauses)).run(violations);
-          new ResultCheck(task, server).run(violations);
+          new ResultCheck(task, server, program.limitsResources()).run(violations);
         }
       }
     } catch (IOException | RuntimeException | AssertionError e) {

@@ -11,7 +11,7 @@ import java.util.List;
  * {@code outage}, a renewal may fail on a new connection too.
  */
 final class RandomFaults {
-  private static final String ACQUIRE = ":(acquire|campaign|claim|add)";
+  static final String ACQUIRE = ":(acquire|campaign|claim|add)";
 
   /** Patterns for the requests of a program's own calls. */
   static final List<String> CALLS =
@@ -24,7 +24,9 @@ final class RandomFaults {
     CLOSED_CONNECTIONS,
     SILENCE,
     CONNECTS,
-    LOOK_UPS
+    LOOK_UPS,
+    INTERMEDIARY,
+    RESOURCES
   }
 
   private RandomFaults() {}
@@ -67,7 +69,24 @@ final class RandomFaults {
               .put("fail", dice.percent(50))
               .put("delay_ms", dice.pick(List.of(0, 1_500, 6_000)))
               .put("for_ms", length);
+      case INTERMEDIARY -> onNodes(dice, intermediary(dice), endpoints).put("for_ms", length);
+      case RESOURCES -> withoutNew(dice.pick(List.of("threads", "files"))).put("for_ms", length);
     };
+  }
+
+  /** The process can start no {@code threads}, or open no {@code files}. */
+  static ObjectNode withoutNew(String resource) {
+    return step("resources").put(resource, false);
+  }
+
+  /** A proxy answers all requests itself, and may have passed them on. */
+  static ObjectNode intermediary(Dice dice) {
+    List<Integer> statuses = List.of(200, 204, 301, 400, 401, 403, 404, 409, 410, 429, 500, 502);
+    List<String> bodies =
+        List.of("", "404 page not found", "<html></html>", "{}", "{\"code\":\"lease-not-found\"}");
+    return http(dice.pick(List.of("intercept_request", "intercept_answer")), "")
+        .put("status", dice.pick(statuses))
+        .put("text", dice.pick(bodies));
   }
 
   private static ObjectNode requests(Dice dice) {

@@ -45,7 +45,34 @@ public record RandomProgram(long seed, String takenKind, List<Part> parts) {
       }
       parts.add(part);
     }
+    List<ObjectNode> tour = tour(dice, seed);
+    for (int i = 0; i < tour.size(); i++) {
+      parts.get(i % parts.size()).tasks.add(tour.get(i));
+    }
+    parts.add(HostilePart.of(seed, dice, takenKind));
     return new RandomProgram(seed, takenKind, parts);
+  }
+
+  boolean limitsResources() {
+    return parts.stream()
+        .flatMap(part -> part.faults.stream())
+        .anyMatch(fault -> fault.path("do").asText().equals("resources"));
+  }
+
+  /**
+   * Short tasks on names of their own, whose forms count up with the seed. So a dozen seeds use
+   * each way of a client, also those that wait without a limit.
+   */
+  private static List<ObjectNode> tour(Dice dice, long seed) {
+    List<ObjectNode> tasks = new ArrayList<>();
+    for (String kind : List.of("lock", "semaphore", "election", "once")) {
+      for (long wait : kind.equals("once") ? List.of(0L) : List.of(0L, 30_000L, LONG_MS)) {
+        ObjectNode task = use(dice, kind, "tour-" + tasks.size(), dice.between(0, 8_000));
+        task.put("wait_ms", wait).put("endless", wait == LONG_MS).put("form", seed);
+        tasks.add(task.put("ttl_ms", LONG_MS).put("work_ms", dice.between(0, 200)));
+      }
+    }
+    return tasks;
   }
 
   @Override
@@ -97,7 +124,7 @@ public record RandomProgram(long seed, String takenKind, List<Part> parts) {
   }
 
   /** Holds a grant for longer than its TTL. */
-  private static ObjectNode longHold(Dice dice, String name) {
+  static ObjectNode longHold(Dice dice, String name) {
     String kind = dice.pick(List.of("lock", "locks", "semaphore", "election", "once"));
     ObjectNode task = use(dice, kind, name, dice.between(0, 300));
     if (!kind.equals("once")) {
@@ -120,7 +147,7 @@ public record RandomProgram(long seed, String takenKind, List<Part> parts) {
     return dice.percent(50) ? withStop(dice, task) : task;
   }
 
-  private static ObjectNode use(Dice dice, String kind, String name, int startMs) {
+  static ObjectNode use(Dice dice, String kind, String name, int startMs) {
     ObjectNode task = DrivenClient.command("use").put("start_ms", startMs);
     task.put("kind", kind).put("name", name);
     if (!kind.equals("counter")) {
@@ -128,6 +155,8 @@ public record RandomProgram(long seed, String takenKind, List<Part> parts) {
       task.put("work_ms", dice.between(0, 1_500));
       task.put("block", dice.pick(List.of("return", "return", "throw", "release", "nest")));
       task.put("again", dice.pick(List.of("", "enter", "release")));
+      task.put("form", dice.percent(50) ? 0 : dice.between(1, 1_000));
+      task.put("callbacks", dice.pick(List.of("", "", "throw", "block")));
     }
     return task;
   }

@@ -5,8 +5,12 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Compares the result of a task with the server's state, after all requests have arrived. */
-record ResultCheck(TaskRun task, ServerRecord server) {
+/**
+ * Compares the result of a task with the server's state, after all requests have arrived.
+ *
+ * @param scarce the program has limited the threads or files of the driver
+ */
+record ResultCheck(TaskRun task, ServerRecord server, boolean scarce) {
   void run(Violations violations) throws IOException, InterruptedException {
     JsonNode result = task.result();
     if (result.isMissingNode()) {
@@ -61,7 +65,7 @@ record ResultCheck(TaskRun task, ServerRecord server) {
     boolean expired =
         error.startsWith("grant-")
             && task.command.path("ttl_ms").asLong() == task.client.shortTtlMs();
-    boolean stopped = expired || error.equals("cancelled") || task.client.wasClosed();
+    boolean stopped = expired || error.matches("cancelled|no-resources") || task.client.wasClosed();
     long waitedMs = result.path("ended_ms").asLong() - task.startedMs();
     boolean early = waitedMs < task.command.path("wait_ms").asLong() - DrivenClient.TOLERANCE_MS;
     return gaveUp && !stopped && early ? "the wait ended after " + waitedMs + " ms" : "";
@@ -72,6 +76,7 @@ record ResultCheck(TaskRun task, ServerRecord server) {
         switch (result.path("error").asText()) {
           case "", "own" -> true;
           case "cancelled" -> task.command.has("by");
+          case "no-resources" -> scarce;
           case "closed" -> task.client.wasClosed();
           default -> result.has("outcome");
         };

@@ -14,17 +14,23 @@ record ServerRecord(Cluster cluster) {
 
   /** The leases that hold a grant of this name. The kind is that of the driver's commands. */
   List<String> holders(String kind, String name) throws IOException, InterruptedException {
+    return holders(kind, name, "lease");
+  }
+
+  /** This field of each holder. */
+  List<String> holders(String kind, String name, String field)
+      throws IOException, InterruptedException {
     if (kind.equals("once")) {
       JsonNode period = period(name);
       boolean running = period.path("state").asText().equals("running");
-      return running ? List.of(period.required("lease").asText()) : List.of();
+      return running ? List.of(period.required(field).asText()) : List.of();
     }
     return get("/v1/" + collection(kind) + "?prefix=" + name)
         .required("items")
         .valueStream()
         .filter(item -> item.path("name").asText().equals(name))
         .flatMap(item -> item.path("holders").valueStream())
-        .map(holder -> holder.required("lease").asText())
+        .map(holder -> holder.required(field).asText())
         .toList();
   }
 

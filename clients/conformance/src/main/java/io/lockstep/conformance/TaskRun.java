@@ -27,6 +27,7 @@ final class TaskRun {
 
   private volatile long startedMs;
   private volatile long stoppedMs;
+  private volatile boolean revoked;
   private volatile JsonNode result = MissingNode.getInstance();
 
   TaskRun(
@@ -63,6 +64,11 @@ final class TaskRun {
   /** The result of the driver, or a missing node if the task has not ended. */
   JsonNode result() {
     return result;
+  }
+
+  /** Whether the runner has ended the lease of the task. */
+  boolean wasRevoked() {
+    return revoked;
   }
 
   long startedMs() {
@@ -111,10 +117,24 @@ final class TaskRun {
     }
     int block = entered.required("block").asInt();
     checkHolder(block);
+    if (command.path("revoke").asBoolean() && entered.path("stops").asBoolean()) {
+      revoke(ended);
+      return;
+    }
     long workMs = block == 1 ? command.required("work_ms").asLong() : 0;
     ended.copy().completeOnTimeout(true, workMs, MILLISECONDS).join();
     checkHolder(block);
     ask("leave");
+  }
+
+  /** Only the client can end the block now. */
+  private void revoke(CompletableFuture<Boolean> ended) throws IOException, InterruptedException {
+    revoked = true;
+    server.send("DELETE", "/v1/leases/" + lease(), "");
+    if (!ended.copy().completeOnTimeout(false, Await.BOUND.toMillis(), MILLISECONDS).join()) {
+      violations.add(Violations.UNSTOPPED, toString());
+      ask("leave");
+    }
   }
 
   /**
@@ -122,20 +142,24 @@ final class TaskRun {
    * then of an end that the server has shown, however long the machine pauses in between.
    */
   private void checkHolder(int block) throws IOException, InterruptedException {
-    List<String> holders = server.holders(text("kind"), text("name"));
+    // A lock for a fixed time shows the program only its token.
+    String field = lease().isEmpty() ? "token" : "lease";
+    String own = events("held").getFirst().required(field).asText();
+    List<String> holders = server.holders(text("kind"), text("name"), field);
     JsonNode view = ask("inspect");
     boolean relies =
         view.path("block").asInt() == block && !view.path("state").asText().equals("lost");
-    if (relies && !holders.contains(lease())) {
+    if (relies && !holders.contains(own)) {
       violations.add(
           Violations.UNGUARDED,
-          "task %s with the lease %s reported %s, but the server's holders were %s"
-              .formatted(label, lease(), view, holders));
+          "task %s with the %s %s reported %s, but the server's holders were %s"
+              .formatted(label, field, own, view, holders));
     }
   }
 
   private void checkRelease() throws IOException, InterruptedException {
     if (!result.has("error")
+        && !result.path("quiet_release").asBoolean()
         && !lease().isEmpty()
         && server.holders(text("kind"), text("name")).contains(lease())) {
       violations.add(Violations.WRONG_OUTCOME, "the server still had the grant after " + this);

@@ -9,6 +9,8 @@ final class Violations {
   static final String LEFT_BEHIND = "something stayed held or renewed";
   static final String NEEDLESS_LOSS = "a grant was lost although new connections worked";
   static final String SWALLOWED = "an interrupt, signal or exception did not reach the program";
+  static final String UNSTOPPED = "work went on after the loss of its grant";
+  static final String UNBOUNDED = "waits took a connection each";
   static final String WRONG_OUTCOME = "an outcome was reported wrongly";
 
   private final Queue<String> lines = new ConcurrentLinkedQueue<>();

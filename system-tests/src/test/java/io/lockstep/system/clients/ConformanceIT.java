@@ -37,14 +37,14 @@ class ConformanceIT {
 
   @TestFactory
   Stream<DynamicTest> clientsPassEachScenarioAndProgram(@TempDir Path folder) throws Exception {
-    return runOnJavaAndPython(folder, RandomProgram.EVERYDAY_SEEDS, s -> !s.content().slow);
+    return runOnJavaAndPython(folder, RandomProgram.EVERYDAY_SEEDS, false);
   }
 
   @InGroup(Group.CLIENT_FAULTS)
   @TestFactory
   Stream<DynamicTest> clientsPassTheSlowScenariosAndMorePrograms(@TempDir Path folder)
       throws Exception {
-    return runOnJavaAndPython(folder, RandomProgram.seeds("13..24"), s -> s.content().slow);
+    return runOnJavaAndPython(folder, RandomProgram.seeds("13..24"), true);
   }
 
   @InGroup(Group.PLATFORMS)
@@ -70,13 +70,17 @@ class ConformanceIT {
   }
 
   private static Stream<DynamicTest> runOnJavaAndPython(
-      Path folder, List<Long> usualSeeds, Predicate<Scenario> chosen) throws Exception {
+      Path folder, List<Long> usualSeeds, boolean slow) throws Exception {
+    Predicate<Scenario> chosen = scenario -> scenario.content().slow == slow;
     List<Long> seeds = seeds(usualSeeds);
     List<Suite.Client> clients = new ArrayList<>();
     clients.add(client("java-", JavaDrivers.onThisJava(), seeds, chosen));
     Stream<DynamicTest> skipped = Stream.empty();
     if (Python.isInstalled()) {
       clients.add(client("python-", Python.driver(Python.interpreter()), seeds, chosen));
+      if (slow) {
+        clients.add(client("aio-", Python.asyncioDriver(Python.interpreter()), seeds, _ -> false));
+      }
     } else {
       skipped = Stream.of(dynamicTest("python", Python::interpreter));
     }

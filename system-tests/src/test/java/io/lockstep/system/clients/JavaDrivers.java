@@ -2,7 +2,6 @@ package io.lockstep.system.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockstep.conformance.JavaDriver;
 import io.lockstep.system.harness.Program;
 import java.io.File;
 import java.io.IOException;
@@ -35,6 +34,7 @@ final class JavaDrivers {
           .filter(file -> file.getFileName().toString().matches("(JavaDriver.*|BootClock)\\.java"))
           .forEach(file -> arguments.add(file.toString()));
     }
+    arguments.add("src/test/java/io/lockstep/system/clients/JavaDriverMain.java");
     int status =
         ToolProvider.getSystemJavaCompiler()
             .run(null, null, null, arguments.toArray(String[]::new));
@@ -49,6 +49,6 @@ final class JavaDrivers {
         "-XX:TieredStopAtLevel=1",
         "-cp",
         classPath,
-        JavaDriver.class.getName());
+        JavaDriverMain.class.getName());
   }
 }
