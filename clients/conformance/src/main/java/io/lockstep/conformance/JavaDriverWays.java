@@ -5,7 +5,6 @@ import static io.lockstep.conformance.JavaDriverWay.ENDLESS;
 import static io.lockstep.conformance.JavaDriverWay.FIXED;
 import static io.lockstep.conformance.JavaDriverWay.NO_WAIT;
 import static io.lockstep.conformance.JavaDriverWay.TIMED;
-import static io.lockstep.conformance.JavaDriverWay.of;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -117,7 +116,7 @@ public final class JavaDriverWays {
 
   private void add(
       String kinds, Predicate<JsonNode> fits, String methods, JavaDriverWay.Code code) {
-    ways.add(of(kinds, fits, methods, code));
+    ways.add(JavaDriverWay.of(kinds, fits, methods, code));
   }
 
   private void addLocks() {

@@ -79,6 +79,10 @@ public interface LockBuilder {
    * <p>Cancelling a dependent future does not end the wait. But if the end of each chain is
    * cancelled or has timed out when the grant arrives, the client releases the grant and cancels
    * this future. A function that has got the grant must close it.
+   *
+   * <p>The client cannot see the end of a chain that only passes the grant on, as {@code
+   * other.thenCompose(x -> acquireAsync(wait))} does, or of a stage behind {@code exceptionally}
+   * that waits for its executor. There, limit the time with {@code wait}.
    */
   @CheckReturnValue
   default CompletableFuture<Grant> acquireAsync(Duration wait) {

@@ -48,11 +48,14 @@ final class Connection {
   final Route route;
   final @Nullable SSLContext tls;
   private final SocketChannel channel;
+  private final Sockets sockets;
   private final Socket socket;
   private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(HTTP);
   private final AtomicLong deadline = new AtomicLong(NO_DEADLINE);
 
-  Connection(Route route, @Nullable SSLContext tls, SocketChannel channel) throws IOException {
+  Connection(Route route, @Nullable SSLContext tls, SocketChannel channel, Sockets sockets)
+      throws IOException {
+    this.sockets = sockets;
     this.route = route;
     this.tls = tls;
     this.channel = channel;
@@ -208,6 +211,6 @@ final class Connection {
 
   /** Closes the channel and not the TLS socket, whose last message could block. */
   void close() {
-    Sockets.close(channel);
+    sockets.close(channel);
   }
 }

@@ -60,14 +60,11 @@ final class ConnectionPool {
     if (reused != null) {
       return reused;
     }
-    Connection connection = new Connection(route, tls, openSocket(purpose));
+    Connection connection = new Connection(route, tls, openSocket(purpose), sockets);
     connection.closeAt(connectBy);
     open.add(connection);
-    if (checking.compareAndSet(false, true)) {
-      timeouts.execute(this::checkDeadlines);
-    }
     try {
-      if (!timeouts.catchUp()) {
+      if (!startChecking()) {
         open.remove(connection);
         throw new Sockets.Exhausted(new IOException("no thread can start to watch its timeout"));
       }
@@ -78,6 +75,13 @@ final class ConnectionPool {
     } catch (IOException e) {
       throw connection.failed(e);
     }
+  }
+
+  /** Returns whether a thread checks the deadlines. */
+  private synchronized boolean startChecking() {
+    return checking.compareAndSet(false, true)
+        ? timeouts.tryExecute(this::checkDeadlines)
+        : timeouts.catchUp();
   }
 
   private SocketChannel openSocket(Sockets.Purpose purpose) throws Sockets.Exhausted {
@@ -99,7 +103,8 @@ final class ConnectionPool {
     for (Connection connection : idle) {
       if (!connection.route.equals(route)) {
         continue;
-      } else if (skip) {
+      }
+      if (skip) {
         skip = false;
       } else if (idle.remove(connection)) {
         connection.closeAt(deadline);

@@ -28,6 +28,7 @@ final class Failures {
   private @Nullable LockstepException lastProblem;
   private @Nullable IOException lastFailure;
   private @Nullable Response lastForeign;
+  private boolean onlyExhausted = true;
 
   /** Returns whether the same request can succeed when the cluster has recovered. */
   static boolean isTemporary(LockstepException error) {
@@ -48,6 +49,7 @@ final class Failures {
 
   void add(Route route, IOException failure) {
     lastFailure = failure;
+    onlyExhausted &= failure instanceof Sockets.Exhausted;
     if (failure instanceof ForeignResponse foreign) {
       lastForeign = foreign.response;
     }
@@ -77,6 +79,9 @@ final class Failures {
               + next
               + ". Make fewer calls at once, or give a longer timeout.";
       return new UnavailableException("unreachable", outcome, 0, message, null);
+    }
+    if (onlyExhausted && outcome == Outcome.NOT_APPLIED) {
+      return Threads.noResources("open a connection");
     }
     StringJoiner tried = new StringJoiner(", ");
     reasons.forEach((route, reason) -> tried.add(route + " (" + reason + ")"));

@@ -48,6 +48,11 @@ final class ForeignResponse extends ProtocolException {
     return problem;
   }
 
+  /** A node's 503 for {@code /readyz} is its only error without a code. */
+  static boolean isNotReady(Response response) {
+    return hasHeadersOfNode(response.head) && !parse(response).get("code").isText();
+  }
+
   private static Json parse(Response response) {
     try {
       Json body = Json.parse(response.body());

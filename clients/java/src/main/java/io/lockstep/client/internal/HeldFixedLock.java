@@ -76,7 +76,7 @@ final class HeldFixedLock implements FixedLock {
     deadline = now + Math.min(before - now, ttl.toNanos());
     try {
       Json body = Json.object().put("lease", id.lease()).put("ttl", ttl);
-      deadline = Expiry.of(grants.api.call(id.post("renew", body))).deadline();
+      deadline = Expiry.of(grants.api.call(id.post("renew", body).asRenewal(false))).deadline();
       return true;
     } catch (LockstepException e) {
       if (LeaseClient.hasEnded(e)) {

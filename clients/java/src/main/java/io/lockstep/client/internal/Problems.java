@@ -14,6 +14,10 @@ final class Problems {
       String message = "The resource has not changed. Omit If-None-Match to read it.";
       return new LockstepException("bad-response", Outcome.NOT_APPLIED, 304, message, null);
     }
+    if (response.status() == 503 && ForeignResponse.isNotReady(response)) {
+      String message = response.endpoint() + " is not ready. Check its log.";
+      return LockstepException.of(response, Json.object(), Outcome.UNKNOWN, message);
+    }
     Json problem = ForeignResponse.requireProblem(response);
     Outcome outcome =
         switch (problem.text("outcome", "unknown")) {

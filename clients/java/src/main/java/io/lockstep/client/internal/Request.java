@@ -176,10 +176,15 @@ public final class Request implements ApiRequest {
     return logged || (retry != Retry.READ && !method.equals("GET"));
   }
 
-  /** Lets the request use the reserve for releases, also after the client is closed. */
+  /** Like {@link #asRelease}, and lets the client send the request also after it is closed. */
   Request asCleanup() {
-    this.purpose = Sockets.Purpose.RELEASE;
     this.afterClose = true;
+    return asRelease();
+  }
+
+  /** Lets the request use the reserve for releases. */
+  Request asRelease() {
+    this.purpose = Sockets.Purpose.RELEASE;
     return this;
   }
 

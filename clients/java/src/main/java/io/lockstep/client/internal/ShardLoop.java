@@ -28,12 +28,19 @@ final class ShardLoop implements WatchThread.Receiver {
   private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
   private final WorkerLease lease;
   private final WatchClient watches;
+  private final SpareThreads spares;
   private final ShardReleaser releaser;
   private final ShardTasks tasks;
   private @Nullable Throwable failure;
   private boolean interrupted;
 
-  ShardLoop(WorkerLease lease, WatchClient watches, ThreadFactory threads, ShardGroup.Task task) {
+  ShardLoop(
+      WorkerLease lease,
+      WatchClient watches,
+      SpareThreads spares,
+      ThreadFactory threads,
+      ShardGroup.Task task) {
+    this.spares = spares;
     this.lease = lease;
     this.watches = watches;
     this.releaser = new ShardReleaser(lease, this::ended);
@@ -43,13 +50,13 @@ final class ShardLoop implements WatchThread.Receiver {
   /** Returns if the lease is lost, and throws if the worker must not join again. */
   void run() throws InterruptedException {
     WatchThread watch = watches.ofWorker(lease, this);
+    Thread releases = releaser.start(spares);
     try {
       Listeners signals = lease.timer.signals;
       lease.timer.onDoubt(signals, () -> events.add(() -> tasks.stopAll(StopReason.DOUBT)));
       lease.timer.onLost(signals, this::wake);
       lease.timer.onRenewed(signals, this::wake);
-      releaser.start();
-      watch.start();
+      watch.start(spares);
       while (tasks.anyRuns()
           || !events.isEmpty()
           || !(isLeaving() || lease.timer.state() == State.LOST)) {
@@ -57,7 +64,7 @@ final class ShardLoop implements WatchThread.Receiver {
       }
     } finally {
       watch.stop();
-      releaser.stop();
+      releases.interrupt();
       lease.leave();
       ended.countDown();
     }

@@ -17,19 +17,15 @@ final class ShardReleaser {
   private final WorkerLease lease;
   private final Consumer<LockstepException> onRefusal;
   private final BlockingQueue<Json> ready = new LinkedBlockingQueue<>();
-  private final Thread thread = Threads.daemon("shard-releases", this::run);
 
   ShardReleaser(WorkerLease lease, Consumer<LockstepException> onRefusal) {
     this.lease = lease;
     this.onRefusal = onRefusal;
   }
 
-  void start() {
-    lease.api.threads.start(thread);
-  }
-
-  void stop() {
-    thread.interrupt();
+  /** Returns the thread, whose interrupt ends the releases. */
+  Thread start(SpareThreads spares) {
+    return spares.run("shard-releases", this::run);
   }
 
   void add(int number, long token) {
@@ -52,7 +48,8 @@ final class ShardReleaser {
 
   private void send(List<Json> batch) throws InterruptedException {
     try {
-      lease.api.callInterruptibly(lease.post("release", Json.object().put("shards", batch)));
+      Request release = lease.post("release", Json.object().put("shards", batch));
+      lease.api.callInterruptibly(release.asRelease());
     } catch (LockstepException e) {
       if (!lease.api.cleanups.canSucceedLater(e) && e.status() < 500) {
         throw e;

@@ -14,37 +14,31 @@ final class ShardWorker {
   private final ShardGroupRequest group;
   private final ShardClient client;
   private final ShardGroup.Task task;
+  private final SpareThreads spares;
 
   ShardWorker(ShardGroupRequest group, ShardGroup.Task task) {
     this.group = group;
     this.client = group.client();
     this.task = task;
+    this.spares = new SpareThreads(client.api.threads);
   }
 
   void run() throws InterruptedException {
-    WorkerLease lease = join(group.count());
-    while (true) {
-      long joinedAt = System.nanoTime();
-      LockstepException reason = serve(lease);
-      client.requireOpen();
-      group.retryListener().accept(reason);
-      // Each join moves shards, so a worker that loses every lease at once must not spin.
-      client.api.pause(RETRY_PAUSE.minusNanos(System.nanoTime() - joinedAt));
-      lease = rejoin(lease.count);
+    try (spares) {
+      serve();
     }
   }
 
-  /** Returns the reason for which the worker must join again. */
-  private LockstepException serve(WorkerLease lease) throws InterruptedException {
-    try {
-      client.run(new ShardLoop(lease, client.watches, group.threads(), task));
-      return lease.timer.lostError();
-    } catch (LockstepException e) {
-      if (!e.code().equals("no-resources")) {
-        throw e;
-      }
-      client.api.log.warn(lease.id.subject() + " joins again. " + e.getMessage());
-      return e;
+  private void serve() throws InterruptedException {
+    WorkerLease lease = join(group.count());
+    while (true) {
+      long joinedAt = System.nanoTime();
+      client.run(new ShardLoop(lease, client.watches, spares, group.threads(), task));
+      client.requireOpen();
+      group.retryListener().accept(lease.timer.lostError());
+      // Each join moves shards, so a worker that loses every lease at once must not spin.
+      client.api.pause(RETRY_PAUSE.minusNanos(System.nanoTime() - joinedAt));
+      lease = rejoin(lease.count);
     }
   }
 
@@ -68,6 +62,7 @@ final class ShardWorker {
     while (true) {
       client.requireOpen();
       try {
+        spares.fill(2); // A worker that joins and cannot follow its shards disturbs the others.
         return new WorkerLease(
             client.grants.leases, request, client.grants.send(request, outageMax));
       } catch (LockstepException e) {

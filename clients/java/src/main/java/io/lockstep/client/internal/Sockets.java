@@ -71,14 +71,25 @@ final class Sockets {
     try {
       reserved = false;
       reserveEnded = true;
-      spares.values().forEach(Sockets::close);
+      spares.values().forEach(Sockets::closeQuietly);
       spares.clear();
     } finally {
       lock.unlock();
     }
   }
 
-  static void close(SocketChannel channel) {
+  /** Replaces a missing spare at once, before the program takes the file that this frees. */
+  void close(SocketChannel channel) {
+    closeQuietly(channel);
+    lock.lock();
+    try {
+      refill();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static void closeQuietly(SocketChannel channel) {
     try {
       channel.close();
     } catch (IOException ignored) {

@@ -18,7 +18,7 @@ final class WatchThread {
   private final ResumingWatch frames;
   private final Receiver receiver;
   private final Set<WatchThread> running;
-  private final Thread thread = Threads.daemon("watch", this::run);
+  private volatile Thread thread = Threads.daemon("watch", this::run);
 
   /** Creates a thread that is in the set {@code running} from its start to its end. */
   WatchThread(ResumingWatch frames, Receiver receiver, Set<WatchThread> running) {
@@ -36,6 +36,11 @@ final class WatchThread {
       frames.close();
       throw Threads.noResources("start a thread");
     }
+  }
+
+  void start(SpareThreads spares) {
+    running.add(this);
+    thread = spares.run("watch", this::run);
   }
 
   void stop() {

@@ -233,7 +233,7 @@ class CleanupsTest {
   void waitCoversAnOutageWithOneKeyAndNoLease() throws Exception {
     node.script = _ -> node.seen.size() <= 3 ? after(35, Reply.DROP) : Reply.granted("l");
 
-    client.lock("a").acquire(Duration.ofMinutes(2));
+    var _ = client.lock("a").acquire(Duration.ofMinutes(2));
 
     assertEquals(Collections.nCopies(4, ACQUIRE), node.lines());
     assertEquals(1, node.seen.stream().map(Seen::key).distinct().count());
@@ -305,9 +305,9 @@ class CleanupsTest {
   void listenerRunsOnlyIfTheAcquireHasToWait() throws Exception {
     node.script = _ -> node.seen.size() == 2 ? BUSY : Reply.granted("l");
 
-    client.lock("a").acquire(Duration.ofHours(1));
+    var _ = client.lock("a").acquire(Duration.ofHours(1));
     assertEquals(0, queued.get());
-    client.lock("a").acquire(Duration.ofHours(1));
+    var _ = client.lock("a").acquire(Duration.ofHours(1));
     assertEquals(1, queued.get());
   }
 }

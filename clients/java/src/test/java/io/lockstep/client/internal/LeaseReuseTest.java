@@ -71,7 +71,7 @@ class LeaseReuseTest {
 
   private boolean nextAcquireUsesLease(LockBuilder builder) throws InterruptedException {
     node.seen.clear();
-    builder.acquire(WAIT);
+    var _ = builder.acquire(WAIT);
     return node.seen.stream().anyMatch(seen -> seen.line().equals(ACQUIRE) && usesLease(seen));
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Grant;
 import io.lockstep.client.GrantLostException;
 import io.lockstep.client.LockstepException;
@@ -170,6 +171,30 @@ class ReserveTest {
     grant.close();
 
     assertEquals(List.of(RENEW, RELEASE), node.lines().subList(1, 3));
+  }
+
+  @Test
+  void usedSpareIsReplacedAsSoonAsAConnectionCloses() throws Exception {
+    Grant grant = acquire();
+    resources.noSockets = true;
+    client.api().connections.closeIdle();
+    renew(grant);
+    int opened = resources.opened.get();
+
+    resources.noSockets = false;
+    client.api().connections.closeIdle();
+
+    assertEquals(opened + 1, resources.opened.get());
+  }
+
+  @Test
+  void callWithoutASocketNamesThatCause() {
+    resources.noSockets = true;
+    Request request = Request.get("/v1/kv/a").retry(ApiRequest.Retry.NEVER);
+
+    assertEquals(
+        "no-resources",
+        assertThrows(LockstepException.class, () -> client.api().call(request)).code());
   }
 
   @Test

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The resources of a process that can reach its limits. */
 final class ScarceResources implements Resources {
@@ -13,6 +14,7 @@ final class ScarceResources implements Resources {
   final Set<String> refused = ConcurrentHashMap.newKeySet();
   volatile boolean noThreads;
   volatile boolean noSockets;
+  final AtomicInteger opened = new AtomicInteger();
 
   @Override
   public void start(Thread thread) {
@@ -29,6 +31,7 @@ final class ScarceResources implements Resources {
     if (noSockets) {
       throw new IOException("Too many open files");
     }
+    opened.incrementAndGet();
     return Resources.SYSTEM.openSocket(unix);
   }
 }

@@ -178,6 +178,32 @@ class ShardWorkerTest {
   }
 
   @Test
+  void workerWithoutItsThreadsDoesNotJoin() throws Exception {
+    client.leases().grant(Duration.ofMinutes(2));
+    resources.noThreads = true;
+
+    assertEquals("no-resources", start(this::idle).get().code());
+    assertFalse(node.lines().contains("POST /v1/shards/g:join"));
+  }
+
+  @Test
+  void movingShardIsReleasedWithoutFreeFiles() {
+    state = "{'type':'acquired','shards':[0],'token':7},{'type':'moving','shards':[0]}";
+    node.script =
+        request -> {
+          if (request.line().startsWith("GET /v1/watch/g")) {
+            resources.noSockets = true;
+          }
+          return respond(request);
+        };
+
+    CompletableFuture<LockstepException> end = start(this::idle);
+
+    node.awaitRequest("POST /v1/shards/g:release");
+    assertFalse(end.isDone());
+  }
+
+  @Test
   void nodeWithoutShardsGivesAdviceToUpgrade() throws Exception {
     node.script = request -> Reply.problem(404, "no-such-route", "not_applied");
 
