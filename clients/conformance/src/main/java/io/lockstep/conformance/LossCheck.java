@@ -9,9 +9,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Checks that a task lost its grant only for a reason outside the client. */
-record LossCheck(TaskRun task, List<Pauses> pauses) {
+record LossCheck(TaskRun task, Pauses ofCluster, Pauses ofDriver) {
   /** After one timeout, a client must distrust the other idle connections of the endpoint. */
   private static final int DEAD_ATTEMPTS_MAX = 2;
+
+  /** A driver that answers so many probes also had the time to send a renewal. */
+  private static final int PROBES_FOR_A_RENEWAL = 10;
 
   void run(Violations violations) {
     long lostMs = lostMs();
@@ -32,9 +35,24 @@ record LossCheck(TaskRun task, List<Pauses> pauses) {
     String loss = "task " + task.label + " reported a loss at " + lostMs;
     if (lostMs < deadline - DrivenClient.TOLERANCE_MS) {
       violations.add(Violations.WRONG_OUTCOME, loss + ", before its deadline " + deadline);
+    } else if (heldBefore && wasIdle(new Span(lastHalf.fromMs(), deadline))) {
+      violations.add(Violations.NEEDLESS_LOSS, loss + ", and sent no renewal in " + lastHalf);
     } else if (heldBefore && !task.client.hadOutage(lastHalf)) {
       blame(lastHalf).ifPresent(why -> violations.add(Violations.NEEDLESS_LOSS, loss + why));
     }
+  }
+
+  /** Whether the client ran and had a network, but did not try. No pause excuses that. */
+  private boolean wasIdle(Span span) {
+    return !task.client.hasNetworkFaults()
+        && ofDriver.probesIn(span) >= PROBES_FOR_A_RENEWAL
+        && renewals().stream().noneMatch(request -> span.contains(request.arrivedMs));
+  }
+
+  private List<ProxiedRequest> renewals() {
+    String lease = task.lease();
+    return task.client.driven.proxy.requests(
+        Pattern.compile(":renew.*" + lease + "|" + lease + ":renew"));
   }
 
   /** Returns the evidence that the speed of the machine has not caused the loss. */
@@ -43,7 +61,7 @@ record LossCheck(TaskRun task, List<Pauses> pauses) {
     if (dead > DEAD_ATTEMPTS_MAX) {
       return Optional.of(", after " + dead + " renewals on forgotten connections to one node");
     }
-    boolean paused = pauses.stream().anyMatch(pause -> pause.overlap(lastHalf));
+    boolean paused = ofCluster.overlap(lastHalf) || ofDriver.overlap(lastHalf);
     return paused || task.events("lost").isEmpty()
         ? Optional.empty()
         : Optional.of(", with no outage or pause in " + lastHalf);
@@ -63,8 +81,7 @@ record LossCheck(TaskRun task, List<Pauses> pauses) {
 
   /** The most renewals that went to one node on connections that one fault had forgotten. */
   private long deadAttempts() {
-    Pattern renewals = Pattern.compile(":renew.*" + task.lease() + "|" + task.lease() + ":renew");
-    return task.client.driven.proxy.requests(renewals).stream()
+    return renewals().stream()
         .filter(request -> request.forgottenMs != 0)
         .collect(groupingBy(request -> request.node + "@" + request.forgottenMs, counting()))
         .values()

@@ -10,6 +10,7 @@ final class Pauses implements AutoCloseable {
   private static final long CYCLE_MAX_MS = INTERVAL_MS + 250;
 
   private final Queue<Span> pauses = new ConcurrentLinkedQueue<>();
+  private final Queue<Long> cycleEndsMs = new ConcurrentLinkedQueue<>();
   private volatile long cycleStartMs = BootClock.millis();
   private volatile boolean closed;
 
@@ -28,6 +29,11 @@ final class Pauses implements AutoCloseable {
         || pauses.stream().anyMatch(span::overlaps);
   }
 
+  /** The number of probes that have succeeded in this time. */
+  long probesIn(Span span) {
+    return cycleEndsMs.stream().filter(span::contains).count();
+  }
+
   @Override
   public void close() {
     closed = true;
@@ -43,6 +49,7 @@ final class Pauses implements AutoCloseable {
           pauses.add(cycle);
         }
         cycleStartMs = cycle.untilMs();
+        cycleEndsMs.add(cycleStartMs);
       }
     } catch (IOException | InterruptedException e) {
       if (!closed) {

@@ -76,6 +76,10 @@ final class ProgramClient implements AutoCloseable {
     return RandomProgram.LONG_MS + markMs;
   }
 
+  boolean hasNetworkFaults() {
+    return faults.stream().anyMatch(f -> !f.path("do").asText().matches("resources|exit"));
+  }
+
   boolean hadOutage(Span span) {
     return outages.stream().anyMatch(span::overlaps);
   }

@@ -44,7 +44,7 @@ final class ProgramRun implements AutoCloseable {
           violations.add(Violations.UNBOUNDED, client.driven.id + " had " + connections);
         }
         for (TaskRun task : client.tasks) {
-          new LossCheck(task, List.of(clusterPauses, driverPauses)).run(violations);
+          new LossCheck(task, clusterPauses, driverPauses).run(violations);
           new ResultCheck(task, server, program.limitsResources()).run(violations);
         }
       }

@@ -9,4 +9,8 @@ record Span(long fromMs, long untilMs) {
   boolean overlaps(Span other) {
     return fromMs <= other.untilMs && other.fromMs <= untilMs;
   }
+
+  boolean contains(long timeMs) {
+    return fromMs <= timeMs && timeMs <= untilMs;
+  }
 }
