@@ -23,7 +23,7 @@ record UndoInSteps(HttpApi api, long revision, Output output) {
     try {
       json = api.call(ApiRequest.get(target()).query("limit", limit).query("steps", true)).json();
     } catch (LockstepException e) {
-      if (e.status() == 400) {
+      if (e.status() == 400 && !e.code().equals("bad-response")) {
         return null;
       }
       throw e;

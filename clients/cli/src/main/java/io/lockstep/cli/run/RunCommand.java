@@ -88,7 +88,7 @@ abstract class RunCommand<G extends Grant> extends GuardedCommand {
   private int refused(LockstepException refusal) {
     if (refusal.code().equals("period-done")) {
       return skip(ExitStatus.OK, subject() + " is done for this period");
-    } else if (refusal.status() == 423) {
+    } else if (refusal.status() == 423 && !refusal.code().equals("bad-response")) {
       String owner = refusal.problem().get("holder").text("owner", "");
       String holder = owner.isEmpty() ? "" : " (held by " + owner + ")";
       return skip(conflictStatus, subject() + " is busy" + holder + ": " + remedyIfBusy());

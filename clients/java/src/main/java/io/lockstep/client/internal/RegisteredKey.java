@@ -83,7 +83,7 @@ final class RegisteredKey implements Registration {
     try {
       write();
     } catch (LockstepException e) {
-      if (e.status() == 413 || e.status() == 422) {
+      if (!Failures.isTemporary(e) && (e.status() == 413 || e.status() == 422)) {
         value = before; // No retry could write this value.
       }
       api.threads.tasks.tryExecuteNow(this::repair); // Otherwise the next renewal repairs it.

@@ -131,7 +131,7 @@ final class ResumingWatch implements ApiWatch {
     try {
       opened = api.open(request(demandCluster));
     } catch (LockstepException e) {
-      if (e.status() == 410 && position >= 0) {
+      if (e.status() == 410 && !Failures.isTemporary(e) && position >= 0) {
         reset(e.code());
       } else if (demandCluster && e.code().equals("unknown-parameter")) {
         // During an upgrade, an older member does not know the parameters cluster and epoch.

@@ -125,7 +125,9 @@ final class Waiter {
 
   /** The lease may have been revoked, or the client's user may have changed. */
   private boolean isRefusalOfIdleLease(LockstepException failure) {
-    return idle != null && (LeaseClient.hasEnded(failure) || failure.status() == 403);
+    return idle != null
+        && (LeaseClient.hasEnded(failure)
+            || (failure.status() == 403 && !Failures.isTemporary(failure)));
   }
 
   /** Enters the queue or polls the ticket. Returns null while the grant is not there. */

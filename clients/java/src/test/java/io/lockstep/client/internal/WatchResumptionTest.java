@@ -137,6 +137,22 @@ class WatchResumptionTest {
   }
 
   @Test
+  void statusOfAProxyCausesNoReset() throws Exception {
+    stream("");
+    stream(change(6));
+    node.script =
+        _ -> {
+          if (node.seen.size() != 2) {
+            return replies.take();
+          }
+          now.addAndGet(Duration.ofMinutes(4).toNanos());
+          return Reply.foreign(410, "gone");
+        };
+
+    assertEquals(changes(6), client.watch("k").open().take());
+  }
+
+  @Test
   void olderMemberGetsNoClusterParameter() throws Exception {
     stream("");
     replies.add(Reply.problem(400, "unknown-parameter", "not_applied"));
