@@ -6,8 +6,10 @@ import sys
 import time
 import unittest
 from functools import partial
+from unittest import mock
 
 import lockstep
+from lockstep.aio._children import unreached_children
 from support import BOUND, TTL, node_url, send
 from test_aio import AioTestCase, until
 
@@ -57,6 +59,21 @@ class StoppingTest(AioTestCase):
         await self.assert_ends_after_a_loss("task", lambda: asyncio.create_task(consume(0)))
         await self.assert_ends_after_a_loss("gather", lambda: asyncio.gather(consume(0)))
 
+    async def test_block_ends_in_a_generator_and_in_an_awaitable_object(self):
+        async def items():
+            yield await consume(0)
+
+        async def read():
+            async for _ in items():
+                pass
+
+        class Request:
+            def __await__(self):
+                return (yield from consume(0).__await__())
+
+        await self.assert_ends_after_a_loss("generator", read)
+        await self.assert_ends_after_a_loss("object", Request)
+
     @unittest.skipIf(sys.version_info < (3, 11), "Python 3.10 has no TaskGroup")
     async def test_children_of_a_task_group_end(self):
         async def work():
@@ -74,6 +91,32 @@ class StoppingTest(AioTestCase):
         shielded = asyncio.create_task(asyncio.sleep(BOUND))
         await self.assert_ends_after_a_loss("shield", work)
         self.assertFalse(shielded.done())
+
+    async def test_block_ends_although_the_search_for_children_fails(self):
+        with mock.patch("lockstep.aio._children._in_frames", side_effect=AttributeError):
+            await self.assert_ends_after_a_loss("internals", partial(swallow, 3))
+
+    async def test_search_leaves_the_tasks_that_the_work_does_not_await(self):
+        class Node(asyncio.Future):
+            pass
+
+        async def await_it(future):
+            await future
+
+        async def other_work():
+            if sys.version_info < (3, 11):
+                await asyncio.wait_for(asyncio.Future(), BOUND)
+            async with asyncio.TaskGroup() as group:
+                group.create_task(asyncio.sleep(BOUND))
+
+        other, failing, node = asyncio.create_task(other_work()), asyncio.Future(), Node()
+        node._children = [other]
+        gathered = asyncio.gather(other, failing)
+        tasks = [asyncio.create_task(await_it(future)) for future in (gathered, node)]
+        await asyncio.sleep(0)
+        self.assertEqual([1, 0], [len(unreached_children(task)) for task in tasks])
+        gathered.set_result(None)
+        self.assertEqual([], unreached_children(tasks[0]))
 
     async def test_block_is_logged_once_and_its_task_goes_on_unharmed(self):
         with self.assert_logged(f"{self.name}.* its work goes on") as lines:
