@@ -59,7 +59,7 @@ class BodiesTest(LeasesTestCase):
 
     def test_grant_is_held_until_a_future_is_done(self):
         def complete_when_awaited():
-            wait_until(lambda: future._waiters)
+            wait_until(lambda: future._condition._waiters)
             future.set_result(self.is_held())
 
         future = Future()
@@ -67,9 +67,24 @@ class BodiesTest(LeasesTestCase):
         self.assertIs(future, self.ls.mutex(self.name, ttl=TTL)(lambda: future)())
         self.assertTrue(future.result(0))
 
+    def test_cancelled_future_ends_the_call(self):
+        future = Future()
+        future.cancel()
+        guarded = self.ls.mutex(self.name, ttl=TTL)(lambda: future)
+        call = threading.Thread(target=guarded, daemon=True)
+        call.start()
+        call.join(BOUND)
+        self.assertFalse(call.is_alive() or self.is_held())
+
+    def test_refused_awaitable_stays_open_unless_it_is_a_coroutine(self):
+        connection = Awaitable()
+        connection.close = mock.Mock()
+        self.assertRaises(TypeError, self.ls.mutex(self.name)(lambda: connection))
+        connection.close.assert_not_called()
+
     def test_interrupt_cancels_the_future(self):
         future = Future()
-        with mock.patch("concurrent.futures.wait", side_effect=KeyboardInterrupt):
+        with mock.patch.object(future, "exception", side_effect=KeyboardInterrupt):
             self.assertRaises(KeyboardInterrupt, self.ls.mutex(self.name)(lambda: future))
         self.assertTrue(future.cancelled())
 

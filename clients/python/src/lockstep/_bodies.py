@@ -4,7 +4,7 @@ import asyncio
 import concurrent.futures
 import contextlib
 import inspect
-from collections.abc import Coroutine
+from collections.abc import Coroutine, Generator
 from typing import TypeVar
 
 T = TypeVar("T")
@@ -18,7 +18,9 @@ def finish(result: T) -> T:
     """Waits for a future of another thread, and refuses a result whose body runs later."""
     if isinstance(result, concurrent.futures.Future):
         try:
-            concurrent.futures.wait([result])
+            # The function `wait` would miss a cancellation that no executor confirms.
+            with contextlib.suppress(concurrent.futures.CancelledError):
+                result.exception()
         except BaseException:
             result.cancel()
             raise
@@ -26,8 +28,9 @@ def finish(result: T) -> T:
         if result.cancel():
             raise _refusal("a future of asyncio", "Use lockstep.aio.")
     elif inspect.isawaitable(result):
-        if callable(close := getattr(result, "close", None)):
-            close()
+        # The `close` of another awaitable may end a connection that the program still needs.
+        if isinstance(result, Coroutine | Generator):
+            result.close()
         raise _refusal("a coroutine", "Give a plain function, or use lockstep.aio.")
     else:
         refuse_generator(result)
