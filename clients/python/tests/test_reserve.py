@@ -1,5 +1,6 @@
 """A client keeps and ends its grants although it can start no thread and open no socket."""
 
+import contextlib
 import errno
 import os
 import queue
@@ -217,15 +218,34 @@ class ThreadsTest(ReserveTestCase):
                 warning.side_effect = lambda *_, cancel=cancel: cancel.set()
                 run(self.fail, cancel=cancel)
 
-    def test_worker_that_has_joined_waits_for_its_further_threads(self):
-        done = threading.Event()
-        start = lockstep._shard_link.try_start_thread
-        results = iter([False, True, False])
-        with mock.patch(
-            "lockstep._shard_link.try_start_thread",
-            lambda *arguments: next(results, True) and start(*arguments),
+    def test_worker_does_not_join_without_the_threads_for_its_watch_and_releases(self):
+        def start_unless_link(thread):
+            if thread.name.startswith("lockstep-shard-"):
+                raise RuntimeError("can't start new thread")
+            start(thread)
+
+        start, cancel = threading.Thread.start, threading.Event()
+        with (
+            mock.patch.object(threading.Thread, "start", start_unless_link),
+            mock.patch.object(self.client._api.log, "warning", lambda *_: cancel.set()),
         ):
-            self.ls.shards(self.name, 1, ttl=TTL).run(lambda _: done.set(), cancel=done)
+            self.client.shards(self.name, 1, ttl=TTL).run(self.fail, cancel=cancel)
+        self.assertEqual([], self.proxy.requests)
+
+    def test_worker_joins_again_without_new_threads_for_its_watch_and_releases(self):
+        shards, done = queue.SimpleQueue(), threading.Event()
+        group = self.ls.shards(self.name, 2, ttl=TTL)
+        with ThreadPoolExecutor(1) as thread, contextlib.ExitStack() as stack:
+            stack.callback(done.set)
+            run = thread.submit(group.run, lambda s: (shards.put(s), s.stop.wait()), cancel=done)
+            first, _ = shards.get(timeout=BOUND), shards.get(timeout=BOUND)
+            with no_threads(), mock.patch("lockstep._shard_group.start_thread") as start_task:
+                start_task.side_effect = lambda _, task: threading.Thread(target=task).start()
+                first._timer.lose("a test")
+                again = [shards.get(timeout=BOUND), shards.get(timeout=BOUND)]
+                group.resize(1)
+                wait_until(lambda: any(shard.state is GrantState.RELEASED for shard in again))
+        run.result()
 
     def test_unclosed_client_ends_its_reserve(self):
         self.run_program(UNCLOSED)
@@ -264,6 +284,34 @@ class ConnectionsTest(ReserveTestCase):
             self.assertEqual(route, client._api.routes.current)
             self.await_renewal(grant)
         self.assertEqual(1, len(self.proxy.connections))
+
+    def test_call_that_gets_no_socket_does_not_blame_the_endpoints(self):
+        request = lockstep._request.Request("PUT", f"/v1/kv/{self.name}", single_attempt=True)
+        with no_sockets(self.client), self.assert_code("no-resources") as raised:
+            self.client._api.call(request)
+        self.assertEqual("not_applied", raised.exception.outcome)
+
+    def test_call_that_has_reached_a_node_keeps_its_outcome_without_sockets(self):
+        def open_socket(family):
+            if not self.proxy.requests:
+                return socket.socket(family)
+            self.jumped += TTL
+            raise OSError(errno.EMFILE, "Too many open files")
+
+        self.proxy.drop_response = "PUT"
+        self.client._api.connections.get().open_socket = open_socket
+        with self.assert_code("unreachable") as raised:
+            self.client.kv.put(self.name, "")
+        self.assertEqual("unknown", raised.exception.outcome)
+
+    def test_used_spare_is_replaced_when_a_connection_closes(self):
+        grant, pool = self.client.lock(self.name, ttl=TTL), self.client._api.connections.get()
+        with no_sockets(self.client):
+            pool.discard_idle()
+            self.await_renewal(grant)
+        pool.discard_idle()
+        with no_sockets(self.client):
+            self.await_renewal(grant)
 
     def test_client_that_holds_nothing_uses_its_last_connection(self):
         for _ in range(2):

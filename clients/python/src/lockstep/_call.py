@@ -10,7 +10,14 @@ from ._attempt import Attempt, Reader
 from ._channel import NO_SOCKET, TIMED_OUT, UNTRUSTED, NetworkError
 from ._credentials import Credentials
 from ._deadline import Deadline
-from ._errors import LockstepError, Outcome, UnavailableError, UntrustedError, cancelled
+from ._errors import (
+    LockstepError,
+    Outcome,
+    UnavailableError,
+    UntrustedError,
+    cancelled,
+    no_resources,
+)
 from ._request import Receipt, Request
 from ._routes import Route
 from ._scope import current_scope
@@ -50,7 +57,7 @@ class Call:
         self._credentials_end = math.inf
         self._failures: dict[str, str] = {}
         self._last_problem: LockstepError | None = None
-        self._foreign_status = 0
+        self._foreign_status = self._shortages = 0
 
     def run(self, read: Reader[T]) -> T:
         while True:
@@ -127,6 +134,7 @@ class Call:
             self._failures[str(failed)] = reason
         self._round.add(failed)
         if reason == NO_SOCKET:
+            self._shortages += 1
             # The node is not at fault, so the other calls stay with their connections to it.
             self._route = self._transport.routes.after(failed)
         else:
@@ -191,6 +199,8 @@ class Call:
         return self._with_outcome(last) if last and last.status == 401 else self._unavailable()
 
     def _unavailable(self, kind: type[UnavailableError] = UnavailableError) -> UnavailableError:
+        if self._shortages and self._shortages == self._receipt.attempts:
+            return no_resources("open a socket", "open files")
         tried = ", ".join(f"{route} ({reason})" for route, reason in self._failures.items())
         if last := self._last_problem:
             message = f"No node could serve the call: {tried}. {last.message}"

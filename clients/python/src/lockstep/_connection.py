@@ -42,14 +42,20 @@ class Connection:
     """A connection to one node, for one thread at a time. Its failures raise NetworkError."""
 
     def __init__(
-        self, sock: socket.socket, route: Route, tls: ssl.SSLContext | None, deadline: Deadline
+        self,
+        sockets: Sockets,
+        route: Route,
+        tls: ssl.SSLContext | None,
+        deadline: Deadline,
+        purpose: Purpose,
     ) -> None:
         assert route.address is not None
         self.route = route
         self.tls = tls
         self._response: http.client.HTTPResponse | None = None
         self._peeked = b""
-        self._channel = Channel(sock, deadline)
+        self._sockets = sockets
+        self._channel = Channel(sockets.open(route.address.family, purpose), deadline)
         try:
             self._channel.connect(route.address)
             if tls is not None and route.endpoint.secure:
@@ -117,6 +123,7 @@ class Connection:
 
     def close(self, discard_unsent: bool = False) -> None:
         self._channel.disconnect(discard_unsent)
+        self._sockets.replace_spares()
         if self._response:
             self._response.close()
 
@@ -158,13 +165,12 @@ class ConnectionPool:
         self, route: Route, tls: ssl.SSLContext | None, deadline: Deadline, purpose: Purpose
     ) -> Connection:
         """A connection that was opened with other certificates is not used again."""
-        assert route.address is not None
         kept = 1 if purpose == "call" and self.keeps_last() else 0
         while connection := self._pop(route, kept):
             if connection.tls is tls and connection.is_reusable():
                 return connection
             connection.close()
-        return Connection(self._sockets.open(route.address.family, purpose), route, tls, deadline)
+        return Connection(self._sockets, route, tls, deadline, purpose)
 
     def give_back(self, connection: Connection) -> None:
         idle = self._idle.setdefault(connection.route, deque())

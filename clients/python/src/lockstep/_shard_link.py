@@ -8,11 +8,12 @@ from functools import partial
 from ._api import Api
 from ._errors import GrantLostError, LockstepError, UnavailableError
 from ._grant import Target
-from ._process import try_start_thread
 from ._scope import Scope
 from ._shard_assignment import AssignmentWatch, OwnedShard, Update
 from ._shard_join import WorkerLease
+from ._workers import Workers
 
+LINK_THREADS = 2
 _RELEASES_MAX = 1000
 _RETRY_PAUSE = 0.1
 _ASSIGNMENT_DIFFERS = ("worker-not-found", "group-not-found", "shard-not-moving")
@@ -28,14 +29,11 @@ class WorkerLink:
         self._scope = Scope()
         self._ready = queue.SimpleQueue[list[OwnedShard]]()
         self._unreleased: list[OwnedShard] = []
-        self._has_releaser = self._has_watch = False
 
-    def start(self, listener: Callable[[Update], None]) -> bool:
-        """Returns False if a thread is still missing. No shard arrives before it can leave."""
-        self._has_releaser = self._has_releaser or self._start("shard-release", self._send_releases)
-        if self._has_releaser and not self._has_watch:
-            self._has_watch = self._start("shard-watch", partial(self._watch, listener))
-        return self._has_watch
+    def start(self, threads: Workers, listener: Callable[[Update], None]) -> None:
+        """The pool must keep LINK_THREADS threads."""
+        for step in (self._send_releases, partial(self._watch, listener)):
+            threads.submit(partial(self._scope.run, partial(self._repeat, step)))
 
     def release(self, shards: list[OwnedShard]) -> None:
         self._ready.put(shards)
@@ -43,9 +41,6 @@ class WorkerLink:
     def close(self) -> None:
         self._scope.is_cancelled = True
         self._ready.put([])
-
-    def _start(self, name: str, step: Callable[[], None]) -> bool:
-        return try_start_thread(name, lambda: self._scope.run(partial(self._repeat, step)))
 
     def _repeat(self, step: Callable[[], None]) -> None:
         while self._is_open():

@@ -5,15 +5,16 @@ import queue
 from collections.abc import Callable
 from functools import partial
 
-from ._errors import CancelledError, LockstepError, client_closed
+from ._errors import CancelledError, LockstepError, NoResourcesError, client_closed
 from ._leases import Leases
 from ._process import Flag, try_start_thread
 from ._scope import Scope
 from ._shard import Shard
 from ._shard_assignment import Assignment
 from ._shard_join import Joiner
-from ._shard_link import WorkerLink
+from ._shard_link import LINK_THREADS, WorkerLink
 from ._shard_scheduler import Scheduler, TaskRunner
+from ._workers import Workers
 
 TICK = 0.05
 _REJOIN_PAUSE = 0.1
@@ -37,6 +38,7 @@ class ShardWorker:
         self._has_begun = self._has_lacked_thread = False
         self._inbox = queue.SimpleQueue[Callable[[], None]]()
         self._scheduler: Scheduler | None = None
+        self._link_threads = Workers("shard-link")
 
     def start(self, runner: TaskRunner) -> bool:
         """Returns False if no thread can start. The caller then tries again."""
@@ -81,9 +83,21 @@ class ShardWorker:
         except BaseException as error:
             self.fail(error)
         finally:
+            self._link_threads.dismiss()
             self.ended.set()
 
+    def _await_link_threads(self) -> None:
+        """A worker that joins without them takes shards from the others, and serves none."""
+        while True:
+            with contextlib.suppress(NoResourcesError):
+                self._link_threads.reserve(LINK_THREADS)
+                return
+            self._report_no_thread()
+            self._leases.api.pause(TICK)
+            self._leases.api.check_wait()
+
     def _join_and_serve(self, runner: TaskRunner) -> None:
+        self._await_link_threads()
         while not self.scope.is_cancelled:
             assignment = Assignment(self._joiner.join(self._count))
             try:
@@ -104,11 +118,12 @@ class ShardWorker:
         scheduler = self._scheduler = Scheduler(api, assignment, runner)
         with contextlib.closing(WorkerLink(api, assignment.lease, self.fail)) as link:
             timer.on_doubt(self._wake)
+            link.start(
+                self._link_threads, lambda new: self._inbox.put(partial(scheduler.apply, new))
+            )
             is_ending = False
             while not (is_ending and scheduler.is_idle()):
                 try:
-                    if not link.start(lambda new: self._inbox.put(partial(scheduler.apply, new))):
-                        self._report_no_thread()
                     self._read_inbox()
                     if api.closed or runner.is_closed():
                         self._close()

@@ -34,10 +34,14 @@ class Sockets:
             if spare := self._spares.pop(owner, None):
                 spare.close()
 
-    def open(self, family: int, purpose: Purpose) -> socket.socket:
-        """Raises NetworkError. A file that has become free goes to the spares first."""
+    def replace_spares(self) -> None:
+        """Follows the close of a connection at once, before the program takes the freed file."""
         if self._is_reserved:
             self._refill()
+
+    def open(self, family: int, purpose: Purpose) -> socket.socket:
+        """Raises NetworkError. A file that has become free goes to the spares first."""
+        self.replace_spares()
         sock = self._try_open(family) or self._use_spare(family, purpose)
         if sock is None:
             raise NetworkError(NO_SOCKET)

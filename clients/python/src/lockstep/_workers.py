@@ -58,11 +58,11 @@ class Workers:
         with self._lock, contextlib.suppress(NoResourcesError):
             self._grow(self._open_tasks)
 
-    def reserve(self) -> None:
-        """Keeps one thread until `dismiss`, or raises NoResourcesError."""
+    def reserve(self, count: int = 1) -> None:
+        """Keeps this many threads until `dismiss`, or raises NoResourcesError."""
         with self._lock:
-            self._threads_min = 1
-            self._grow(1)
+            self._threads_min = count
+            self._grow(count)
 
     def dismiss(self) -> None:
         """Ends the idle threads."""
