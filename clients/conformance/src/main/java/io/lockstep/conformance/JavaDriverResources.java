@@ -4,17 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.client.internal.Resources;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The threads and files of one client, which the runner can exhaust. */
 final class JavaDriverResources implements Resources {
-  private final List<SocketChannel> open = new ArrayList<>();
+  private final Queue<SocketChannel> open = new ConcurrentLinkedQueue<>();
   private volatile boolean threads = true;
-  private int filesMax = Integer.MAX_VALUE;
+  private volatile int filesMax = Integer.MAX_VALUE;
 
   /** At the limit of files, closing a socket makes room for another. */
-  synchronized void change(JsonNode command) {
+  void change(JsonNode command) {
     threads = command.path("threads").asBoolean(true);
     filesMax = command.path("files").asBoolean(true) ? Integer.MAX_VALUE : countOpen();
   }
@@ -27,8 +27,9 @@ final class JavaDriverResources implements Resources {
     thread.start();
   }
 
+  /** The client opens one socket at a time. */
   @Override
-  public synchronized SocketChannel openSocket(boolean unix) throws IOException {
+  public SocketChannel openSocket(boolean unix) throws IOException {
     if (countOpen() >= filesMax) {
       throw new IOException("Too many open files");
     }

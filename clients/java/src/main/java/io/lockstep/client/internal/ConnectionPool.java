@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ final class ConnectionPool {
   private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
 
   private final AtomicBoolean checking = new AtomicBoolean();
+  private final ReentrantLock starting = new ReentrantLock();
   private final Sockets sockets;
   private final Workers timeouts;
   private volatile boolean keepsOne;
@@ -78,10 +80,15 @@ final class ConnectionPool {
   }
 
   /** Returns whether a thread checks the deadlines. */
-  private synchronized boolean startChecking() {
-    return checking.compareAndSet(false, true)
-        ? timeouts.tryExecute(this::checkDeadlines)
-        : timeouts.catchUp();
+  private boolean startChecking() {
+    starting.lock();
+    try {
+      return checking.compareAndSet(false, true)
+          ? timeouts.tryExecute(this::checkDeadlines)
+          : timeouts.catchUp();
+    } finally {
+      starting.unlock();
+    }
   }
 
   private SocketChannel openSocket(Sockets.Purpose purpose) throws Sockets.Exhausted {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A grant goes to somebody, and its work is told to stop until it has ended. */
+/** A grant goes to somebody, and the client interrupts its work until it has ended. */
 @Timeout(120)
 class GrantReceiversTest {
   private static final String RELEASE = "POST /v1/locks/a:release";
