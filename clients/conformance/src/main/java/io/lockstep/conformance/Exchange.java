@@ -38,11 +38,11 @@ record Exchange(
       return false;
     }
     if (is(Fault.Action.REFUSE)) {
-      answer(503, "problem+json", REFUSAL);
+      answer(503, "Content-Type: application/problem+json", REFUSAL);
       return true;
     }
     if (fault != null && is(Fault.Action.REPLACE_ANSWER)) {
-      answer(200, "x-ndjson", fault.text + "\n");
+      answer(200, "Lockstep-Node: proxy\r\nContent-Type: application/x-ndjson", fault.text + "\n");
       return true;
     }
     if (is(Fault.Action.DUPLICATE_REQUEST) || is(Fault.Action.INTERCEPT_ANSWER)) {
@@ -51,7 +51,7 @@ record Exchange(
       }
     }
     if (fault != null && fault.status != 0) {
-      answer(fault.status, "json", fault.status == 204 ? "" : fault.text);
+      answer(fault.status, "Content-Type: application/json", fault.status == 204 ? "" : fault.text);
       return true;
     }
     try (Socket upstream = send()) {
@@ -101,11 +101,11 @@ record Exchange(
     return upstream;
   }
 
-  private void answer(int status, String type, String body) throws IOException {
+  private void answer(int status, String headers, String body) throws IOException {
     request.answered(status);
     String answer =
-        "HTTP/1.1 %d Proxy\r\nContent-Type: application/%s\r\nContent-Length: %d\r\n\r\n%s"
-            .formatted(status, type, body.length(), body);
+        "HTTP/1.1 %d Proxy\r\n%s\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(status, headers, body.length(), body);
     client.write(answer.getBytes(ISO_8859_1));
   }
 

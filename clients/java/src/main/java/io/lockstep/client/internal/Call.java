@@ -24,6 +24,8 @@ final class Call {
   /** A retry with a key gets these statuses only as the stored response to the first attempt. */
   private static final Set<Integer> STORED_REFUSALS = Set.of(404, 409, 410, 412, 423);
 
+  private static final Set<Integer> TEMPORARY_STATUSES = Set.of(408, 502, 503, 504);
+
   @FunctionalInterface
   private interface Reader<T> {
     T read(ResponseStream stream, long sentAt) throws IOException, InterruptedException;
@@ -87,7 +89,7 @@ final class Call {
 
   Response response() throws InterruptedException {
     if (request.retry != Retry.KEYED) {
-      return run(Call::readSuccess);
+      return run(this::readSuccess);
     }
     IdempotencyKeys.Key key = api.keys.take();
     headers.put("Idempotency-Key", key.header());
@@ -96,7 +98,7 @@ final class Call {
       return responseOrUndo(key, undo);
     }
     try {
-      return run(Call::readSuccess);
+      return run(this::readSuccess);
     } finally {
       api.keys.finish(key);
     }
@@ -108,7 +110,7 @@ final class Call {
     boolean known = false;
     api.cleanups.beginCall();
     try {
-      Response response = run(Call::readSuccess);
+      Response response = run(this::readSuccess);
       known = true;
       return response;
     } catch (LockstepException e) {
@@ -126,7 +128,7 @@ final class Call {
 
   ResponseStream stream() throws InterruptedException {
     patient = true;
-    return run(Call::beginStream);
+    return run(this::beginStream);
   }
 
   /** Prevents further attempts. Any thread may call this. */
@@ -210,7 +212,7 @@ final class Call {
         maybeApplied |= problem.outcome() == Outcome.UNKNOWN;
         if (problem.status() == 401 && authentication.replaceRefused(patient)) {
           continue;
-        } else if (!Failures.isTemporary(problem)) {
+        } else if (!isTemporary(problem)) {
           throw refusal(problem);
         }
         failures.add(route, problem);
@@ -236,7 +238,8 @@ final class Call {
         }
       }
       if (stream.status() >= 300 || stream.status() < 200) {
-        throw Problems.toException(readAll(stream, attempt.sentAt()));
+        Response error = readAll(stream, attempt.sentAt());
+        throw request.isOfEtcd() ? Problems.ofEtcd(error) : Problems.toException(error);
       }
       T result = reader.read(stream, attempt.sentAt());
       api.routes.responded(attempt.route());
@@ -259,6 +262,13 @@ final class Call {
         api.shortRequestsOfWaits.release();
       }
     }
+  }
+
+  /** Only the status tells whether an error of etcd's gateway is temporary. */
+  private boolean isTemporary(LockstepException problem) {
+    return request.isOfEtcd() && problem.code().equals("bad-response")
+        ? TEMPORARY_STATUSES.contains(problem.status())
+        : Failures.isTemporary(problem);
   }
 
   /** Checks that the call may make another attempt, and returns the credentials for it. */
@@ -315,14 +325,15 @@ final class Call {
     return cancelled || (api.isClosed() && !request.afterClose);
   }
 
-  private static Response readSuccess(ResponseStream stream, long sentAt)
+  private Response readSuccess(ResponseStream stream, long sentAt)
       throws IOException, InterruptedException {
-    return ForeignResponse.requireSuccess(readAll(stream, sentAt));
+    Response response = readAll(stream, sentAt);
+    return request.isOfEtcd() ? response : ForeignResponse.requireSuccess(response);
   }
 
-  private static ResponseStream beginStream(ResponseStream stream, long sentAt)
-      throws ForeignResponse {
-    if (!ForeignResponse.hasHeadersOfNode(stream)
+  private ResponseStream beginStream(ResponseStream stream, long sentAt) throws ForeignResponse {
+    if (!request.isOfEtcd()
+        && !ForeignResponse.hasHeadersOfNode(stream)
         && !stream.header("Content-Type").orElse("").startsWith("application/x-ndjson")) {
       stream.close();
       throw new ForeignResponse(new Response(stream, new byte[0], sentAt));

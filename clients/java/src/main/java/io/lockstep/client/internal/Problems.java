@@ -28,6 +28,17 @@ final class Problems {
     return LockstepException.of(response, problem, outcome, describe(problem));
   }
 
+  /** The caller reads the error of etcd's gateway from the response. */
+  static LockstepException ofEtcd(Response response) {
+    try {
+      return toException(response);
+    } catch (ForeignResponse e) {
+      String message = response.endpoint() + " responded with status " + response.status() + ".";
+      Outcome outcome = response.status() >= 500 ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+      return LockstepException.of(response, Json.object(), outcome, message);
+    }
+  }
+
   /** Returns the error response that caused a failure with this code, or throws the failure. */
   static Response responseWithCode(LockstepException failure, String code) {
     if (failure.code().equals(code) && failure.response().orElse(null) instanceof Response own) {

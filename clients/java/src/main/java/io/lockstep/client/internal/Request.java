@@ -171,6 +171,11 @@ public final class Request implements ApiRequest {
     return this;
   }
 
+  /** etcd also serves these routes, so their responses lack the headers and codes of a node. */
+  boolean isOfEtcd() {
+    return target.lastIndexOf("/v3/", 0) == 0;
+  }
+
   /** Returns whether a follower would forward the request to the leader. */
   boolean needsLeader() {
     return logged || (retry != Retry.READ && !method.equals("GET"));

@@ -249,6 +249,16 @@ class RetriesTest {
   }
 
   @Test
+  void responsesOfEtcdsGatewayCountWithoutTheHeadersOfANode() {
+    first.script = _ -> Reply.foreign(200, "{'header':{}}");
+    assertEquals(first.endpoint(), api.call(Request.post("/v3/kv/range")).endpoint());
+
+    first.script = _ -> Reply.foreign(400, "{'code':3}");
+    assertEquals(400, failure(Request.post("/v3/kv/range")).response().orElseThrow().status());
+    assertEquals(List.of(), second.lines());
+  }
+
+  @Test
   void nodeBehindAProxyThatHidesItsHeadersStillCounts() {
     first.script = _ -> Reply.foreign(200, "{'revision':7}");
     assertEquals(first.endpoint(), api.call(write()).endpoint());
