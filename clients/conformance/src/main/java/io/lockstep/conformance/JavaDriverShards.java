@@ -3,7 +3,9 @@ package io.lockstep.conformance;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.client.Shard;
 import io.lockstep.client.ShardGroup;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The task of the driver's command {@code shards}. */
@@ -36,18 +38,18 @@ final class JavaDriverShards implements ShardGroup.Task {
     }
   }
 
+  /** The client must wait also for a task that ignores its interrupts. */
   private void stopSlowly() {
-    while (true) {
+    while (command.path("hold").asBoolean() && workFinished.getCount() > 0) {
       try {
-        if (command.path("hold").asBoolean()) {
-          workFinished.await();
-        }
-        Thread.sleep(command.path("stop_ms").asLong());
-        return;
+        workFinished.await();
       } catch (InterruptedException ignored) {
-        // The client must wait also for a task that ignores it.
+        // After a loss, further interrupts follow.
       }
     }
+    new CompletableFuture<Boolean>()
+        .completeOnTimeout(true, command.path("stop_ms").asLong(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   private void report(String type, Shard shard) {
