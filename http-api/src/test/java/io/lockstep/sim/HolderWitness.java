@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class HolderWitness {
-  static final String GHOST = "no disconnected waiter gets a lock";
+  static final String NO_DISCONNECTED_WAITER = "no disconnected waiter gets a lock";
 
   private final Map<LeaseId, Long> deadlines;
   private final Check check;
@@ -237,12 +237,14 @@ final class HolderWitness {
         event + " while " + present);
     present.put(lease, grant);
     deadlines.computeIfAbsent(lease, id -> stamp + timeToLive.applyAsLong(id));
-    check.holds(!expiredWaits.contains(lease.nonce()), GHOST, event + " after its wait");
+    check.holds(
+        !expiredWaits.contains(lease.nonce()), NO_DISCONNECTED_WAITER, event + " after its wait");
     check.holds(
         deadlines.get(lease) >= stamp, "a grant belongs to a running lease", event.toString());
     TicketId ticket = ticket(name, lease);
     Long until = ticketDeadlines.remove(ticket);
-    check.holds(until == null || until >= stamp, GHOST, event + " dropped at " + until);
+    check.holds(
+        until == null || until >= stamp, NO_DISCONNECTED_WAITER, event + " dropped at " + until);
   }
 
   /** Returns the ticket with which this lease waited. */

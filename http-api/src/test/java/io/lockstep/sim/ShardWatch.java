@@ -30,7 +30,7 @@ final class ShardWatch implements WatchConnection.Client {
   boolean removed;
   boolean ended;
 
-  private final ShardGuest worker;
+  private final ShardWorkerClient worker;
   private final List<JsonNode> initialItems = new ArrayList<>();
   private @Nullable WatchConnection stream;
   private long heardAt;
@@ -38,7 +38,7 @@ final class ShardWatch implements WatchConnection.Client {
   /** The revision up to which all events have arrived; 0 until the initial state is complete. */
   private long complete;
 
-  ShardWatch(ShardGuest worker, LeaseId lease) {
+  ShardWatch(ShardWorkerClient worker, LeaseId lease) {
     this.worker = worker;
     this.lease = lease;
   }

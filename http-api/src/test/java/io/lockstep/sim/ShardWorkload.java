@@ -27,7 +27,7 @@ final class ShardWorkload {
   private final SystemWorkload workload;
   private final Chance chance;
   private final ClientCalls calls;
-  private final List<ShardGuest> workers = new ArrayList<>();
+  private final List<ShardWorkerClient> workers = new ArrayList<>();
   private final ShardTasks tasks = new ShardTasks();
   private boolean finished;
 
@@ -39,9 +39,9 @@ final class ShardWorkload {
 
   void start() {
     for (int i = 1; i <= WORKERS; i++) {
-      workers.add(new ShardGuest(workload, this, OPERATOR + i));
+      workers.add(new ShardWorkerClient(workload, this, OPERATOR + i));
     }
-    workers.forEach(ShardGuest::turn);
+    workers.forEach(ShardWorkerClient::turn);
     operate();
   }
 
@@ -112,7 +112,7 @@ final class ShardWorkload {
   }
 
   /** Below its maximum, a worker may have less for its weight than another only by rounding. */
-  private boolean hasShare(ShardGuest worker) {
+  private boolean hasShare(ShardWorkerClient worker) {
     int shards = worker.shards().size();
     if (shards >= worker.options.capacity()) {
       return shards == worker.options.capacity();

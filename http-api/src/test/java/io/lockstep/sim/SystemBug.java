@@ -90,7 +90,7 @@ enum SystemBug implements PlantedBug {
   FENCE_GOES_BACK(9, "sequences and fences only rise"),
   FENCE_OF_EACH_LEADER(9, "a fence never falls"),
   /** Of several requested locks, only the first is granted. */
-  TOGETHER_TAKEN_APART(3, "the locks of one request are granted together"),
+  ONLY_FIRST_LOCK_ACQUIRED(3, "the locks of one request are granted together"),
   TOGETHER_OVERTAKES(30, "no request overtakes a waiter"),
   /** A waiter is granted a lock although its client is not confirmed to be connected. */
   GRANTED_UNCONFIRMED(4, "no disconnected waiter gets a lock"),
@@ -168,7 +168,7 @@ enum SystemBug implements PlantedBug {
           PERIOD_OF_EACH_LEADER,
           WORKER_POOL_OF_EACH_LEADER,
           FENCE_OF_EACH_LEADER,
-          TOGETHER_TAKEN_APART,
+          ONLY_FIRST_LOCK_ACQUIRED,
           LEASE_READS_DESPITE_HINTS ->
           new SafetyRules();
       case YOUNG_ANSWERS_FORGOTTEN -> new ForgetfulRules();
@@ -229,7 +229,7 @@ enum SystemBug implements PlantedBug {
       case REFUSED_BUT_TAKEN -> new PlantedHandle.RefusesAfterProposing(real);
       case RENEWALS_REFUSED_UNDER_OVERLOAD -> new PlantedHandle.RefusesRenewals(real);
       case null, default -> {
-        var rule = bug == null ? null : Misheard.rule(bug);
+        var rule = bug == null ? null : CommandRewriteBugs.rule(bug);
         yield rule == null ? real : new PlantedHandle.RewritesCommands(real, rule);
       }
     };

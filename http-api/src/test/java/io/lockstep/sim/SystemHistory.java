@@ -24,7 +24,7 @@ final class SystemHistory {
   private final List<Hold> holds = new ArrayList<>();
   private final LockSafety locks = new LockSafety();
   private final PermitSafety permits = new PermitSafety();
-  private final GateHistory latchesAndPeriods = new GateHistory();
+  private final PrimitivesHistory latchesAndPeriods = new PrimitivesHistory();
   private final WorkerTimes workers;
 
   /** A lease on which its holder may rely until {@code safeUntil}, in true time. */
@@ -48,7 +48,7 @@ final class SystemHistory {
     return workers;
   }
 
-  GateHistory latchesAndPeriods() {
+  PrimitivesHistory latchesAndPeriods() {
     return latchesAndPeriods;
   }
 

@@ -37,8 +37,8 @@ class SystemSimulationTest {
     for (Fault fault : Fault.values()) {
       assertTrue(suite.faults().of(fault) > 0, "never occurred: " + fault);
     }
-    for (Offer offer : Offer.values()) {
-      assertTrue(scenario.tally().of(offer) > 0, "never used with success: " + offer);
+    for (Feature feature : Feature.values()) {
+      assertTrue(scenario.tally().of(feature) > 0, "never used with success: " + feature);
     }
     assertTrue(scenario.tally().reverts.sum() > 0, "never applied: a revert");
     assertTrue(scenario.tally().quotaRefusals.sum() > 0, "never refused by a quota");
@@ -52,7 +52,7 @@ class SystemSimulationTest {
   private SimSuite run(long seeds) {
     SimSuite suite =
         SimSuite.of(scenario, 1, seeds, THREADS, r -> digests.put(r.seed(), r.digest()));
-    System.out.println("system: " + suite.summary() + "; guests: " + scenario.tally());
+    System.out.println("system: " + suite.summary() + "; extra clients: " + scenario.tally());
     assertTrue(suite.failed().isEmpty(), () -> suite.firstFailure(scenario));
     assertTrue(suite.operations() > 50 * seeds, "responses to clients: " + suite.operations());
     return suite;

@@ -18,22 +18,22 @@ final class SystemTally {
   /** The kinds of change in the groups that ended balanced. */
   final Set<ShardChange> shardChanges = ConcurrentHashMap.newKeySet();
 
-  private final Map<Offer, LongAdder> uses = new EnumMap<>(Offer.class);
+  private final Map<Feature, LongAdder> uses = new EnumMap<>(Feature.class);
   private final LongAdder leaseReads = new LongAdder();
 
   SystemTally() {
-    for (Offer offer : Offer.values()) {
-      uses.put(offer, new LongAdder());
+    for (Feature feature : Feature.values()) {
+      uses.put(feature, new LongAdder());
     }
   }
 
-  void used(Offer offer) {
-    uses.get(offer).increment();
+  void used(Feature feature) {
+    uses.get(feature).increment();
   }
 
-  /** Returns how often guests have used this offer successfully. */
-  long of(Offer offer) {
-    return uses.get(offer).sum();
+  /** Returns how often extra clients have used this feature successfully. */
+  long of(Feature feature) {
+    return uses.get(feature).sum();
   }
 
   /** Returns the number of reads that leaders served by their leases. */

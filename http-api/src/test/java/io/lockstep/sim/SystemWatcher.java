@@ -55,7 +55,7 @@ final class SystemWatcher implements WatchConnection.Client {
           case 0 -> new Selection.KeyPrefix(Bytes.EMPTY);
           case 1 -> new Selection.KeyPrefix(Bytes.utf8("k" + chance.below(4)));
           default ->
-              Offer.of(workload.cluster().settings().seed()).contains(Offer.ONCE)
+              Feature.of(workload.cluster().settings().seed()).contains(Feature.ONCE)
                   ? new Selection.Prefix(Topic.ONCE, Bytes.utf8("work"))
                   : new Selection.Prefix(Topic.LOCK, Bytes.utf8("lock"));
         };

@@ -44,7 +44,7 @@ final class SystemWorkload implements Workload<AppliedResult> {
   private final List<SystemClient> clients = new ArrayList<>();
   private final List<IdClient> idClients = new ArrayList<>();
   private final List<SystemWatcher> watchers = new ArrayList<>();
-  private final Guests guests;
+  private final ExtraClients extraClients;
   private final SystemTally tally;
   private @Nullable ShardWorkload shards;
   private boolean stopped;
@@ -73,13 +73,13 @@ final class SystemWorkload implements Workload<AppliedResult> {
     for (int i = 0; i < WATCHERS; i++) {
       watchers.add(new SystemWatcher(this, i, bug));
     }
-    guests = new Guests(this, tally::used);
+    extraClients = new ExtraClients(this, tally::used);
     this.tally = tally;
     tally.follow(cluster);
   }
 
-  Guests guests() {
-    return guests;
+  ExtraClients extraClients() {
+    return extraClients;
   }
 
   SimCluster<AppliedResult> cluster() {
@@ -136,7 +136,7 @@ final class SystemWorkload implements Workload<AppliedResult> {
       new QuotaClient(this, FLOOD_CLIENT - 1).pause();
     }
     watchers.forEach(SystemWatcher::start);
-    guests.start();
+    extraClients.start();
     if (cluster.settings().seed() % 8 == 6) {
       shards = new ShardWorkload(this);
       shards.start();

@@ -89,7 +89,7 @@ final class TurnWitness {
                 || !request.confirmable()
                 || !request.names().contains(name)
                 || isConfirmed(lease.nonce()),
-            HolderWitness.GHOST,
+            HolderWitness.NO_DISCONNECTED_WAITER,
             event + " by " + command);
         Long until = delayedUntil.remove(name);
         check.holds(

@@ -1,9 +1,9 @@
 package io.lockstep.system.faults;
 
 import io.lockstep.raft.sim.check.Violation;
+import io.lockstep.system.harness.AbandonedRequest;
 import io.lockstep.system.harness.Change;
 import io.lockstep.system.harness.Http;
-import io.lockstep.system.harness.HungUp;
 
 /**
  * A client that increments a key by compare-and-set with an idempotency key. It often closes the
@@ -13,13 +13,13 @@ final class CountingClient implements Runnable {
   /** Enough retries for any fault of a run. */
   private static final int ATTEMPTS_MAX = 1_000;
 
-  private final Asking asking;
+  private final ClientContext context;
   private final String name;
   private final String key;
   private long number;
 
-  CountingClient(Asking asking, String name, String key) {
-    this.asking = asking;
+  CountingClient(ClientContext context, String name, String key) {
+    this.context = context;
     this.name = name;
     this.key = key;
   }
@@ -27,12 +27,12 @@ final class CountingClient implements Runnable {
   @Override
   public void run() {
     try {
-      while (!asking.isStopped()) {
-        Http.Answer now = asking.send("GET", "/v1/kv/" + key, "");
+      while (!context.isStopped()) {
+        Http.Answer now = context.send("GET", "/v1/kv/" + key, "");
         if (now.status() == 200 || now.status() == 404) {
           increment(now);
         }
-        asking.pause(asking.random.nextInt(40));
+        context.pause(context.random.nextInt(40));
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
@@ -50,24 +50,24 @@ final class CountingClient implements Runnable {
       request
     };
     String value = new Change.Increment(key, before + 1, request).value();
-    boolean again = asking.random.nextInt(5) == 0;
+    boolean again = context.random.nextInt(5) == 0;
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      if (asking.random.nextInt(4) == 0) {
-        HungUp.send(asking.node(), "PUT", "/v1/kv/" + key, value, headers);
+      if (context.random.nextInt(4) == 0) {
+        AbandonedRequest.send(context.node(), "PUT", "/v1/kv/" + key, value, headers);
       }
-      Http.Answer answer = asking.send("PUT", "/v1/kv/" + key, value, headers);
+      Http.Answer answer = context.send("PUT", "/v1/kv/" + key, value, headers);
       boolean done = answer.status() == 200 || answer.status() == 201;
       if (done || answer.status() == 412) {
-        asking.history.add(
+        context.history.add(
             new History.KeyedAnswer(request, key, done ? answer.number("mod_revision") : 0));
         if (!again) {
           return;
         }
         again = false;
       } else {
-        asking.pause(20);
+        context.pause(20);
       }
     }
-    asking.history.report(new Violation("a retry is answered in the end", request));
+    context.history.report(new Violation("a retry is answered in the end", request));
   }
 }

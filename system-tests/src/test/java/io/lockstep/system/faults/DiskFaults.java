@@ -107,7 +107,10 @@ public final class DiskFaults {
             () -> {
               TestNodeProcess node = cluster.some(1, cluster.nodes).getFirst();
               Http.send(
-                  "PUT", node.uri("/v1/kv/ballast/" + number[0]++ % 20), LARGE, Asking.PATIENCE);
+                  "PUT",
+                  node.uri("/v1/kv/ballast/" + number[0]++ % 20),
+                  LARGE,
+                  ClientContext.SOCKET_TIMEOUT);
               assertTrue(room(victim) > 0);
             });
     return disk::free;

@@ -41,18 +41,19 @@ public final class FaultClients implements AutoCloseable {
     AtomicLong calls = new AtomicLong();
     for (int i = 0; i < WATCHERS; i++) {
       WatchingClient watcher =
-          new WatchingClient(asking(100 + i, watchersStop), name + ".w" + i, prefix, from);
+          new WatchingClient(context(100 + i, watchersStop), name + ".w" + i, prefix, from);
       watchers.add(watcher);
       watching.add(Thread.ofVirtual().start(watcher));
     }
     for (int i = 0; i < REGISTERS; i++) {
-      start(new RegisterClient(asking(i, writersStop), name + ".r" + i, prefix + "r", calls));
+      start(new RegisterClient(context(i, writersStop), name + ".r" + i, prefix + "r", calls));
     }
     for (int i = 0; i < COUNTERS; i++) {
-      start(new CountingClient(asking(10 + i, writersStop), name + ".c" + i, prefix + "count"));
+      start(new CountingClient(context(10 + i, writersStop), name + ".c" + i, prefix + "count"));
     }
     for (int i = 0; i < LOCKERS; i++) {
-      start(new LockClient(asking(20 + i, writersStop), name + ".l" + i, name, prefix + "guarded"));
+      start(
+          new LockClient(context(20 + i, writersStop), name + ".l" + i, name, prefix + "guarded"));
     }
   }
 
@@ -60,8 +61,8 @@ public final class FaultClients implements AutoCloseable {
     writers.add(Thread.ofVirtual().start(client));
   }
 
-  private Asking asking(int client, CountDownLatch stop) {
-    return new Asking(history, nodes, stop, seed * 1_000 + client);
+  private ClientContext context(int client, CountDownLatch stop) {
+    return new ClientContext(history, nodes, stop, seed * 1_000 + client);
   }
 
   /** Writes a unique key. Returns its revision. */
@@ -73,7 +74,11 @@ public final class FaultClients implements AutoCloseable {
             () -> {
               for (TestNodeProcess node : nodes.get()) {
                 Http.Answer answer =
-                    Http.send("PUT", node.uri("/v1/kv/" + prefix + name), "x", Asking.PATIENCE);
+                    Http.send(
+                        "PUT",
+                        node.uri("/v1/kv/" + prefix + name),
+                        "x",
+                        ClientContext.SOCKET_TIMEOUT);
                 if (answer.status() == 200 || answer.status() == 201) {
                   revision[0] = answer.number("mod_revision");
                   return true;

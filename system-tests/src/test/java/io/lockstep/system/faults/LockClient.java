@@ -10,14 +10,14 @@ import io.lockstep.system.harness.Http;
 final class LockClient implements Runnable {
   private static final long TTL_MILLIS = 2_000;
 
-  private final Asking asking;
+  private final ClientContext context;
   private final String name;
   private final String lock;
   private final String guardedKey;
   private long number;
 
-  LockClient(Asking asking, String name, String lock, String guardedKey) {
-    this.asking = asking;
+  LockClient(ClientContext context, String name, String lock, String guardedKey) {
+    this.context = context;
     this.name = name;
     this.lock = lock;
     this.guardedKey = guardedKey;
@@ -26,9 +26,9 @@ final class LockClient implements Runnable {
   @Override
   public void run() {
     try {
-      while (!asking.isStopped()) {
+      while (!context.isStopped()) {
         acquire();
-        asking.pause(asking.random.nextInt(100));
+        context.pause(context.random.nextInt(100));
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
@@ -39,7 +39,7 @@ final class LockClient implements Runnable {
     long asked = System.nanoTime();
     String claim =
         "{\"ttl\":\"" + TTL_MILLIS + "ms\",\"wait\":\"500ms\",\"owner\":\"" + name + "\"}";
-    Http.Answer answer = asking.send("POST", "/v1/locks/" + lock + ":acquire", claim);
+    Http.Answer answer = context.send("POST", "/v1/locks/" + lock + ":acquire", claim);
     if (answer.status() != 200) {
       return;
     }
@@ -47,27 +47,27 @@ final class LockClient implements Runnable {
     long token = answer.number("token");
     long safeUntil = asked + answer.number("expires_in_ms") * 1_000_000;
     write(token);
-    if (asking.random.nextInt(8) == 0) {
-      asking.pause(TTL_MILLIS + 200);
+    if (context.random.nextInt(8) == 0) {
+      context.pause(TTL_MILLIS + 200);
       write(token);
     }
     long released = System.nanoTime();
-    asking.history.add(
+    context.history.add(
         new LockSafety.Grant(
             lock, token, name, asked, granted, Math.min(safeUntil, Math.max(granted, released))));
-    asking.send("POST", "/v1/locks/" + lock + ":release", "{\"token\":" + token + "}");
+    context.send("POST", "/v1/locks/" + lock + ":release", "{\"token\":" + token + "}");
   }
 
   private void write(long token) {
     Http.Answer answer =
-        asking.send(
+        context.send(
             "PUT",
             "/v1/kv/" + guardedKey,
             name + "-" + ++number,
             "If-Lock",
             lock + ";token=" + token);
     if (answer.status() == 200 || answer.status() == 201) {
-      asking.history.add(new LockSafety.GuardedWrite(lock, token, answer.number("mod_revision")));
+      context.history.add(new LockSafety.GuardedWrite(lock, token, answer.number("mod_revision")));
     }
   }
 }

@@ -56,14 +56,14 @@ public record RecordedKv(Kv kv, String client, History history) {
     return CompletableFuture.supplyAsync(task, run -> Thread.ofVirtual().start(run));
   }
 
-  private Http.Answer recorded(Call call, Supplier<Http.Answer> asking) {
+  private Http.Answer recorded(Call call, Supplier<Http.Answer> request) {
     long invoked = System.nanoTime();
-    Http.Answer answer = asking.get();
+    Http.Answer answer = request.get();
     long returned = System.nanoTime();
     Response response = RegisterClient.response(call, answer);
     if (response != null) {
       history.add(Operation.answered(client, call, response, invoked, returned));
-    } else if (!(call instanceof Call.Get) && !Asking.nothingHappened(answer)) {
+    } else if (!(call instanceof Call.Get) && !ClientContext.hadNoEffect(answer)) {
       history.add(Operation.unknown(client, call, invoked));
     }
     return answer;

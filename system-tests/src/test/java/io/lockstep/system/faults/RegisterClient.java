@@ -20,7 +20,7 @@ public final class RegisterClient implements Runnable {
   private static final int KEYS = 4;
   private static final int CALLS_ON_A_KEY = 120;
 
-  private final Asking asking;
+  private final ClientContext context;
   private final String name;
   private final String prefix;
   private final AtomicLong calls;
@@ -32,8 +32,8 @@ public final class RegisterClient implements Runnable {
    *
    * @param calls the number of calls so far, shared by all clients
    */
-  RegisterClient(Asking asking, String name, String prefix, AtomicLong calls) {
-    this.asking = asking;
+  RegisterClient(ClientContext context, String name, String prefix, AtomicLong calls) {
+    this.context = context;
     this.name = name;
     this.prefix = prefix;
     this.calls = calls;
@@ -42,9 +42,9 @@ public final class RegisterClient implements Runnable {
   @Override
   public void run() {
     try {
-      while (!asking.isStopped()) {
+      while (!context.isStopped()) {
         call();
-        asking.pause(asking.random.nextInt(20));
+        context.pause(context.random.nextInt(20));
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
@@ -53,8 +53,8 @@ public final class RegisterClient implements Runnable {
 
   private void call() {
     long generation = calls.getAndIncrement() / ((long) CALLS_ON_A_KEY * KEYS);
-    String key = prefix + asking.random.nextInt(KEYS) + "." + generation;
-    int dice = asking.random.nextInt(16);
+    String key = prefix + context.random.nextInt(KEYS) + "." + generation;
+    int dice = context.random.nextInt(16);
     if (dice < 6) {
       get(key);
     } else if (dice < 14) {
@@ -74,13 +74,13 @@ public final class RegisterClient implements Runnable {
 
   public void get(String key) {
     long invoked = System.nanoTime();
-    Http.Answer answer = asking.send("GET", "/v1/kv/" + key, "");
+    Http.Answer answer = context.send("GET", "/v1/kv/" + key, "");
     long returned = System.nanoTime();
     Call call = new Call.Get(key);
     Response response = response(call, answer);
     if (response != null) {
       remember(key, response);
-      asking.history.add(Operation.answered(name, call, response, invoked, returned));
+      context.history.add(Operation.answered(name, call, response, invoked, returned));
     } else {
       demandOutcome(answer);
     }
@@ -91,18 +91,18 @@ public final class RegisterClient implements Runnable {
     long invoked = System.nanoTime();
     Http.Answer answer =
         switch (call) {
-          case Call.Put put -> asking.send("PUT", path, put.value(), headers(put.condition()));
-          case Call.Delete delete -> asking.send("DELETE", path, "", headers(delete.condition()));
+          case Call.Put put -> context.send("PUT", path, put.value(), headers(put.condition()));
+          case Call.Delete delete -> context.send("DELETE", path, "", headers(delete.condition()));
           case Call.Get get -> throw new IllegalArgumentException("no mutation: " + get);
         };
     long returned = System.nanoTime();
     Response response = response(call, answer);
     if (response != null) {
       remember(call.key(), response);
-      asking.history.add(Operation.answered(name, call, response, invoked, returned));
-    } else if (!Asking.nothingHappened(answer)) {
+      context.history.add(Operation.answered(name, call, response, invoked, returned));
+    } else if (!ClientContext.hadNoEffect(answer)) {
       demandOutcome(answer);
-      asking.history.add(Operation.unknown(name, call, invoked));
+      context.history.add(Operation.unknown(name, call, invoked));
     }
   }
 
@@ -155,7 +155,7 @@ public final class RegisterClient implements Runnable {
   /** Checks that an error tells the outcome of the request. */
   private void demandOutcome(Http.Answer answer) {
     if (answer.status() != 0 && answer.textOr("outcome", "").isEmpty() || answer.status() == 500) {
-      asking.history.report(
+      context.history.report(
           new Violation("an error says what became of the request", answer.toString()));
     }
   }

@@ -65,7 +65,7 @@ public final class SteadyWrites implements AutoCloseable {
       acknowledged.add(begin, end);
       history.add(Operation.answered(node.id, put, response, begin, end));
     } else {
-      if (!Asking.nothingHappened(answer)) {
+      if (!ClientContext.hadNoEffect(answer)) {
         history.add(Operation.unknown(node.id, put, begin));
       }
       failures.add(node.id + ": " + answer);

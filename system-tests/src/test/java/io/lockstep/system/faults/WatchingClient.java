@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class WatchingClient implements Runnable {
   private static final int SILENCE_MILLIS_MAX = 2_000;
 
-  private final Asking asking;
+  private final ClientContext context;
   private final String name;
   private final String prefix;
   private final long from;
@@ -25,8 +25,8 @@ final class WatchingClient implements Runnable {
   private final AtomicLong completeUpTo = new AtomicLong();
   private boolean gap;
 
-  WatchingClient(Asking asking, String name, String prefix, long from) {
-    this.asking = asking;
+  WatchingClient(ClientContext context, String name, String prefix, long from) {
+    this.context = context;
     this.name = name;
     this.prefix = prefix;
     this.from = from;
@@ -41,11 +41,11 @@ final class WatchingClient implements Runnable {
   @Override
   public void run() {
     try {
-      while (!asking.isStopped() && !gap) {
-        watch(asking.node());
-        asking.pause(20);
+      while (!context.isStopped() && !gap) {
+        watch(context.node());
+        context.pause(20);
       }
-      asking.history.add(
+      context.history.add(
           new Watcher(
               name,
               from,
@@ -62,7 +62,7 @@ final class WatchingClient implements Runnable {
     try (HttpWatchReader stream =
         new HttpWatchReader(node, prefix, completeUpTo.get() + 1, SILENCE_MILLIS_MAX)) {
       HttpWatchReader.Line line = stream.next();
-      while (line != null && !asking.isStopped() && asking.random.nextInt(300) != 0) {
+      while (line != null && !context.isStopped() && context.random.nextInt(300) != 0) {
         hear(line);
         line = stream.next();
       }
@@ -86,6 +86,6 @@ final class WatchingClient implements Runnable {
 
   private void gap(String what) {
     gap = true;
-    asking.history.report(new Violation("a watcher that keeps up sees no gap", name + " " + what));
+    context.history.report(new Violation("a watcher that keeps up sees no gap", name + " " + what));
   }
 }

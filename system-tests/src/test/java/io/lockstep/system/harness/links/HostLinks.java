@@ -61,9 +61,9 @@ public final class HostLinks implements Links {
       TestNodeProcess joiner, List<TestNodeProcess> present, Supplier<List<TestNodeProcess>> voters)
       throws IOException {
     place(joiner);
-    TestNodeProcess door =
+    TestNodeProcess contact =
         voters.get().stream().filter(TestNodeProcess::alive).findFirst().orElseThrow();
-    joiner.argument("--join", "https://" + door.id + ".example:" + door.clientPort);
+    joiner.argument("--join", "https://" + contact.id + ".example:" + contact.clientPort);
   }
 
   /** Places the node on the host with its name. An earlier node of that name may have used it. */

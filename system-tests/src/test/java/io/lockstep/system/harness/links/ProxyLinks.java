@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  */
 public final class ProxyLinks implements Links {
   private final ConcurrentSkipListMap<Direction, LinkProxy> proxies = new ConcurrentSkipListMap<>();
-  private final List<Runnable> closing = new ArrayList<>();
+  private final List<Runnable> closers = new ArrayList<>();
 
   /** A direction between two nodes. */
   private record Direction(String from, String to) implements Comparable<Direction> {
@@ -41,7 +41,7 @@ public final class ProxyLinks implements Links {
     for (TestNodeProcess from : founders) {
       List<String> addresses = new ArrayList<>();
       for (TestNodeProcess to : founders) {
-        int port = to == from ? to.peerPort : way(from, to, LinkProxy.to(to.peerPort));
+        int port = to == from ? to.peerPort : register(from, to, LinkProxy.to(to.peerPort));
         addresses.add(to.id + "=127.0.0.1:" + port);
       }
       from.cluster(String.join(",", addresses));
@@ -53,7 +53,7 @@ public final class ProxyLinks implements Links {
   private int deadPort() throws IOException {
     Socket bound = new Socket();
     bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    closing.add(
+    closers.add(
         () -> {
           try {
             bound.close();
@@ -68,23 +68,23 @@ public final class ProxyLinks implements Links {
   public void connect(
       TestNodeProcess joiner, List<TestNodeProcess> present, Supplier<List<TestNodeProcess>> voters)
       throws IOException {
-    TreeMap<String, Integer> ways = new TreeMap<>();
-    LinkProxy entrance = LinkProxy.to(joiner.peerPort);
-    ways.put(joiner.id, entrance.port());
+    TreeMap<String, Integer> peerPorts = new TreeMap<>();
+    LinkProxy toJoiner = LinkProxy.to(joiner.peerPort);
+    peerPorts.put(joiner.id, toJoiner.port());
     for (TestNodeProcess other : present) {
-      way(other, joiner, entrance);
-      ways.put(other.id, way(joiner, other, LinkProxy.to(other.peerPort)));
+      register(other, joiner, toJoiner);
+      peerPorts.put(other.id, register(joiner, other, LinkProxy.to(other.peerPort)));
     }
-    JoinDoor door = JoinDoor.open(voters, ways);
-    closing.add(door::close);
+    JoinProxy joinProxy = JoinProxy.open(voters, peerPorts);
+    closers.add(joinProxy::close);
     joiner
-        .argument("--join", door.url())
-        .argument("--peer-address", "127.0.0.1:" + entrance.port());
+        .argument("--join", joinProxy.url())
+        .argument("--peer-address", "127.0.0.1:" + toJoiner.port());
   }
 
   /** Registers the proxy for this direction. Returns its port. */
-  private int way(TestNodeProcess from, TestNodeProcess to, LinkProxy proxy) {
-    closing.add(proxy::close);
+  private int register(TestNodeProcess from, TestNodeProcess to, LinkProxy proxy) {
+    closers.add(proxy::close);
     proxies.put(new Direction(from.id, to.id), proxy);
     return proxy.port();
   }
@@ -92,7 +92,7 @@ public final class ProxyLinks implements Links {
   public LinkProxy proxy(TestNodeProcess from, TestNodeProcess to) {
     LinkProxy proxy = proxies.get(new Direction(from.id, to.id));
     if (proxy == null) {
-      throw new IllegalArgumentException("no way from " + from.id + " to " + to.id);
+      throw new IllegalArgumentException("no proxy from " + from.id + " to " + to.id);
     }
     return proxy;
   }
@@ -139,6 +139,6 @@ public final class ProxyLinks implements Links {
 
   @Override
   public void close() {
-    closing.forEach(Runnable::run);
+    closers.forEach(Runnable::run);
   }
 }

@@ -8,7 +8,7 @@ import io.lockstep.system.harness.Folders;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.LocalCluster;
 import io.lockstep.system.harness.TestNodeProcess;
-import io.lockstep.system.harness.links.JoinDoor;
+import io.lockstep.system.harness.links.JoinProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,9 +64,9 @@ class LoneFounderIT {
     cluster.nodes.remove(founder);
     ClusterMembers.remove(cluster.nodes, founder.id);
     TestNodeProcess again = cluster.layOut(founder.id, cluster.directory, founder.peerPort);
-    try (JoinDoor door = JoinDoor.open(() -> cluster.nodes, new TreeMap<>())) {
-      door.whenTakenIn(() -> signalOthers("STOP"));
-      again.argument("--join", door.url()).start();
+    try (JoinProxy proxy = JoinProxy.open(() -> cluster.nodes, new TreeMap<>())) {
+      proxy.afterNodeAdded(() -> signalOthers("STOP"));
+      again.argument("--join", proxy.url()).start();
       Awaitility.await("it answers clients")
           .atMost(START)
           .until(() -> Http.get(again.uri("/metrics"), ANSWER).status() == 200);

@@ -6,9 +6,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** A client that disconnects before the response. */
-public final class HungUp {
-  private HungUp() {}
+/** A request whose client disconnects before the response. */
+public final class AbandonedRequest {
+  private AbandonedRequest() {}
 
   /** Sends a request, and closes the connection at once. */
   public static void send(
@@ -24,7 +24,7 @@ public final class HungUp {
           new InetSocketAddress(InetAddress.getLoopbackAddress(), node.clientPort), 1_000);
       socket.getOutputStream().write(text.toString().getBytes(StandardCharsets.US_ASCII));
       socket.getOutputStream().write(content);
-    } catch (IOException nobodyThere) {
+    } catch (IOException unreachable) {
       // It does not matter whether the request arrived: nobody waits for its response.
     }
   }

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * Contract (Locks): a lock is granted to a waiter only after its node has confirmed that the client
  * is still connected.
  */
-class ContractCallsTest {
+class ContractWaiterConfirmationTest {
   private static final LockName LOCK = LockName.lock(b("l"));
   private static final LockName ELECTION = LockName.election(b("election"));
   private static final Server OTHER_SERVER = new Server(new NodeId("n2"), 1);

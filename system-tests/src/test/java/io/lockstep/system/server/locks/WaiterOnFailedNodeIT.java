@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client that waits for a lock through a failed node does not get the lock. */
-class FallenWaiterIT {
+class WaiterOnFailedNodeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   /** The waiters of a node are removed after the node has been silent for this long. */
@@ -25,15 +25,15 @@ class FallenWaiterIT {
   void theWaiterIsRemovedSoonAfterItsNodeFails(@TempDir Path directory) throws Exception {
     try (LocalCluster cluster = LocalCluster.started(3, directory)) {
       TestNodeProcess leader = cluster.leader();
-      TestNodeProcess falls = cluster.except(leader).getFirst();
+      TestNodeProcess failing = cluster.except(leader).getFirst();
       Http.Answer held = acquire(leader, "{\"ttl\":\"10m\"}");
       assertEquals(200, held.status(), held::toString);
       CompletableFuture<Http.Answer> waits =
           CompletableFuture.supplyAsync(
-              () -> acquire(falls, "{\"ttl\":\"10m\",\"wait\":\"60s\",\"owner\":\"ghost\"}"));
+              () -> acquire(failing, "{\"ttl\":\"10m\",\"wait\":\"60s\",\"owner\":\"ghost\"}"));
       awaitQueue(leader, 1);
       long killed = System.nanoTime();
-      falls.kill9();
+      failing.kill9();
       awaitQueue(leader, 0);
       Duration took = Duration.ofNanos(System.nanoTime() - killed);
       System.out.println("the place of a killed node's client ended after " + took.toMillis());
@@ -51,24 +51,24 @@ class FallenWaiterIT {
       throws Exception {
     try (LocalCluster cluster = LocalCluster.started(3, directory)) {
       TestNodeProcess leader = cluster.leader();
-      TestNodeProcess falls = cluster.except(leader).getFirst();
+      TestNodeProcess failing = cluster.except(leader).getFirst();
       String token = "{\"token\":" + acquire(leader, "{\"ttl\":\"10m\"}").number("token") + "}";
       CompletableFuture<Http.Answer> ghost =
           CompletableFuture.supplyAsync(
-              () -> acquire(falls, "{\"ttl\":\"10m\",\"wait\":\"60s\",\"owner\":\"ghost\"}"));
+              () -> acquire(failing, "{\"ttl\":\"10m\",\"wait\":\"60s\",\"owner\":\"ghost\"}"));
       awaitQueue(leader, 1);
       CompletableFuture<Http.Answer> next =
           CompletableFuture.supplyAsync(
               () -> acquire(leader, "{\"ttl\":\"10m\",\"wait\":\"60s\",\"owner\":\"next\"}"));
       awaitQueue(leader, 2);
-      falls.signal("STOP");
+      failing.signal("STOP");
       long released = System.nanoTime();
       Http.send("POST", leader.uri("/v1/locks/l:release"), token, PATIENCE);
       Http.Answer granted = next.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       Duration took = Duration.ofNanos(System.nanoTime() - released);
       assertEquals(200, granted.status(), granted::toString);
       System.out.println("the next had the lock of a paused node's client after " + took);
-      falls.signal("CONT");
+      failing.signal("CONT");
       assertEquals(granted.number("token"), look(leader).number("token"));
       Http.send(
           "POST",

@@ -12,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** What all clients of a run share: the random choice of a node, a deadline, and pauses. */
-final class Asking {
+final class ClientContext {
   /** The deadline of a request. */
   static final Duration DEADLINE = Duration.ofSeconds(2);
 
   /** The timeout of the socket. */
-  static final Duration PATIENCE = Duration.ofMillis(3_500);
+  static final Duration SOCKET_TIMEOUT = Duration.ofMillis(3_500);
 
   final History history;
   final Random random;
@@ -29,7 +29,7 @@ final class Asking {
    *
    * @param nodes supplies the current nodes for each request; a returned list must not change
    */
-  Asking(
+  ClientContext(
       History history, Supplier<List<TestNodeProcess>> nodes, CountDownLatch stopped, long seed) {
     this.history = history;
     this.nodes = nodes;
@@ -38,8 +38,8 @@ final class Asking {
   }
 
   TestNodeProcess node() {
-    List<TestNodeProcess> there = nodes.get();
-    return there.get(random.nextInt(there.size()));
+    List<TestNodeProcess> current = nodes.get();
+    return current.get(random.nextInt(current.size()));
   }
 
   boolean isStopped() {
@@ -62,7 +62,7 @@ final class Asking {
     System.arraycopy(headers, 0, all, 0, headers.length);
     all[headers.length] = "Request-Timeout";
     all[headers.length + 1] = DEADLINE.toMillis() + "ms";
-    Http.Answer answer = Http.send(method, node.uri(path), body, PATIENCE, all);
+    Http.Answer answer = Http.send(method, node.uri(path), body, SOCKET_TIMEOUT, all);
     if (answer.status() != 0 && answer.status() < 500 && answer.status() != 429) {
       history.answered();
     }
@@ -70,7 +70,7 @@ final class Asking {
   }
 
   /** Whether the request certainly had no effect. */
-  static boolean nothingHappened(Http.Answer answer) {
+  static boolean hadNoEffect(Http.Answer answer) {
     return answer.notApplied()
         || answer.failure() instanceof ConnectException
         || answer.failure() instanceof HttpConnectTimeoutException;

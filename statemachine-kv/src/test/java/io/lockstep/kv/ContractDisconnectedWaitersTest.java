@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * Contract (Locks): waiters that need a confirmation before a grant. A disconnected waiter does not
  * delay others, and a connected one does not lose its position.
  */
-class CalledGhostsTest {
+class ContractDisconnectedWaitersTest {
   private static final LockName LOCK = LockName.lock(b("l"));
   private static final LockName ELECTION = LockName.election(b("election"));
   private static final Server OTHER_SERVER = new Server(new NodeId("n2"), 1);
@@ -145,8 +145,8 @@ class CalledGhostsTest {
   }
 
   /**
-   * Like {@code nodeThatReportsLosesOnlyTheUnconfirmedWaiter} in {@link ContractCallsTest}, but for
-   * clients with idempotency keys.
+   * Like {@code nodeThatReportsLosesOnlyTheUnconfirmedWaiter} in {@link
+   * ContractWaiterConfirmationTest}, but for clients with idempotency keys.
    */
   @Test
   void nodeThatReportsKeepsThePositionsOfClientsWithKeys() {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * shard after the task has ended. While faults occur, it also crashes, pauses, leaves, and delays
  * its releases. It does not wait for responses, but repeats its requests on a timer.
  */
-final class ShardGuest {
+final class ShardWorkerClient {
   private static final long MILLI = 1_000_000;
   private static final long TURN_NANOS = 20 * MILLI;
   private static final long RETRY_NANOS = 200 * MILLI;
@@ -60,7 +60,7 @@ final class ShardGuest {
   private long nextLeaseRequest;
   private long nextRelease;
 
-  ShardGuest(SystemWorkload workload, ShardWorkload group, int index) {
+  ShardWorkerClient(SystemWorkload workload, ShardWorkload group, int index) {
     this.workload = workload;
     this.group = group;
     chance = Chance.of(workload.cluster().settings().seed(), "shard worker " + index);

@@ -22,86 +22,87 @@ import java.util.function.Supplier;
  * The URL for {@code --join} in tests with proxies. It forwards requests to the nodes in turn, and
  * replaces the addresses in responses by those of the proxies.
  */
-public final class JoinDoor implements AutoCloseable {
-  private static final Duration ANSWER = Duration.ofSeconds(10);
+public final class JoinProxy implements AutoCloseable {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
   private final HttpServer server;
   private final Supplier<List<TestNodeProcess>> nodes;
-  private final SortedMap<String, Integer> ways;
+  private final SortedMap<String, Integer> peerPorts;
   private final AtomicInteger turn = new AtomicInteger();
-  private volatile Runnable whenTakenIn = () -> {};
+  private volatile Runnable afterNodeAdded = () -> {};
 
-  private JoinDoor(Supplier<List<TestNodeProcess>> nodes, SortedMap<String, Integer> ways)
+  private JoinProxy(Supplier<List<TestNodeProcess>> nodes, SortedMap<String, Integer> peerPorts)
       throws IOException {
     this.nodes = nodes;
-    this.ways = ways;
+    this.peerPorts = peerPorts;
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-    server.createContext("/", this::pass);
+    server.createContext("/", this::forward);
     server.start();
   }
 
   /**
    * Starts the server.
    *
-   * @param ways the port to put into responses for each node, including the joining one
+   * @param peerPorts the port to put into responses for each node, including the joining one
    */
-  public static JoinDoor open(
-      Supplier<List<TestNodeProcess>> nodes, SortedMap<String, Integer> ways) throws IOException {
-    return new JoinDoor(nodes, ways);
+  public static JoinProxy open(
+      Supplier<List<TestNodeProcess>> nodes, SortedMap<String, Integer> peerPorts)
+      throws IOException {
+    return new JoinProxy(nodes, peerPorts);
   }
 
   /**
    * Runs {@code task} after the cluster has added a node, and before the node gets the response.
    */
-  public void whenTakenIn(Runnable task) {
-    whenTakenIn = task;
+  public void afterNodeAdded(Runnable task) {
+    afterNodeAdded = task;
   }
 
   public String url() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  private void pass(HttpExchange exchange) throws IOException {
+  private void forward(HttpExchange exchange) throws IOException {
     try (exchange) {
       String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-      List<TestNodeProcess> there = nodes.get().stream().filter(TestNodeProcess::alive).toList();
+      List<TestNodeProcess> alive = nodes.get().stream().filter(TestNodeProcess::alive).toList();
       Http.Answer answer =
-          there.isEmpty()
-              ? new Http.Answer(0, "nobody is there", null, null)
+          alive.isEmpty()
+              ? new Http.Answer(0, "no node is running", null, null)
               : Http.send(
                   exchange.getRequestMethod(),
-                  there
-                      .get(turn.getAndIncrement() % there.size())
+                  alive
+                      .get(turn.getAndIncrement() % alive.size())
                       .uri(exchange.getRequestURI().toString()),
-                  renamed(body),
-                  ANSWER,
+                  withProxyAddresses(body),
+                  TIMEOUT,
                   "User-Agent",
                   exchange.getRequestHeaders().getFirst("User-Agent"));
       if (answer.status() == 201) {
-        whenTakenIn.run();
+        afterNodeAdded.run();
       }
-      byte[] told = renamed(answer.body()).getBytes(StandardCharsets.UTF_8);
-      exchange.sendResponseHeaders(answer.status() == 0 ? 502 : answer.status(), told.length);
-      exchange.getResponseBody().write(told);
+      byte[] response = withProxyAddresses(answer.body()).getBytes(StandardCharsets.UTF_8);
+      exchange.sendResponseHeaders(answer.status() == 0 ? 502 : answer.status(), response.length);
+      exchange.getResponseBody().write(response);
     }
   }
 
   /** Replaces the addresses. Text that is not JSON stays the same. */
-  private String renamed(String text) {
+  private String withProxyAddresses(String text) {
     try {
       JsonNode tree = MAPPER.readTree(text);
-      rename(tree);
-      tree.path("members").forEach(this::rename);
+      replaceAddress(tree);
+      tree.path("members").forEach(this::replaceAddress);
       return text.isEmpty() ? text : tree.toString();
-    } catch (IOException foreign) {
+    } catch (IOException notJson) {
       return text;
     }
   }
 
-  private void rename(JsonNode member) {
-    Integer port = ways.get(member.path("id").asText());
+  private void replaceAddress(JsonNode member) {
+    Integer port = peerPorts.get(member.path("id").asText());
     if (member instanceof ObjectNode named && named.has("peer") && port != null) {
       named.put("peer", "127.0.0.1:" + port);
     }

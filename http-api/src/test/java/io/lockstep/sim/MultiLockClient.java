@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * A client that acquires several locks together, or a lock with a lock delay. It often disappears
  * without a release.
  */
-final class TogetherGuest extends Guest {
+final class MultiLockClient extends ExtraClient {
   /** The other clients use the first of these locks, too. */
   private static final int LOCKS = 5;
 
   private static final int ATTEMPTS_MAX = 4;
 
-  private final Set<Offer> offers;
+  private final Set<Feature> features;
   private final List<Hold> holds = new ArrayList<>();
 
   /** An acquire request with all its attempts; its names are in ascending order. */
@@ -43,9 +43,9 @@ final class TogetherGuest extends Guest {
       long began,
       List<Long> nonces) {}
 
-  TogetherGuest(SystemWorkload workload, int index, Set<Offer> offers) {
+  MultiLockClient(SystemWorkload workload, int index, Set<Feature> features) {
     super(workload, index);
-    this.offers = offers;
+    this.features = features;
   }
 
   @Override
@@ -59,13 +59,13 @@ final class TogetherGuest extends Guest {
   }
 
   private void acquire() {
-    boolean together = offers.contains(Offer.TOGETHER);
+    boolean together = features.contains(Feature.MULTI_LOCKS);
     TreeSet<LockName> names = new TreeSet<>();
     int count = together ? chance.below(2) + 2 : 1;
     while (names.size() < count) {
       names.add(LockName.lock(Bytes.utf8("lock" + chance.below(LOCKS))));
     }
-    boolean delayed = offers.contains(Offer.DELAYS) && (!together || chance.oneIn(2));
+    boolean delayed = features.contains(Feature.LOCK_DELAYS) && (!together || chance.oneIn(2));
     attempt(
         new Acquisition(
             List.copyOf(names),
@@ -155,10 +155,10 @@ final class TogetherGuest extends Guest {
       workload.history().add(hold);
     }
     if (acquisition.names().size() > 1) {
-      workload.guests().used(Offer.TOGETHER);
+      workload.extraClients().used(Feature.MULTI_LOCKS);
     }
     if (acquisition.delayMillis() > 0) {
-      workload.guests().used(Offer.DELAYS);
+      workload.extraClients().used(Feature.LOCK_DELAYS);
     }
   }
 

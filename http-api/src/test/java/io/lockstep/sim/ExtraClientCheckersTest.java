@@ -27,9 +27,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that the checkers for guests accept what the contract allows, and report each violation.
+ * Tests that the checkers for extra clients accept what the contract allows, and report each
+ * violation.
  */
-class GuestCheckersTest {
+class ExtraClientCheckersTest {
   private static final Bytes NAME = Bytes.utf8("x");
 
   private final List<String> violations = new ArrayList<>();
@@ -85,7 +86,7 @@ class GuestCheckersTest {
     lock(LockChange.RELEASED, LockMode.EXCLUSIVE, 7, 1);
     assertEquals(List.of(), violations);
     lock(LockChange.ACQUIRED, LockMode.EXCLUSIVE, 8, 2);
-    assertEquals(List.of(HolderWitness.GHOST), violations);
+    assertEquals(List.of(HolderWitness.NO_DISCONNECTED_WAITER), violations);
   }
 
   private static final LockName X = LockName.lock(NAME);
@@ -189,7 +190,7 @@ class GuestCheckersTest {
 
   @Test
   void decreaseOfAFenceIsReported() {
-    GateHistory history = new GateHistory();
+    PrimitivesHistory history = new PrimitivesHistory();
     history.fenceSeen("f", "a", 0, 10, 7);
     history.fenceSeen("f", "b", 5, 20, 3);
     assertDoesNotThrow(history::check, "concurrent calls may have any order");
@@ -246,7 +247,7 @@ class GuestCheckersTest {
 
   @Test
   void repeatedWorkAndAnEarlyLatchAreReported() {
-    GateHistory history = new GateHistory();
+    PrimitivesHistory history = new PrimitivesHistory();
     history.claimed("w", 4, 0);
     history.finished("w", 4, 50);
     history.finished("w", 4, 60);

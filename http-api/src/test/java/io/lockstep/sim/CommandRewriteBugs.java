@@ -15,10 +15,10 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Planted bugs by which a node changes a command before it proposes it. */
-final class Misheard {
+final class CommandRewriteBugs {
   private static final int TTL_FACTOR = 8;
 
-  private Misheard() {}
+  private CommandRewriteBugs() {}
 
   /** Returns how a node changes a command; null for a bug of another kind. */
   static @Nullable BiFunction<NodeId, Command, Command> rule(SystemBug bug) {
@@ -29,13 +29,13 @@ final class Misheard {
       case PERMITS_COUNTED_AS_ONE ->
           (node, command) ->
               command instanceof LockAcquire acquire ? withOnePermit(acquire) : command;
-      case TOGETHER_TAKEN_APART ->
+      case ONLY_FIRST_LOCK_ACQUIRED ->
           (node, command) ->
               command instanceof LockAcquire acquire ? onlyFirstLock(acquire) : command;
       case TICKET_OUTLIVES_ITS_POLLS ->
           (node, command) ->
               command instanceof LockAcquire acquire ? withLongerTicket(acquire) : command;
-      case ELECTED_WITH_ANOTHERS_VALUE -> new MixesValues();
+      case ELECTED_WITH_ANOTHERS_VALUE -> new ReusesPreviousValue();
       case LATCH_OPENS_EARLY ->
           (node, command) ->
               command instanceof Command.ArriveLatch arrive
@@ -119,7 +119,7 @@ final class Misheard {
   }
 
   /** Gives a candidate the value of the previous candidate at the same node. */
-  private static final class MixesValues implements BiFunction<NodeId, Command, Command> {
+  private static final class ReusesPreviousValue implements BiFunction<NodeId, Command, Command> {
     private Bytes last = Bytes.EMPTY;
 
     @Override

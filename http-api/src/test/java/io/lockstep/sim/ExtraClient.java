@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * through different nodes. It retries a request that has an idempotency key if the outcome is
  * unknown.
  */
-abstract class Guest {
+abstract class ExtraClient {
   static final long MILLI = 1_000_000;
   private static final long PAUSE_NANOS_MIN = 15 * MILLI;
   private static final int ATTEMPTS_MAX = 4;
@@ -27,7 +27,7 @@ abstract class Guest {
   final String name;
   private long number;
 
-  Guest(SystemWorkload workload, int index) {
+  ExtraClient(SystemWorkload workload, int index) {
     this.workload = workload;
     chance = Chance.of(workload.cluster().settings().seed(), "guest " + index);
     calls = new ClientCalls(workload, index, chance);

@@ -12,50 +12,50 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A client that uses latches, periods with work that is done once, worker ids and fences. */
-final class GateGuest extends Guest {
+final class PrimitivesClient extends ExtraClient {
   private static final int PARTIES = 4;
 
-  /** The number of ids with which each guest arrives. Two guests are enough to open a latch. */
-  private static final int IDS_PER_GUEST = 3;
+  /** The number of ids with which each client arrives. Two clients are enough to open a latch. */
+  private static final int IDS_PER_CLIENT = 3;
 
-  /** One bit allows two worker ids, so the guests must compete for them. */
+  /** One bit allows two worker ids, so the clients must compete for them. */
   private static final int WORKER_BITS = 1;
 
   private static final Bytes FENCE = Bytes.utf8("fence");
 
-  private final List<Offer> offers;
+  private final List<Feature> features;
   private long fence;
   private @Nullable Hold worker;
 
-  GateGuest(SystemWorkload workload, int index, Set<Offer> offers) {
+  PrimitivesClient(SystemWorkload workload, int index, Set<Feature> features) {
     super(workload, index);
-    this.offers = List.copyOf(offers);
+    this.features = List.copyOf(features);
   }
 
-  private Guests guests() {
-    return workload.guests();
+  private ExtraClients extraClients() {
+    return workload.extraClients();
   }
 
-  private GateHistory latchesAndPeriods() {
+  private PrimitivesHistory latchesAndPeriods() {
     return workload.history().latchesAndPeriods();
   }
 
   @Override
   void next() {
-    switch (offers.get(chance.below(offers.size()))) {
+    switch (features.get(chance.below(features.size()))) {
       case LATCHES -> arrive();
       case ONCE -> claim();
       case WORKER_IDS -> useWorkerId();
       case FENCES -> useFence();
-      case SHARED_LOCKS, TICKETS, FORCE, SEMAPHORES, ELECTIONS, TOGETHER, DELAYS ->
-          throw new IllegalStateException("another kind of guest uses this offer");
+      case SHARED_LOCKS, TICKETS, FORCE, SEMAPHORES, ELECTIONS, MULTI_LOCKS, LOCK_DELAYS ->
+          throw new IllegalStateException("another kind of client uses this feature");
     }
   }
 
   private void arrive() {
-    int number = guests().latch();
+    int number = extraClients().latch();
     String latch = "latch" + number;
-    String id = name + "/" + chance.below(IDS_PER_GUEST);
+    String id = name + "/" + chance.below(IDS_PER_CLIENT);
     latchesAndPeriods().arrives(latch, id);
     submit(
         () -> new Command.ArriveLatch(Bytes.utf8(latch), PARTIES, Bytes.utf8(id)),
@@ -84,12 +84,12 @@ final class GateGuest extends Guest {
 
   private void opened(int number, String latch) {
     latchesAndPeriods().opened(latch, PARTIES);
-    guests().opened(number);
-    guests().used(Offer.LATCHES);
+    extraClients().opened(number);
+    extraClients().used(Feature.LATCHES);
   }
 
   private void claim() {
-    int number = guests().period();
+    int number = extraClients().period();
     String work = "work/" + number;
     long ttl = chance.between(1_000, 1_500);
     submit(
@@ -111,7 +111,7 @@ final class GateGuest extends Guest {
             return;
           }
           if (result instanceof Failure.PeriodDone) {
-            guests().periodDone(number);
+            extraClients().periodDone(number);
           }
           pause();
         });
@@ -129,8 +129,8 @@ final class GateGuest extends Guest {
         (began, sentAt, result) -> {
           if (result instanceof Result.PeriodFinished finished) {
             latchesAndPeriods().finished(work, finished.token(), now());
-            guests().periodDone(number);
-            guests().used(Offer.ONCE);
+            extraClients().periodDone(number);
+            extraClients().used(Feature.ONCE);
           }
           pause();
         });
@@ -165,7 +165,7 @@ final class GateGuest extends Guest {
                 workload.world().millis(now())),
         (began, sentAt, result) -> {
           if (result instanceof Result.WorkerLeased leased) {
-            guests().used(Offer.WORKER_IDS);
+            extraClients().used(Feature.WORKER_IDS);
             worker =
                 hold(
                     "worker " + leased.number(),
@@ -225,7 +225,7 @@ final class GateGuest extends Guest {
         (began, sentAt, result) -> {
           if (result instanceof Result.FenceAdvanced advanced) {
             noteFence(began, advanced.token());
-            guests().used(Offer.FENCES);
+            extraClients().used(Feature.FENCES);
           } else if (result instanceof Failure.StaleFence stale) {
             noteFence(began, stale.current());
           }

@@ -15,12 +15,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A worker that serves shards. It registers its address under a lease, which it renews until it is
+ * A worker that serves jobs. It registers its address under a lease, which it renews until it is
  * killed.
  */
-final class ShardWorker {
+final class RegisteredWorker {
   /** The prefix of the registrations. */
-  static final String WORKERS = "shards/workers/";
+  static final String WORKERS = "elected-controller/workers/";
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -32,7 +32,7 @@ final class ShardWorker {
   private final Recurring heartbeat;
   private volatile long renewalSentAt;
 
-  ShardWorker(String name, List<TestNodeProcess> nodes, Duration ttl) throws IOException {
+  RegisteredWorker(String name, List<TestNodeProcess> nodes, Duration ttl) throws IOException {
     this.name = name;
     this.nodes = nodes;
     server = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
@@ -54,10 +54,10 @@ final class ShardWorker {
               renew();
               round.pause(ttl.toMillis() / 8);
             });
-    Http.Answer there =
+    Http.Answer registered =
         Kv.at(nodes.getFirst())
             .put(WORKERS + name + "?lease=" + lease, address, "If-None-Match", "*");
-    assertEquals(201, there.status(), there::toString);
+    assertEquals(201, registered.status(), registered::toString);
   }
 
   /** When the last successful renewal was sent. */

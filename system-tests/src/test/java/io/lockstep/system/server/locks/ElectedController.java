@@ -15,12 +15,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Assigns each of a hundred shards to a worker, while it holds the lock for this role. */
-final class ShardController {
-  static final int SHARDS = 100;
+/** Assigns each of a hundred jobs to a worker, while it holds the lock for this role. */
+final class ElectedController {
+  static final int JOBS = 100;
 
   /** The prefix of the assignments. */
-  static final String ASSIGNED = "shards/assigned/";
+  static final String ASSIGNED = "elected-controller/assigned/";
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final Pattern ITEM =
@@ -29,12 +29,12 @@ final class ShardController {
   private final HttpLockHolder holder;
   private final TestNodeProcess node;
 
-  ShardController(HttpLockHolder holder, TestNodeProcess node) {
+  ElectedController(HttpLockHolder holder, TestNodeProcess node) {
     this.holder = holder;
     this.node = node;
   }
 
-  /** The owner of each shard. */
+  /** The owner of each job. */
   static SortedMap<Integer, String> assigned(TestNodeProcess node) {
     SortedMap<Integer, String> owners = new TreeMap<>();
     values(node, ASSIGNED, "").forEach((name, owner) -> owners.put(Integer.valueOf(name), owner));
@@ -42,11 +42,12 @@ final class ShardController {
   }
 
   /** Records the assignments of a revision on a node. */
-  static void read(TestNodeProcess node, long revision, ShardBook book) {
+  static void read(TestNodeProcess node, long revision, AssignmentHistory assignments) {
     String at = "&at_revision=" + revision;
     SortedMap<Integer, String> owners = new TreeMap<>();
     values(node, ASSIGNED, at).forEach((name, owner) -> owners.put(Integer.valueOf(name), owner));
-    book.told(node.id, revision, owners, values(node, ShardWorker.WORKERS, at).values());
+    assignments.record(
+        node.id, revision, owners, values(node, RegisteredWorker.WORKERS, at).values());
   }
 
   private static SortedMap<String, String> values(
@@ -64,15 +65,15 @@ final class ShardController {
    * Reads the running workers, and changes as few assignments as necessary. Returns the changes.
    */
   SortedMap<Integer, String> balance() {
-    List<String> workers = List.copyOf(values(node, ShardWorker.WORKERS, "").values());
+    List<String> workers = List.copyOf(values(node, RegisteredWorker.WORKERS, "").values());
     SortedMap<Integer, String> moves = moves(assigned(node), workers);
     if (!moves.isEmpty()) {
       StringBuilder steps = new StringBuilder();
       moves.forEach(
-          (shard, owner) ->
+          (job, owner) ->
               steps
                   .append(steps.isEmpty() ? "" : ",")
-                  .append("{\"put\":\"" + ASSIGNED + shard + "\",\"value\":\"" + owner + "\"}"));
+                  .append("{\"put\":\"" + ASSIGNED + job + "\",\"value\":\"" + owner + "\"}"));
       Http.Answer done =
           Http.send(
               "POST", node.uri("/v1/txn"), "{\"then\":[" + steps + "]}", PATIENCE, holder.guard());
@@ -81,25 +82,25 @@ final class ShardController {
     return moves;
   }
 
-  /** Assigns one shard, like a controller that believes it is active. */
-  Http.Answer assign(int shard, String owner) {
-    return holder.write(node, ASSIGNED + shard, owner);
+  /** Assigns one job, like a controller that believes it is active. */
+  Http.Answer assign(int job, String owner) {
+    return holder.write(node, ASSIGNED + job, owner);
   }
 
-  /** The changes after which every shard has a running owner, and the workers have equal shares. */
+  /** The changes after which every job has a running owner, and the workers have equal shares. */
   static SortedMap<Integer, String> moves(
       SortedMap<Integer, String> assigned, List<String> workers) {
     Map<String, List<Integer>> owned = new TreeMap<>();
     workers.forEach(worker -> owned.put(worker, new ArrayList<>()));
     List<Integer> free = new ArrayList<>();
-    for (int shard = 0; shard < SHARDS; shard++) {
-      owned.getOrDefault(assigned.getOrDefault(shard, ""), free).add(shard);
+    for (int job = 0; job < JOBS; job++) {
+      owned.getOrDefault(assigned.getOrDefault(job, ""), free).add(job);
     }
     List<String> byLoad = new ArrayList<>(workers);
     byLoad.sort(Comparator.comparing(worker -> -size(owned, worker)));
     SortedMap<String, Integer> shares = new TreeMap<>();
     for (int i = 0; i < byLoad.size(); i++) {
-      int share = SHARDS / byLoad.size() + (i < SHARDS % byLoad.size() ? 1 : 0);
+      int share = JOBS / byLoad.size() + (i < JOBS % byLoad.size() ? 1 : 0);
       shares.put(byLoad.get(i), share);
       List<Integer> has = owned.getOrDefault(byLoad.get(i), List.of());
       while (has.size() > share) {
@@ -108,14 +109,14 @@ final class ShardController {
     }
     free.sort(Comparator.naturalOrder());
     SortedMap<Integer, String> moves = new TreeMap<>();
-    for (int shard : free) {
-      String taker =
+    for (int job : free) {
+      String newOwner =
           workers.stream()
               .filter(worker -> size(owned, worker) < shares.getOrDefault(worker, 0))
               .min(Comparator.comparing(worker -> size(owned, worker)))
               .orElseThrow();
-      owned.getOrDefault(taker, free).add(shard);
-      moves.put(shard, taker);
+      owned.getOrDefault(newOwner, free).add(job);
+      moves.put(job, newOwner);
     }
     return moves;
   }

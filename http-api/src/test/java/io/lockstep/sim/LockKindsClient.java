@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A client that acquires locks in both modes, permits, and elections. It waits for them, or polls a
  * ticket for some time. Sometimes it releases a lock by force.
  */
-final class LockGuest extends Guest {
+final class LockKindsClient extends ExtraClient {
   /** The other clients use the first of these locks, too. */
   private static final int LOCKS = 3;
 
@@ -36,7 +36,7 @@ final class LockGuest extends Guest {
   private static final int POLLS_MAX = 6;
   private static final int ATTEMPTS_MAX = 4;
 
-  private final Set<Offer> offers;
+  private final Set<Feature> features;
   private final List<LockKind> kinds = new ArrayList<>();
   private final List<Held> holds = new ArrayList<>();
 
@@ -52,17 +52,17 @@ final class LockGuest extends Guest {
       long began,
       List<Long> nonces) {}
 
-  LockGuest(SystemWorkload workload, int index, Set<Offer> offers) {
+  LockKindsClient(SystemWorkload workload, int index, Set<Feature> features) {
     super(workload, index);
-    this.offers = offers;
-    Set<Offer> ofLocks = EnumSet.of(Offer.SHARED_LOCKS, Offer.TICKETS, Offer.FORCE);
-    if (offers.stream().anyMatch(ofLocks::contains)) {
+    this.features = features;
+    Set<Feature> ofLocks = EnumSet.of(Feature.SHARED_LOCKS, Feature.TICKETS, Feature.FORCE);
+    if (features.stream().anyMatch(ofLocks::contains)) {
       kinds.add(LockKind.LOCK);
     }
-    if (offers.contains(Offer.SEMAPHORES)) {
+    if (features.contains(Feature.SEMAPHORES)) {
       kinds.add(LockKind.SEMAPHORE);
     }
-    if (offers.contains(Offer.ELECTIONS)) {
+    if (features.contains(Feature.ELECTIONS)) {
       kinds.add(LockKind.ELECTION);
     }
   }
@@ -70,7 +70,7 @@ final class LockGuest extends Guest {
   @Override
   void next() {
     holds.removeIf(held -> held.hold().safeUntil() < now());
-    if (offers.contains(Offer.FORCE) && chance.oneIn(12)) {
+    if (features.contains(Feature.FORCE) && chance.oneIn(12)) {
       force();
     } else if (holds.isEmpty() || chance.oneIn(5)) {
       acquire();
@@ -85,7 +85,7 @@ final class LockGuest extends Guest {
         () -> new Command.LockForce(name, 0, "by " + this.name),
         (began, sentAt, result) -> {
           if (result instanceof Result.LockForced) {
-            workload.guests().used(Offer.FORCE);
+            workload.extraClients().used(Feature.FORCE);
           }
           pause();
         });
@@ -93,7 +93,7 @@ final class LockGuest extends Guest {
 
   private void acquire() {
     LockKind kind = kinds.get(chance.below(kinds.size()));
-    boolean shares = offers.contains(Offer.SHARED_LOCKS) && !chance.oneIn(3);
+    boolean shares = features.contains(Feature.SHARED_LOCKS) && !chance.oneIn(3);
     LockName target =
         switch (kind) {
           case LOCK -> LockName.lock(Bytes.utf8("lock" + chance.below(LOCKS)));
@@ -107,7 +107,7 @@ final class LockGuest extends Guest {
               LockRequest.candidate(name, chance.below(3), Bytes.utf8(uniqueText("v")));
           case SEMAPHORE -> LockRequest.of(new Permits(chance.below(2) + 1, PERMITS), name);
         };
-    boolean durable = offers.contains(Offer.TICKETS) && chance.oneIn(2);
+    boolean durable = features.contains(Feature.TICKETS) && chance.oneIn(2);
     attempt(
         new Acquisition(
             target,
@@ -174,7 +174,7 @@ final class LockGuest extends Guest {
   private void handleResult(Acquisition acquisition, int polls, long sentAt, Result result) {
     if (result instanceof Result.LockGranted granted) {
       if (polls > 0) {
-        workload.guests().used(Offer.TICKETS);
+        workload.extraClients().used(Feature.TICKETS);
       }
       granted(acquisition, sentAt, granted);
     } else if (result instanceof Result.LockQueued queued) {
@@ -234,16 +234,16 @@ final class LockGuest extends Guest {
       case LOCK -> {
         workload.history().add(hold);
         if (shared) {
-          workload.guests().used(Offer.SHARED_LOCKS);
+          workload.extraClients().used(Feature.SHARED_LOCKS);
         }
       }
       case ELECTION -> {
         workload.history().add(hold);
-        workload.guests().used(Offer.ELECTIONS);
+        workload.extraClients().used(Feature.ELECTIONS);
       }
       case SEMAPHORE -> {
         workload.history().permits().granted(hold, permits.count(), permits.limit());
-        workload.guests().used(Offer.SEMAPHORES);
+        workload.extraClients().used(Feature.SEMAPHORES);
       }
     }
   }
@@ -282,7 +282,7 @@ final class LockGuest extends Guest {
           });
     } else {
       giveUp(held.hold().lease);
-      String to = Guests.candidate(chance.below(100));
+      String to = ExtraClients.candidate(chance.below(100));
       submit(() -> new Command.Transfer(held.name(), claim, to), (b, a, result) -> pause());
     }
   }

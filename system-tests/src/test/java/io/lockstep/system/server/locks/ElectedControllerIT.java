@@ -38,89 +38,95 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Contract (Elections): each shard has one owner, while workers start and fail, and while the
+ * Contract (Elections): each job has one owner, while workers start and fail, and while the
  * controller is paused.
  */
 @ExtendWith(SharedCluster.class)
 @SharedCluster.Nodes(3)
-class ShardOwnersIT {
+class ElectedControllerIT {
   private static final Duration TTL = Duration.ofSeconds(3);
-  private static final String CONTROLLER = "shards-controller";
+  private static final String CONTROLLER = "elected-controller";
   private static final String CONTROLLER_TTL = "2s";
-  private static final String ALL = "shards/";
-  private static final String END = "shards/workers/end";
+  private static final String ALL = "elected-controller/";
+  private static final String END = "elected-controller/workers/end";
 
-  /** How long a busy machine may take to reassign the shards of a dead worker. */
+  /** How long a busy machine may take to reassign the jobs of a dead worker. */
   private static final Duration SLOW = Duration.ofSeconds(10);
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int SILENCE_MILLIS = 60_000;
 
-  private final TreeMap<String, ShardWorker> workers = new TreeMap<>();
+  private final TreeMap<String, RegisteredWorker> workers = new TreeMap<>();
   private final History history = new History();
 
   @Test
-  void eachShardAlwaysHasOneOwner(FaultyCluster cluster) throws Exception {
-    List<TestNodeProcess> asked = withObserver(cluster);
+  void eachJobAlwaysHasOneOwner(FaultyCluster cluster) throws Exception {
+    List<TestNodeProcess> nodes = withObserver(cluster);
     TestNodeProcess node = cluster.leader();
-    long from = Kv.at(node).write("shards/begin", "x") + 1;
+    long from = Kv.at(node).write("elected-controller/begin", "x") + 1;
     List<CompletableFuture<List<Frame>>> watchers = new ArrayList<>();
-    asked.forEach(each -> watchers.add(later(() -> watch(List.of(each), from))));
-    watchers.add(later(() -> watch(asked, from)));
+    nodes.forEach(each -> watchers.add(later(() -> watch(List.of(each), from))));
+    watchers.add(later(() -> watch(nodes, from)));
     try {
       HttpLockHolder first = HttpLockHolder.of(node, CONTROLLER, "first", CONTROLLER_TTL);
-      Recurring life = live(first, node);
+      Recurring renewals = keepRenewing(first, node);
       for (int i = 1; i <= 5; i++) {
         join("w" + i, cluster);
       }
-      ShardController controller = new ShardController(first, node);
-      assertEquals(ShardController.SHARDS, controller.balance().size());
-      aWorkerDies(asked.getLast(), from, controller);
-      twoWorkersCome(cluster, node, controller);
-      life.end();
-      theControllerSleeps(asked, first, controller);
+      ElectedController controller = new ElectedController(first, node);
+      assertEquals(ElectedController.JOBS, controller.balance().size());
+      killWorker(nodes.getLast(), from, controller);
+      addTwoWorkers(cluster, node, controller);
+      renewals.end();
+      pauseController(nodes, first, controller);
     } finally {
-      for (ShardWorker worker : workers.values()) {
+      for (RegisteredWorker worker : workers.values()) {
         worker.kill();
       }
     }
     Kv.at(node).write(END, "x");
-    List<Frame> told = watchers.getFirst().get(60, TimeUnit.SECONDS);
+    List<Frame> changes = watchers.getFirst().get(60, TimeUnit.SECONDS);
     for (CompletableFuture<List<Frame>> watcher : watchers) {
       List<Frame> frames = watcher.get(60, TimeUnit.SECONDS);
-      assertEquals(told, frames, "all watchers receive the same changes in the same order");
+      assertEquals(changes, frames, "all watchers receive the same changes in the same order");
       history.add(new Watcher("one of all", from, any -> true, frames, from));
     }
     history.check();
-    assertEquals(1, told.stream().filter(frame -> tellsEndOf("w3", frame)).count(), "told once");
-    eachShardHasOneOwnerAtEachRevision(asked, told);
+    assertEquals(
+        1, changes.stream().filter(frame -> reportsExpiryOf("w3", frame)).count(), "reported once");
+    eachJobHasOneOwnerAtEachRevision(nodes, changes);
   }
 
   /** Checks the assignments of each revision on every node. Only one worker was killed. */
-  private static void eachShardHasOneOwnerAtEachRevision(
-      List<TestNodeProcess> asked, List<Frame> told) {
-    ShardBook book = new ShardBook();
-    for (Frame frame : told) {
-      asked.forEach(node -> ShardController.read(node, frame.revision(), book));
+  private static void eachJobHasOneOwnerAtEachRevision(
+      List<TestNodeProcess> nodes, List<Frame> changes) {
+    AssignmentHistory assignments = new AssignmentHistory();
+    for (Frame frame : changes) {
+      nodes.forEach(node -> ElectedController.read(node, frame.revision(), assignments));
     }
-    assertEquals(List.of(), book.violations());
+    assertEquals(List.of(), assignments.violations());
     long end =
-        told.stream().filter(frame -> tellsEndOf("w3", frame)).findFirst().orElseThrow().revision();
-    book.orphans()
+        changes.stream()
+            .filter(frame -> reportsExpiryOf("w3", frame))
+            .findFirst()
+            .orElseThrow()
+            .revision();
+    assignments
+        .orphans()
         .forEach(
             (revision, count) ->
                 assertEquals(revision == end ? 20 : 0, count, "without an owner at " + revision));
   }
 
-  private static boolean tellsEndOf(String worker, Frame frame) {
-    return frame.changes().contains(Change.expire(ShardWorker.WORKERS + worker));
+  private static boolean reportsExpiryOf(String worker, Frame frame) {
+    return frame.changes().contains(Change.expire(RegisteredWorker.WORKERS + worker));
   }
 
   private void join(String name, FaultyCluster cluster) throws IOException {
-    workers.put(name, new ShardWorker(name, List.copyOf(cluster.nodes), TTL));
+    workers.put(name, new RegisteredWorker(name, List.copyOf(cluster.nodes), TTL));
   }
 
-  private ShardWorker worker(String name) {
+  private RegisteredWorker worker(String name) {
     return workers.getOrDefault(name, workers.firstEntry().getValue());
   }
 
@@ -131,7 +137,7 @@ class ShardOwnersIT {
     return List.copyOf(cluster.asked());
   }
 
-  private static Recurring live(HttpLockHolder holder, TestNodeProcess node) {
+  private static Recurring keepRenewing(HttpLockHolder holder, TestNodeProcess node) {
     return Recurring.start(
         "controller",
         round -> {
@@ -140,18 +146,18 @@ class ShardOwnersIT {
         });
   }
 
-  /** The key of a dead worker expires. Then its shards move, and no others. */
-  private void aWorkerDies(TestNodeProcess watched, long from, ShardController controller)
+  /** The key of a dead worker expires. Then its jobs move, and no others. */
+  private void killWorker(TestNodeProcess watched, long from, ElectedController controller)
       throws Exception {
-    ShardWorker dead = worker("w3");
-    SortedMap<Integer, String> before = ShardController.assigned(watched);
+    RegisteredWorker dead = worker("w3");
+    SortedMap<Integer, String> before = ElectedController.assigned(watched);
     Router router = new Router(watched);
-    assertEquals("w3", router.whoServes(7));
+    assertEquals("w3", router.ownerOf(7));
     dead.kill();
     try (HttpWatchReader watch =
-        new HttpWatchReader(watched, ShardWorker.WORKERS, from, SILENCE_MILLIS)) {
+        new HttpWatchReader(watched, RegisteredWorker.WORKERS, from, SILENCE_MILLIS)) {
       Frame frame = watch.nextChanges();
-      while (!tellsEndOf("w3", frame)) {
+      while (!reportsExpiryOf("w3", frame)) {
         frame = watch.nextChanges();
       }
       long lasted = System.nanoTime() - dead.renewalSentAt();
@@ -160,7 +166,7 @@ class ShardOwnersIT {
     }
     SortedMap<Integer, String> moved = controller.balance();
     Duration without = Duration.ofNanos(System.nanoTime() - dead.renewalSentAt());
-    System.out.println("20 shards had nobody for at most " + without);
+    System.out.println("20 jobs had nobody for at most " + without);
     assertTrue(without.compareTo(TTL.plus(SLOW)) < 0, () -> "without an owner for " + without);
     TreeSet<Integer> orphans =
         before.entrySet().stream()
@@ -168,77 +174,78 @@ class ShardOwnersIT {
             .map(Map.Entry::getKey)
             .collect(Collectors.toCollection(TreeSet::new));
     assertEquals(20, orphans.size());
-    assertEquals(orphans, moved.keySet(), "its shards, and no others");
-    assertNotEquals("w3", router.whoServes(7));
-    assertEquals(2, router.looks, "it asked once more, as its address was dead");
+    assertEquals(orphans, moved.keySet(), "its jobs, and no others");
+    assertNotEquals("w3", router.ownerOf(7));
+    assertEquals(2, router.lookups, "one more lookup, because the cached address was dead");
   }
 
-  /** New workers get only the shards that the others hold beyond their equal share. */
-  private void twoWorkersCome(
-      FaultyCluster cluster, TestNodeProcess node, ShardController controller) throws IOException {
+  /** New workers get only the jobs that the others hold beyond their equal share. */
+  private void addTwoWorkers(
+      FaultyCluster cluster, TestNodeProcess node, ElectedController controller)
+      throws IOException {
     join("w6", cluster);
     join("w7", cluster);
     SortedMap<Integer, String> moved = controller.balance();
     assertEquals(Set.of(worker("w6").address, worker("w7").address), new HashSet<>(moved.values()));
-    assertEquals(2 * (ShardController.SHARDS / 6), moved.size());
-    SortedMap<Integer, String> assigned = ShardController.assigned(node);
-    assertEquals(ShardController.SHARDS, assigned.size());
-    for (ShardWorker worker : workers.values()) {
+    assertEquals(2 * (ElectedController.JOBS / 6), moved.size());
+    SortedMap<Integer, String> assigned = ElectedController.assigned(node);
+    assertEquals(ElectedController.JOBS, assigned.size());
+    for (RegisteredWorker worker : workers.values()) {
       long count = assigned.values().stream().filter(worker.address::equals).count();
       assertTrue(worker.name.equals("w3") ? count == 0 : count == 16 || count == 17, worker.name);
     }
   }
 
   /** The controller is paused until another one is active. Its late write is rejected. */
-  private void theControllerSleeps(
-      List<TestNodeProcess> asked, HttpLockHolder sleeping, ShardController controller) {
-    TestNodeProcess node = asked.getFirst();
+  private void pauseController(
+      List<TestNodeProcess> nodes, HttpLockHolder paused, ElectedController controller) {
+    TestNodeProcess node = nodes.getFirst();
     HttpLockHolder second = HttpLockHolder.of(node, CONTROLLER, "second", "60s");
-    assertTrue(second.token > sleeping.token);
-    history.add(sleeping.grant());
+    assertTrue(second.token > paused.token);
+    history.add(paused.grant());
     history.add(second.grant());
-    assertEquals(0, new ShardController(second, node).balance().size(), "all is as it should be");
-    String owner = ShardController.assigned(node).getOrDefault(7, "");
+    assertEquals(0, new ElectedController(second, node).balance().size(), "all is as it should be");
+    String owner = ElectedController.assigned(node).getOrDefault(7, "");
     Http.Answer late = controller.assign(7, worker("w3").address);
     assertEquals(412, late.status(), late::toString);
     assertEquals("stale-token", late.text("code"), late::toString);
-    assertEquals(owner, Kv.at(node).get(ShardController.ASSIGNED + 7).textOr("value", ""));
+    assertEquals(owner, Kv.at(node).get(ElectedController.ASSIGNED + 7).textOr("value", ""));
     // Negative control: without a token, the late write succeeds.
-    Http.Answer unguarded = Kv.at(node).put("shards/unguarded/7", worker("w3").address);
+    Http.Answer unguarded = Kv.at(node).put("elected-controller/unguarded/7", worker("w3").address);
     assertEquals(201, unguarded.status(), unguarded::toString);
   }
 
-  /** Caches the owner of a shard, and looks it up again if that worker does not answer. */
+  /** Caches the owner of a job, and lookups it up again if that worker does not answer. */
   private static final class Router {
     private final TestNodeProcess node;
     private String known = "";
-    private int looks;
+    private int lookups;
 
     Router(TestNodeProcess node) {
       this.node = node;
     }
 
-    String whoServes(int shard) {
+    String ownerOf(int job) {
       List<String> names = new ArrayList<>();
-      Awaitility.await("shard " + shard + " is served")
+      Awaitility.await("job " + job + " is served")
           .atMost(PATIENCE)
           .until(
               () -> {
-                names.add(ask(shard));
+                names.add(ask(job));
                 return !names.getLast().isEmpty();
               });
       return names.getLast();
     }
 
-    private String ask(int shard) {
+    private String ask(int job) {
       if (known.isEmpty()) {
-        known = Kv.at(node).get(ShardController.ASSIGNED + shard).textOr("value", "");
-        looks++;
+        known = Kv.at(node).get(ElectedController.ASSIGNED + job).textOr("value", "");
+        lookups++;
       }
       int port = Integer.parseInt(known.substring(known.indexOf(':') + 1));
       try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
         return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      } catch (IOException nobodyThere) {
+      } catch (IOException unreachable) {
         known = "";
         return "";
       }
@@ -250,7 +257,7 @@ class ShardOwnersIT {
   }
 
   /**
-   * Reads all changes of workers and shards. Each connection lasts for a few changes, and then uses
+   * Reads all changes of workers and jobs. Each connection lasts for a few changes, and then uses
    * another node.
    */
   private static List<Frame> watch(List<TestNodeProcess> nodes, long from) {

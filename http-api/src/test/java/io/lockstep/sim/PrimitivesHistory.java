@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * parties have begun to arrive, that the work of a period is done once, and that a fence never
  * decreases. All times are the simulator's true time, not that of a node's clock.
  */
-final class GateHistory {
+final class PrimitivesHistory {
   private static final String ONCE = "work of a period is done once";
 
   private final Map<String, Set<String>> arriving = new TreeMap<>();
@@ -67,7 +67,7 @@ final class GateHistory {
 
   /** Throws {@link Violation} if a fence has decreased. */
   void check() {
-    fences.values().forEach(GateHistory::check);
+    fences.values().forEach(PrimitivesHistory::check);
   }
 
   private static void check(List<FenceRead> reads) {
