@@ -35,7 +35,7 @@ class OpsArchitectureTest {
   void nodesCompareTimesByAClockThatCountsWhileSuspended() {
     noClasses()
         .that()
-        .belongToAnyOf(NodeAssembly.class)
+        .belongToAnyOf(NodeAssembly.class, ClusterBootstrap.class, ClientPort.class)
         .should()
         .accessTargetWhere(target(owner(type(System.class))).and(target(name("nanoTime"))))
         .check(MAIN);

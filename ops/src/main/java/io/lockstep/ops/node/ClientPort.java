@@ -1,0 +1,155 @@
+package io.lockstep.ops.node;
+
+import io.lockstep.http.HttpService;
+import io.lockstep.http.StartingService;
+import io.lockstep.http.locks.KeyRing;
+import io.lockstep.http.server.AccessOptions;
+import io.lockstep.http.server.HttpOptions;
+import io.lockstep.ops.config.ClientRules;
+import io.lockstep.ops.config.ErrorMessage;
+import io.lockstep.ops.config.ExitCode;
+import io.lockstep.ops.config.NodeConfig;
+import io.lockstep.ops.config.StartupException;
+import io.lockstep.ops.config.TokenIssuer;
+import io.lockstep.ops.metrics.NodeMetrics;
+import io.lockstep.raft.tls.TlsSource;
+import io.lockstep.service.Coordinator;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The client port of a node. It first answers that the node is starting, and then serves the API.
+ */
+final class ClientPort {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientPort.class);
+
+  private static final int LOOPS_MAX = 8;
+
+  /**
+   * Responses that clients have not read yet may use up to {@code 1 / UNSENT_SHARE} of the heap.
+   */
+  private static final int UNSENT_SHARE = 8;
+
+  /** The name of the socket for administrators, in the data directory. */
+  private static final String ADMIN_SOCKET = "admin.sock";
+
+  private final NodeConfig config;
+  private final @Nullable NodeCertificates certificates;
+  private final Vertx vertx;
+  private final StartingService starting;
+  private @Nullable AuditFile audit;
+
+  /** Opens the port. {@code waiting} supplies the text that {@code /readyz} shows at first. */
+  ClientPort(
+      NodeConfig config,
+      @Nullable NodeCertificates certificates,
+      Vertx vertx,
+      Supplier<String> waiting)
+      throws StartupException {
+    this.config = config;
+    this.certificates = certificates;
+    this.vertx = vertx;
+    this.starting = awaitPort(StartingService.listen(vertx, httpOptions(), config.id(), waiting));
+  }
+
+  /**
+   * The number of event loops for clients: half of the processors, because Raft and the state
+   * machine need the others. On two processors, two loops serve 20% fewer reads than one loop.
+   */
+  static int loopsFor(int processors) {
+    return Math.clamp(processors / 2, 1, LOOPS_MAX);
+  }
+
+  private HttpOptions httpOptions() {
+    ClientRules clients = config.clients();
+    HttpOptions options =
+        HttpOptions.listen(config.client().host(), config.client().port())
+            .withLoops(loopsFor(Runtime.getRuntime().availableProcessors()))
+            .withUnsent(Runtime.getRuntime().maxMemory() / UNSENT_SHARE)
+            .withConnections(clients.connectionsMax(), clients.connectionsPerAddressMax())
+            .withEtcdProgress(clients.etcdProgressMillis())
+            .withOrigins(clients.origins());
+    if (certificates == null) {
+      return options;
+    }
+    TlsSource forClients = certificates.clients();
+    return forClients == null
+        ? options.withTls(certificates.node())
+        : options.withTls(certificates.node(), forClients);
+  }
+
+  /** Takes the port over for the whole API. */
+  HttpService serve(
+      Coordinator coordinator,
+      NodeMetrics metrics,
+      KnownMembers members,
+      KeyRing keys,
+      PeriodicChecks checks)
+      throws StartupException {
+    HttpService http =
+        HttpService.create(
+            vertx,
+            httpOptions(),
+            coordinator,
+            members,
+            keys,
+            metrics,
+            ProcessDiagnostics.of(config),
+            metrics,
+            access(checks));
+    awaitPort(http.start());
+    openAdminSocket(http);
+    awaitPort(starting.close());
+    return http;
+  }
+
+  /** The audit log; null without {@code --audit}, and before {@link #serve}. */
+  @Nullable AuditFile audit() {
+    return audit;
+  }
+
+  private AccessOptions access(PeriodicChecks checks) throws StartupException {
+    Path auditPath = config.audit();
+    TokenIssuer issuer = config.issuer();
+    JwtVerifier tokens = issuer == null ? null : JwtVerifier.open(issuer);
+    if (tokens != null) {
+      checks.tokenIssuer(tokens);
+    }
+    audit = auditPath == null ? null : AuditFile.open(auditPath);
+    return new AccessOptions(audit, tokens);
+  }
+
+  /** Opens the admin socket. A failure, for example a path that is too long, is only logged. */
+  private void openAdminSocket(HttpService http) {
+    Path socket = config.data().resolve(ADMIN_SOCKET);
+    http.openAdminSocket(socket)
+        .onFailure(
+            failure ->
+                LOG.warn(
+                    "cannot open the socket {} for administrators: {}. If the path is longer than"
+                        + " 100 bytes, choose a shorter one with --data",
+                    socket,
+                    ErrorMessage.of(failure)));
+  }
+
+  /** Waits until the client port is open or closed. If this fails, the error names the port. */
+  private <T> T awaitPort(Future<T> listening) throws StartupException {
+    return StartupSteps.await(
+        listening.recover(
+            failure ->
+                Future.failedFuture(
+                    new IOException(
+                        "cannot listen for clients on "
+                            + config.client()
+                            + ": "
+                            + ErrorMessage.of(failure),
+                        failure))),
+        ExitCode.PORT_REFUSED);
+  }
+}
