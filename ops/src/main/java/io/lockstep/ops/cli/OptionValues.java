@@ -1,0 +1,28 @@
+package io.lockstep.ops.cli;
+
+import io.lockstep.http.request.Durations;
+import io.lockstep.http.request.ProblemException;
+import java.time.Duration;
+import java.util.function.Function;
+
+/** Parses the values of options. A wrong value causes an exception that names the option. */
+final class OptionValues {
+  private OptionValues() {}
+
+  static <T> T parse(String option, String text, Function<String, T> parser) {
+    try {
+      return parser.apply(text.strip());
+    } catch (IllegalArgumentException wrong) {
+      throw new IllegalArgumentException(option + ": " + wrong.getMessage(), wrong);
+    }
+  }
+
+  static Duration duration(String option, String text, long millisMin) {
+    try {
+      return Duration.ofMillis(Durations.millis(option, text.strip(), millisMin, 3_600_000));
+    } catch (ProblemException wrong) {
+      throw new IllegalArgumentException(
+          option + " is a duration from " + millisMin + "ms to 1h, not '" + text + "'", wrong);
+    }
+  }
+}
