@@ -58,7 +58,7 @@ class RecoverIT {
     laidOut.nodes.forEach(
         node -> node.argument("--snapshot-entries", Integer.toString(SNAPSHOT_ENTRIES)));
     Known known;
-    GivenOut old;
+    IssuedNumbers old;
     try (LocalCluster cluster = laidOut) {
       cluster.startAll();
       TestNodeProcess survivor = cluster.nodes.getFirst();
@@ -74,7 +74,7 @@ class RecoverIT {
       TestNodeProcess first = cluster.nodes.getFirst();
       holds(first, known);
       letsNobodyGoOnWithWhatHeHeld(first, known, old);
-      old.assertBelow(GivenOut.drawAll(first));
+      old.assertBelow(IssuedNumbers.drawAll(first));
       survivesTheNextLoss(cluster);
     }
   }
@@ -88,7 +88,7 @@ class RecoverIT {
     Awaitility.await("the survivor has a snapshot")
         .atMost(PATIENCE)
         .until(() -> Figures.of(survivor, "lockstep_snapshot_index") > 0);
-    GivenOut.draw(node);
+    IssuedNumbers.draw(node);
     long late = Kv.at(node).write("late", "yes");
     String lease = ask(201, node, "POST", "/v1/leases", "{\"ttl\":\"60s\"}").text("id");
     ask(201, node, "PUT", "/v1/kv/here?lease=" + lease, "yes");
@@ -111,11 +111,11 @@ class RecoverIT {
   }
 
   /** The other two nodes acknowledge more writes, which will be lost. */
-  private static GivenOut goOn(LocalCluster cluster) {
+  private static IssuedNumbers goOn(LocalCluster cluster) {
     TestNodeProcess node = cluster.leader();
     Kv.at(node).write("lost", "yes");
     Kv.at(node).write("late", "changed");
-    return GivenOut.drawAll(node);
+    return IssuedNumbers.drawAll(node);
   }
 
   private static void loseAllBut(TestNodeProcess survivor, LocalCluster cluster) throws Exception {
@@ -173,7 +173,7 @@ class RecoverIT {
   }
 
   private static void letsNobodyGoOnWithWhatHeHeld(
-      TestNodeProcess node, Known known, GivenOut old) {
+      TestNodeProcess node, Known known, IssuedNumbers old) {
     String token = "{\"token\":" + known.token() + "}";
     Http.Answer renewed = ask(409, node, "POST", "/v1/locks/held:renew", token);
     assertEquals("grant-lost", renewed.text("code"));

@@ -32,21 +32,21 @@ class RestoreNumbersIT {
   @Test
   void aRestoredClusterBeginsAboveTheNumbersOfTheOldOne(@TempDir Path directory) throws Exception {
     Path backup = directory.resolve("yesterday.backup");
-    GivenOut old;
+    IssuedNumbers old;
     try (LocalCluster cluster =
         LocalCluster.started(1, Files.createDirectory(directory.resolve("old")))) {
       TestNodeProcess node = cluster.nodes.getFirst();
-      long before = GivenOut.draw(node).id();
+      long before = IssuedNumbers.draw(node).id();
       Kv.at(node).write("kept", "yes");
       download(node, backup);
       Kv.at(node).write("lost", "yes");
-      old = GivenOut.drawAll(node);
+      old = IssuedNumbers.drawAll(node);
       assertTrue(old.id() > before, old::toString);
     }
     refusesWhatIsNotWhole(directory, backup);
     Path first = directory.resolve("first");
     restore(0, backup, first.resolve("n1"));
-    GivenOut given;
+    IssuedNumbers given;
     try (LocalCluster cluster = cluster(first)) {
       TestNodeProcess node = cluster.nodes.getFirst();
       assertEquals(404, Kv.at(node).get("lost").status());
@@ -55,18 +55,18 @@ class RestoreNumbersIT {
       Http.Answer gone =
           Http.get(node.uri("/v1/watch/kept?from=" + (old.revision() + 1)), PATIENCE);
       assertEquals(410, gone.status(), gone::toString);
-      given = GivenOut.drawAll(node);
+      given = IssuedNumbers.drawAll(node);
       old.assertBelow(given);
       TestNodeProcess joiner = cluster.joiner("n2").start();
       joiner.awaitReady(PATIENCE);
       assertEquals("yes", Kv.at(joiner).get("kept?raw").body());
       LocalCluster.awaitEqualHashes(List.of(node, joiner));
-      given = GivenOut.drawAll(joiner);
+      given = IssuedNumbers.drawAll(joiner);
     }
     Path second = directory.resolve("second");
     restore(0, backup, second.resolve("n1"), "--above", Long.toString(given.revision()));
     try (LocalCluster cluster = cluster(second)) {
-      given.assertBelow(GivenOut.drawAll(cluster.nodes.getFirst()));
+      given.assertBelow(IssuedNumbers.drawAll(cluster.nodes.getFirst()));
     }
   }
 

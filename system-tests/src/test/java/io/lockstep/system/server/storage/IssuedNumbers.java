@@ -15,32 +15,32 @@ import java.time.Duration;
  * @param id the last id of the sequence that was created first
  * @param otherId the last id of the sequence that was created later
  */
-record GivenOut(String cluster, long revision, long id, long otherId, long token) {
+record IssuedNumbers(String cluster, long revision, long id, long otherId, long token) {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   /** The name of the sequence and the fence that the first {@code draw} creates. */
   private static final String EARLY = "early";
 
   /** Draws ids from a sequence, and advances a fence with the token of a lock. */
-  static GivenOut draw(TestNodeProcess node) {
+  static IssuedNumbers draw(TestNodeProcess node) {
     return draw(node, EARLY);
   }
 
   /** Also uses names that did not exist at the first {@link #draw(TestNodeProcess)}. */
-  static GivenOut drawAll(TestNodeProcess node) {
-    GivenOut early = draw(node, EARLY);
-    GivenOut late = draw(node, "late");
-    return new GivenOut(early.cluster(), late.revision(), early.id(), late.id(), late.token());
+  static IssuedNumbers drawAll(TestNodeProcess node) {
+    IssuedNumbers early = draw(node, EARLY);
+    IssuedNumbers late = draw(node, "late");
+    return new IssuedNumbers(early.cluster(), late.revision(), early.id(), late.id(), late.token());
   }
 
-  private static GivenOut draw(TestNodeProcess node, String name) {
+  private static IssuedNumbers draw(TestNodeProcess node, String name) {
     Http.Answer ids = post(node, "/v1/ids/" + name + ":next?count=1000", "");
     Http.Answer lock = post(node, "/v1/locks/drawn:acquire", "{\"ttl\":\"15s\"}");
     long token = lock.number("token");
     assertEquals(200, advance(node, name, token).status());
     assertEquals(409, advance(node, name, token - 1).status());
     Http.Answer released = post(node, "/v1/locks/drawn:release", "{\"token\":" + token + "}");
-    return new GivenOut(
+    return new IssuedNumbers(
         Http.get(node.uri("/v1/cluster"), PATIENCE).text("cluster_id"),
         released.number("revision"),
         Long.parseLong(ids.text("last")),
@@ -66,7 +66,7 @@ record GivenOut(String cluster, long revision, long id, long otherId, long token
   }
 
   /** Checks that all values of {@code after} are higher, and that its cluster is another one. */
-  void assertBelow(GivenOut after) {
+  void assertBelow(IssuedNumbers after) {
     assertNotEquals(cluster, after.cluster());
     assertTrue(after.revision() - revision > 1L << 40, after::toString);
     assertTrue(after.token() > revision, after::toString);
