@@ -1,12 +1,54 @@
 package io.lockstep.service;
 
 import io.lockstep.kv.command.AppliedResult;
-import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AdvanceFence;
+import io.lockstep.kv.command.Command.AnnounceAddress;
+import io.lockstep.kv.command.Command.ArriveLatch;
+import io.lockstep.kv.command.Command.CancelWait;
+import io.lockstep.kv.command.Command.ChangeAccess;
+import io.lockstep.kv.command.Command.ClaimOnce;
+import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
+import io.lockstep.kv.command.Command.Delete;
+import io.lockstep.kv.command.Command.DeleteGroup;
+import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.EtcdCompact;
+import io.lockstep.kv.command.Command.FinishOnce;
+import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.JoinGroup;
+import io.lockstep.kv.command.Command.LeaseGrant;
+import io.lockstep.kv.command.Command.LeaseRevoke;
+import io.lockstep.kv.command.Command.LeaseWorkerId;
 import io.lockstep.kv.command.Command.LockAcquire;
+import io.lockstep.kv.command.Command.LockForce;
 import io.lockstep.kv.command.Command.LockRelease;
+import io.lockstep.kv.command.Command.NamedLeaseGrant;
+import io.lockstep.kv.command.Command.Proclaim;
+import io.lockstep.kv.command.Command.PublishKey;
+import io.lockstep.kv.command.Command.Put;
+import io.lockstep.kv.command.Command.RaiseLevel;
+import io.lockstep.kv.command.Command.RaiseRevision;
+import io.lockstep.kv.command.Command.ReleaseAfter;
+import io.lockstep.kv.command.Command.ReleaseShards;
+import io.lockstep.kv.command.Command.RemoveLatch;
+import io.lockstep.kv.command.Command.RemoveOnce;
+import io.lockstep.kv.command.Command.RemovePool;
+import io.lockstep.kv.command.Command.RemoveWorker;
 import io.lockstep.kv.command.Command.Renew;
+import io.lockstep.kv.command.Command.RenewWithTtl;
+import io.lockstep.kv.command.Command.ReserveIds;
+import io.lockstep.kv.command.Command.ResizeGroup;
+import io.lockstep.kv.command.Command.Revert;
+import io.lockstep.kv.command.Command.ServerAlive;
+import io.lockstep.kv.command.Command.ServerGone;
+import io.lockstep.kv.command.Command.SetLeaderZone;
+import io.lockstep.kv.command.Command.SetLimits;
+import io.lockstep.kv.command.Command.SetQuota;
 import io.lockstep.kv.command.Command.TakeIds;
+import io.lockstep.kv.command.Command.Transfer;
+import io.lockstep.kv.command.Command.Txn;
+import io.lockstep.kv.command.Command.Undo;
 import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
@@ -97,7 +139,10 @@ final class ProposalRouter {
     return specialRoute(request) != null;
   }
 
-  /** The step that proposes a request; null for a request that goes straight to the log. */
+  /**
+   * The code that proposes a request; null for a request that goes straight to the log. {@link
+   * ForwardedProposals} asks only for the priorities that the commands with such code have.
+   */
   private static @Nullable BiConsumer<ProposalRouter, Proposal> specialRoute(Request request) {
     return switch (request.command()) {
       case Renew renew when mayShareEntry(request, renew) ->
@@ -107,12 +152,22 @@ final class ProposalRouter {
       case LockRelease release -> (router, proposal) -> router.handOvers.release(proposal, release);
       case ConfirmWaiter confirmation ->
           (router, proposal) -> router.handOvers.confirm(proposal, confirmation);
-      case Command other -> {
-        EtcdEnqueue enqueue = EtcdEnqueue.of(other);
+      case Txn txn -> {
+        EtcdEnqueue enqueue = EtcdEnqueue.of(txn);
         yield enqueue == null
             ? null
             : (router, proposal) -> router.handOvers.enqueue(proposal, enqueue);
       }
+      case Put _, Delete _, DeletePrefix _, Add _, Revert _, Undo _ -> null;
+      case LeaseGrant _, NamedLeaseGrant _, Renew _, LeaseRevoke _ -> null;
+      case ReleaseAfter _, RenewWithTtl _ -> null;
+      case CancelWait _, LockForce _, Proclaim _, Transfer _ -> null;
+      case ReserveIds _, AdvanceFence _, LeaseWorkerId _, RemovePool _ -> null;
+      case ArriveLatch _, RemoveLatch _, ClaimOnce _, FinishOnce _, RemoveOnce _ -> null;
+      case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _, DeleteGroup _ -> null;
+      case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> null;
+      case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> null;
+      case SetLeaderZone _, ChangeAccess _, RaiseRevision _, RaiseLevel _ -> null;
     };
   }
 

@@ -6,6 +6,54 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AdvanceFence;
+import io.lockstep.kv.command.Command.AnnounceAddress;
+import io.lockstep.kv.command.Command.ArriveLatch;
+import io.lockstep.kv.command.Command.CancelWait;
+import io.lockstep.kv.command.Command.ChangeAccess;
+import io.lockstep.kv.command.Command.ClaimOnce;
+import io.lockstep.kv.command.Command.Compact;
+import io.lockstep.kv.command.Command.ConfirmWaiter;
+import io.lockstep.kv.command.Command.Delete;
+import io.lockstep.kv.command.Command.DeleteGroup;
+import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.EtcdCompact;
+import io.lockstep.kv.command.Command.FinishOnce;
+import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.JoinGroup;
+import io.lockstep.kv.command.Command.LeaseGrant;
+import io.lockstep.kv.command.Command.LeaseRevoke;
+import io.lockstep.kv.command.Command.LeaseWorkerId;
+import io.lockstep.kv.command.Command.LockAcquire;
+import io.lockstep.kv.command.Command.LockForce;
+import io.lockstep.kv.command.Command.LockRelease;
+import io.lockstep.kv.command.Command.NamedLeaseGrant;
+import io.lockstep.kv.command.Command.Proclaim;
+import io.lockstep.kv.command.Command.PublishKey;
+import io.lockstep.kv.command.Command.Put;
+import io.lockstep.kv.command.Command.RaiseLevel;
+import io.lockstep.kv.command.Command.RaiseRevision;
+import io.lockstep.kv.command.Command.ReleaseAfter;
+import io.lockstep.kv.command.Command.ReleaseShards;
+import io.lockstep.kv.command.Command.RemoveLatch;
+import io.lockstep.kv.command.Command.RemoveOnce;
+import io.lockstep.kv.command.Command.RemovePool;
+import io.lockstep.kv.command.Command.RemoveWorker;
+import io.lockstep.kv.command.Command.Renew;
+import io.lockstep.kv.command.Command.RenewWithTtl;
+import io.lockstep.kv.command.Command.ReserveIds;
+import io.lockstep.kv.command.Command.ResizeGroup;
+import io.lockstep.kv.command.Command.Revert;
+import io.lockstep.kv.command.Command.ServerAlive;
+import io.lockstep.kv.command.Command.ServerGone;
+import io.lockstep.kv.command.Command.SetLeaderZone;
+import io.lockstep.kv.command.Command.SetLimits;
+import io.lockstep.kv.command.Command.SetQuota;
+import io.lockstep.kv.command.Command.TakeIds;
+import io.lockstep.kv.command.Command.Transfer;
+import io.lockstep.kv.command.Command.Txn;
+import io.lockstep.kv.command.Command.Undo;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.Role;
 import io.lockstep.raft.MemberInfo;
@@ -13,6 +61,8 @@ import io.lockstep.raft.MembershipChange;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the field {@code change} of an audit line. It describes changes of users and of the
@@ -22,42 +72,60 @@ public final class AuditChanges {
   private AuditChanges() {}
 
   /**
-   * Describes a command. Writes nothing if its permissions name its objects.
+   * Returns the code that describes a command; null if its permissions name its objects. The audit
+   * log has each command with a description, whatever its permissions are.
    *
    * @param withLists whether to include roles and permissions, which can be long
    */
-  public static void write(JsonWriter json, Command command, boolean withLists) {
-    if (command instanceof Command.ChangeAccess access) {
-      writeAccess(json, access.change(), withLists).end();
-    } else if (command instanceof Command.SetLimits set) {
-      begin(json, "set_limits").name("limits").begin();
-      set.changes().forEach((limit, value) -> json.field(limit.text(), value));
-      json.end().end();
-    } else if (command instanceof Command.SetQuota(Quota quota)) {
-      begin(json, "set_quota").key(quota.subject().kind().text(), quota.subject().name());
-      json.name("limits").begin();
-      quota.limits().forEach((limit, value) -> json.field(limit.text(), value));
-      json.end().end();
-    } else if (command instanceof Command.Compact(long revision)) {
-      begin(json, "compact").field("revision", revision).end();
-    } else if (command instanceof Command.EtcdCompact(long revision)) {
-      begin(json, "compact").field("revision", revision).end();
-    } else if (command instanceof Command.Revert revert) {
-      begin(json, "revert").field("revision", revert.toRevision()).end();
-    } else if (command instanceof Command.Undo undo) {
-      begin(json, "undo").field("revision", undo.revision());
-      (undo.isStep() ? json.field("from", undo.from()) : json).end();
-    } else if (command instanceof Command.RaiseRevision(long revision)) {
-      begin(json, "raise_revision").field("revision", revision).end();
-    } else if (command instanceof Command.SetLeaderZone(String zone)) {
-      begin(json, "configure").field("leader_zone", zone).end();
-    } else if (command instanceof Command.ResizeGroup resize) {
-      begin(json, "resize_group").field("count", resize.count()).end();
-    } else if (command instanceof Command.RemoveWorker remove) {
-      begin(json, "remove_worker").field("worker", remove.worker()).end();
-    } else if (command instanceof Command.RaiseLevel(int level)) {
-      begin(json, "raise_level").field("level", level).end();
-    }
+  public static @Nullable Consumer<JsonWriter> of(Command command, boolean withLists) {
+    return switch (command) {
+      case ChangeAccess access -> json -> writeAccess(json, access.change(), withLists).end();
+      case SetLimits set -> json -> writeLimits(json, set);
+      case SetQuota(Quota quota) -> json -> writeQuota(json, quota);
+      case Compact(long revision) -> change("compact", "revision", revision);
+      case EtcdCompact(long revision) -> change("compact", "revision", revision);
+      case Revert revert -> change("revert", "revision", revert.toRevision());
+      case Undo undo -> json -> writeUndo(json, undo);
+      case RaiseRevision(long revision) -> change("raise_revision", "revision", revision);
+      case SetLeaderZone(String zone) -> change("configure", "leader_zone", zone);
+      case ResizeGroup resize -> change("resize_group", "count", resize.count());
+      case RemoveWorker remove -> change("remove_worker", "worker", remove.worker());
+      case RaiseLevel(int level) -> change("raise_level", "level", level);
+      case Put _, Delete _, DeletePrefix _, Add _, Txn _ -> null;
+      case LeaseGrant _, NamedLeaseGrant _, Renew _, LeaseRevoke _ -> null;
+      case LockAcquire _, LockRelease _, ReleaseAfter _, RenewWithTtl _ -> null;
+      case CancelWait _, ConfirmWaiter _, LockForce _, Proclaim _, Transfer _ -> null;
+      case ReserveIds _, TakeIds _, AdvanceFence _, LeaseWorkerId _, RemovePool _ -> null;
+      case ArriveLatch _, RemoveLatch _, ClaimOnce _, FinishOnce _, RemoveOnce _ -> null;
+      case JoinGroup _, ReleaseShards _, DeleteGroup _ -> null;
+      case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> null;
+    };
+  }
+
+  private static Consumer<JsonWriter> change(String action, String field, long value) {
+    return json -> begin(json, action).field(field, value).end();
+  }
+
+  private static Consumer<JsonWriter> change(String action, String field, String value) {
+    return json -> begin(json, action).field(field, value).end();
+  }
+
+  private static void writeLimits(JsonWriter json, SetLimits set) {
+    begin(json, "set_limits").name("limits").begin();
+    set.changes().forEach((limit, value) -> json.field(limit.text(), value));
+    json.end().end();
+  }
+
+  private static void writeQuota(JsonWriter json, Quota quota) {
+    begin(json, "set_quota").key(quota.subject().kind().text(), quota.subject().name());
+    json.name("limits").begin();
+    quota.limits().forEach((limit, value) -> json.field(limit.text(), value));
+    json.end().end();
+  }
+
+  private static void writeUndo(JsonWriter json, Undo undo) {
+    begin(json, "undo").field("revision", undo.revision());
+    (undo.isStep() ? json.field("from", undo.from()) : json).end();
   }
 
   /** Describes a change of the members. */

@@ -67,7 +67,11 @@ public sealed interface AccessCheck {
   }
 
   /** The permissions for a command. */
-  record ForCommand(Command command) implements AccessCheck {
+  record ForCommand(Command command, CommandTraits traits) implements AccessCheck {
+    public ForCommand(Command command) {
+      this(command, CommandTraits.of(command));
+    }
+
     @Override
     public @Nullable Need missing(Authorization client) {
       return client.missing(command);
@@ -80,12 +84,12 @@ public sealed interface AccessCheck {
 
     @Override
     public boolean isAlwaysEnforced() {
-      return command instanceof Command.ChangeAccess;
+      return traits.isAlwaysEnforced();
     }
 
     @Override
     public int level() {
-      return CommandTraits.of(command).level();
+      return traits.level();
     }
   }
 

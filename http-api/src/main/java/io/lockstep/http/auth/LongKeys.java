@@ -24,7 +24,7 @@ public final class LongKeys {
 
   /** The first key or bound of a range that must not enter the log at {@code level}, or null. */
   public static @Nullable Bytes refusedAt(int level, AccessCheck check) {
-    if (level >= Level.FOURTH || !(check instanceof AccessCheck.ForCommand(Command command))) {
+    if (level >= Level.FOURTH || !(check instanceof AccessCheck.ForCommand(Command command, _))) {
       return null;
     }
     List<Need> needs = new ArrayList<>();

@@ -10,6 +10,7 @@ import io.lockstep.http.request.RequestOutcome;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Conditional;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyCondition;
 import io.lockstep.kv.command.QuotaLimit;
@@ -146,13 +147,7 @@ public final class Mutations {
   }
 
   private static @Nullable KeyCondition conditionOf(Command command) {
-    if (command instanceof Command.Put put) {
-      return put.condition();
-    }
-    if (command instanceof Command.Delete delete) {
-      return delete.condition();
-    }
-    return command instanceof Command.Add add ? add.condition() : null;
+    return command instanceof Conditional conditional ? conditional.condition() : null;
   }
 
   /** Writes the response on the exchange's loop. */

@@ -13,6 +13,7 @@ import io.lockstep.kv.command.Result;
 import io.lockstep.raft.MembershipChange;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,11 +44,12 @@ final class AuditRecord {
     AuditObjects objects = new AuditObjects();
     access.checks().forEach(check -> check.forEachNeed(objects::add));
     boolean refused = status == UNAUTHORIZED || status == FORBIDDEN || access.isPartRefused();
-    // This node may no longer have the revision that names the keys of an undo.
-    boolean changes = objects.hasChange() || lastCommand(exchange) instanceof Command.Undo;
-    if (refused || access.loginUser() != null || changes) {
+    Command command = lastCommand(exchange);
+    Consumer<JsonWriter> change = command == null ? null : AuditChanges.of(command, !refused);
+    // An undo may have no objects: this node may no longer have the revision that names its keys.
+    if (refused || access.loginUser() != null || objects.hasChange() || change != null) {
       JsonWriter json = begin(exchange);
-      writeChange(json, exchange, refused);
+      writeChange(json, exchange, change);
       writeObjects(json, exchange, objects, refused);
       RequestOutcome outcome = refused ? RequestOutcome.NOT_APPLIED : outcomeOf(status);
       end(json, exchange.record(), status, reported == null ? outcome : reported);
@@ -69,13 +71,13 @@ final class AuditRecord {
     return login == null ? json : json.field("login", login);
   }
 
-  private static void writeChange(JsonWriter json, Exchange exchange, boolean refused) {
+  private static void writeChange(
+      JsonWriter json, Exchange exchange, @Nullable Consumer<JsonWriter> ofCommand) {
     MembershipChange membership = exchange.record().membershipChange();
-    Command command = lastCommand(exchange);
     if (membership != null) {
       AuditChanges.write(json, membership);
-    } else if (command != null) {
-      AuditChanges.write(json, command, !refused);
+    } else if (ofCommand != null) {
+      ofCommand.accept(json);
     }
   }
 
@@ -100,7 +102,7 @@ final class AuditRecord {
 
   private static @Nullable Command lastCommand(Exchange exchange) {
     for (AccessCheck check : exchange.access().checks().reversed()) {
-      if (check instanceof AccessCheck.ForCommand(Command command)) {
+      if (check instanceof AccessCheck.ForCommand(Command command, _)) {
         return command;
       }
     }

@@ -75,7 +75,7 @@ final class AnswerLimits {
   }
 
   private static boolean grows(Command command) {
-    return CommandTraits.of(command).growth() == CommandTraits.Growth.GROWS;
+    return CommandTraits.of(command).grows();
   }
 
   /**

@@ -3,6 +3,54 @@ package io.lockstep.kv.apply;
 import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AdvanceFence;
+import io.lockstep.kv.command.Command.AnnounceAddress;
+import io.lockstep.kv.command.Command.ArriveLatch;
+import io.lockstep.kv.command.Command.CancelWait;
+import io.lockstep.kv.command.Command.ChangeAccess;
+import io.lockstep.kv.command.Command.ClaimOnce;
+import io.lockstep.kv.command.Command.Compact;
+import io.lockstep.kv.command.Command.ConfirmWaiter;
+import io.lockstep.kv.command.Command.Delete;
+import io.lockstep.kv.command.Command.DeleteGroup;
+import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.EtcdCompact;
+import io.lockstep.kv.command.Command.FinishOnce;
+import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.JoinGroup;
+import io.lockstep.kv.command.Command.LeaseGrant;
+import io.lockstep.kv.command.Command.LeaseRevoke;
+import io.lockstep.kv.command.Command.LeaseWorkerId;
+import io.lockstep.kv.command.Command.LockAcquire;
+import io.lockstep.kv.command.Command.LockForce;
+import io.lockstep.kv.command.Command.LockRelease;
+import io.lockstep.kv.command.Command.NamedLeaseGrant;
+import io.lockstep.kv.command.Command.Proclaim;
+import io.lockstep.kv.command.Command.PublishKey;
+import io.lockstep.kv.command.Command.Put;
+import io.lockstep.kv.command.Command.RaiseLevel;
+import io.lockstep.kv.command.Command.RaiseRevision;
+import io.lockstep.kv.command.Command.ReleaseAfter;
+import io.lockstep.kv.command.Command.ReleaseShards;
+import io.lockstep.kv.command.Command.RemoveLatch;
+import io.lockstep.kv.command.Command.RemoveOnce;
+import io.lockstep.kv.command.Command.RemovePool;
+import io.lockstep.kv.command.Command.RemoveWorker;
+import io.lockstep.kv.command.Command.Renew;
+import io.lockstep.kv.command.Command.RenewWithTtl;
+import io.lockstep.kv.command.Command.ReserveIds;
+import io.lockstep.kv.command.Command.ResizeGroup;
+import io.lockstep.kv.command.Command.Revert;
+import io.lockstep.kv.command.Command.ServerAlive;
+import io.lockstep.kv.command.Command.ServerGone;
+import io.lockstep.kv.command.Command.SetLeaderZone;
+import io.lockstep.kv.command.Command.SetLimits;
+import io.lockstep.kv.command.Command.SetQuota;
+import io.lockstep.kv.command.Command.TakeIds;
+import io.lockstep.kv.command.Command.Transfer;
+import io.lockstep.kv.command.Command.Txn;
+import io.lockstep.kv.command.Command.Undo;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Need;
@@ -14,6 +62,7 @@ import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,26 +121,44 @@ public final class Authorization {
 
   /** The first permission that the client needs for {@code command} and does not have, or null. */
   public @Nullable Need missing(Command command) {
-    if (rights.isUnlimited() || deletesOwnGroup(command)) {
+    if (rights.isUnlimited()) {
       return null;
     }
+    // For most commands, the permissions do not depend on the owner of an object.
+    return switch (command) {
+      case Renew renew -> missingToRenew(command, renew.renewals());
+      case RenewWithTtl renew -> missingToRenew(command, List.of(renew.renewal()));
+      case DeleteGroup(Bytes group) -> mayDeleteOwnGroup(group) ? null : missingNeed(command);
+      case Put _, Delete _, DeletePrefix _, Add _, Txn _, Revert _, Undo _ -> missingNeed(command);
+      case LeaseGrant _, NamedLeaseGrant _, LeaseRevoke _ -> missingNeed(command);
+      case LockAcquire _, LockRelease _, ReleaseAfter _ -> missingNeed(command);
+      case CancelWait _, ConfirmWaiter _, LockForce _, Proclaim _, Transfer _ ->
+          missingNeed(command);
+      case ReserveIds _, TakeIds _, AdvanceFence _, LeaseWorkerId _, RemovePool _ ->
+          missingNeed(command);
+      case ArriveLatch _, RemoveLatch _, ClaimOnce _, FinishOnce _, RemoveOnce _ ->
+          missingNeed(command);
+      case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _ -> missingNeed(command);
+      case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ ->
+          missingNeed(command);
+      case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> missingNeed(command);
+      case SetLeaderZone _, ChangeAccess _, RaiseRevision _, RaiseLevel _ -> missingNeed(command);
+    };
+  }
+
+  /** The first of the {@link Needs} of {@code command} that the client lacks, or null. */
+  private @Nullable Need missingNeed(Command command) {
     FirstMissing first = new FirstMissing();
     Needs.of(command, first);
-    if (first.need != null) {
-      return first.need;
-    }
-    if (command instanceof Command.RenewWithTtl renew) {
-      return leases.missingToExtend(renew.renewal());
-    }
-    return command instanceof Command.Renew renew ? missingToExtend(renew) : null;
+    return first.need;
   }
 
   /**
    * The creator of a group without workers needs only {@code write} to delete it. A missing group
    * counts as the client's own, so that a retry gets the answer to its first attempt.
    */
-  private boolean deletesOwnGroup(Command command) {
-    if (state.level() < Level.FIFTH || !(command instanceof Command.DeleteGroup(Bytes name))) {
+  private boolean mayDeleteOwnGroup(Bytes name) {
+    if (state.level() < Level.FIFTH) {
       return false;
     }
     meter.search(name);
@@ -102,14 +169,13 @@ public final class Authorization {
         && rights.allows(ObjectKind.SHARD, Verb.WRITE, name);
   }
 
-  private @Nullable Need missingToExtend(Command.Renew renew) {
-    for (Renewal renewal : renew.renewals()) {
-      Need missing = leases.missingToExtend(renewal);
-      if (missing != null) {
-        return missing;
-      }
+  /** A renewal also needs the permission to extend each lease. */
+  private @Nullable Need missingToRenew(Command command, List<Renewal> renewals) {
+    Need missing = missingNeed(command);
+    for (int i = 0; missing == null && i < renewals.size(); i++) {
+      missing = leases.missingToExtend(renewals.get(i));
     }
-    return null;
+    return missing;
   }
 
   private final class FirstMissing implements Consumer<Need> {

@@ -55,6 +55,7 @@ import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies entries: computes the next state and the result from a state and an entry. */
@@ -102,13 +103,15 @@ public final class EntryApplier {
     if (!Expiry.endDependenciesOf(draft, request)) {
       return applied(draft, new Failure.ExpiryBacklog());
     }
-    return RequestBudget.appliesTo(draft, request)
-        ? applyWithinBudget(draft, request)
-        : applyRequest(draft, request);
+    Supplier<Result> refusal = RequestBudget.refusalOf(draft, request);
+    return refusal == null
+        ? applyRequest(draft, request)
+        : applyWithinBudget(draft, request, refusal);
   }
 
   /** Applies a request, and undoes it if it takes too much work. */
-  private static AppliedResult applyWithinBudget(Draft draft, Request request) {
+  private static AppliedResult applyWithinBudget(
+      Draft draft, Request request, Supplier<Result> refusal) {
     State before = draft.state();
     draft.meter.limit(draft.rules.requestUnitsMax());
     try {
@@ -119,36 +122,38 @@ public final class EntryApplier {
       draft.meter.removeLimit();
     }
     // The stored refusal stops a late copy, which could fit the budget in a smaller state.
-    return IdempotentRequests.applyOnce(
-        draft, request, () -> RequestBudget.refusal(draft, request.command()));
+    return IdempotentRequests.applyOnce(draft, request, refusal);
   }
 
   private static AppliedResult applyRequest(Draft draft, Request request) {
     RequestKey key = request.key();
-    Need missing = missingPermission(draft, request);
+    CommandTraits traits = CommandTraits.of(request.command());
+    Need missing = missingPermission(draft, request, traits);
     if (missing != null) {
       return IdempotentRequests.forbidden(draft, key, missing);
     }
-    return IdempotentRequests.applyOnce(draft, request, () -> executeNew(draft, request));
+    return IdempotentRequests.applyOnce(draft, request, () -> executeNew(draft, request, traits));
   }
 
   /** Executes a request that is not a retry, and closes its revision. */
-  private static Result executeNew(Draft draft, Request request) {
+  private static Result executeNew(Draft draft, Request request, CommandTraits traits) {
     draft.wallMillis = request.wallMillis();
     draft.author = request.author();
-    int level = CommandTraits.of(request.command()).level();
+    int level = traits.level();
     Result result =
-        draft.level < level ? new LevelTooLow(level) : executeWithinQuotas(draft, request);
+        draft.level < level ? new LevelTooLow(level) : executeWithinQuotas(draft, request, traits);
     draft.closeRevision();
     return result;
   }
 
   /** Executes a request, and undoes it if it takes a prefix or its user above a quota. */
-  private static Result executeWithinQuotas(Draft draft, Request request) {
-    State before = QuotaCommands.applyTo(draft, request.command()) ? draft.state() : null;
+  private static Result executeWithinQuotas(Draft draft, Request request, CommandTraits traits) {
+    Charge charge = Charge.of(request.command());
+    State before = QuotaCommands.applyTo(draft, traits, charge) ? draft.state() : null;
     Result result = execute(draft, request);
-    LeaseOwners.record(draft, request, result);
-    Failure refusal = before == null ? null : QuotaCommands.refusal(draft, before, request);
+    LeaseOwners.record(draft, request, charge, result);
+    Failure refusal =
+        before == null ? null : QuotaCommands.refusal(draft, before, request, traits, charge);
     if (before == null || refusal == null) {
       return result;
     }
@@ -157,9 +162,9 @@ public final class EntryApplier {
   }
 
   /** Returns an enforced permission that the client lacks, or null if the request is allowed. */
-  private static @Nullable Need missingPermission(Draft draft, Request request) {
-    if (draft.access.table().mode() != AuthMode.ENFORCE
-        && !(request.command() instanceof ChangeAccess)) {
+  private static @Nullable Need missingPermission(
+      Draft draft, Request request, CommandTraits traits) {
+    if (draft.access.table().mode() != AuthMode.ENFORCE && !traits.isAlwaysEnforced()) {
       return null;
     }
     return Authorization.of(draft, request.principal()).missing(request.command());

@@ -1,6 +1,5 @@
 package io.lockstep.kv.apply;
 
-import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Level;
@@ -60,26 +59,32 @@ final class HistoryBudget {
     return REVISION_BYTES - EVENT_BYTES + putBytes;
   }
 
-  /** The cost of a command that has put no key. Closes its revision. */
-  static long costWithoutPuts(Draft draft, State before, Command command) {
-    if (command instanceof Command.Txn
-        || command instanceof Command.Revert
-        || command instanceof Command.Undo) {
-      return 0;
-    }
+  /** The cost of a command that has put no key. May close its revision. */
+  static long costWithoutPuts(Draft draft, State before, Charge charge) {
+    return switch (charge) {
+      case Charge.Free _, Charge.Puts _, Charge.UndoStep _ -> 0;
+      case Charge.Events _, Charge.OnObject _, Charge.ShardRelease _ -> addedBytes(draft, before);
+      case Charge.Claim _ -> 2 * addedBytes(draft, before);
+      case Charge.Ticket ticket -> {
+        long added = addedBytes(draft, before);
+        // A waiter pays for its grant and its release too.
+        yield draft.locks.waiters() > before.locks().waiters()
+            ? 3 * added + ticket.acquire().request().value().length()
+            : 2 * added;
+      }
+      case Charge.ShardMoves moves -> {
+        long added = addedBytes(draft, before);
+        yield added > 0
+            ? 2 * added + costOfLaterMoves(draft, shardsToMove(draft, before, moves))
+            : added;
+      }
+    };
+  }
+
+  /** Closes the revision of a command, and returns the size of the history that it has added. */
+  private static long addedBytes(Draft draft, State before) {
     draft.closeRevision();
-    long added = draft.log().weightBytes() - before.log().weightBytes();
-    if (command instanceof Command.OfShards shards && added > 0) {
-      return 2 * added + costOfLaterMoves(draft, shardsToMove(draft, before, shards));
-    }
-    if (command instanceof Command.LockAcquire acquire
-        && draft.locks.waiters() > before.locks().waiters()) {
-      // A waiter pays for its grant and its release too.
-      return 3 * added + acquire.request().value().length();
-    }
-    return command instanceof Command.LockAcquire || command instanceof Command.ClaimOnce
-        ? 2 * added
-        : added;
+    return draft.log().weightBytes() - before.log().weightBytes();
   }
 
   /** The cost of the shards that do not fit into the first step of rebalancing. */
@@ -92,11 +97,11 @@ final class HistoryBudget {
   }
 
   /** The shards that a join or a resize assigns. */
-  private static int shardsToMove(Draft draft, State before, Command.OfShards command) {
-    ShardGroup group = draft.shards.groups().require(command.group());
-    if (command instanceof Command.JoinGroup join) {
-      return ShardTargets.of(group.count(), group.workerList())[
-          group.workers().rank(join.worker())];
+  private static int shardsToMove(Draft draft, State before, Charge.ShardMoves moves) {
+    ShardGroup group = draft.shards.groups().require(moves.group());
+    String worker = moves.worker();
+    if (worker != null) {
+      return ShardTargets.of(group.count(), group.workerList())[group.workers().rank(worker)];
     }
     return Math.abs(group.count() - before.shards().groups().require(group.name()).count());
   }
@@ -122,8 +127,7 @@ final class HistoryBudget {
   /** Charges a release of shards to its user, even above the budget. Closes its revision. */
   static void chargeRelease(Draft draft, State before, String user) {
     Quota quota = draft.access.quotas().get(QuotaSubject.user(user));
-    draft.closeRevision();
-    long added = draft.log().weightBytes() - before.log().weightBytes();
+    long added = addedBytes(draft, before);
     if (quota != null && hasBudget(quota) && added > 0) {
       draft.meter.change(quota.subject().name());
       setUsed(draft, quota, used(draft, quota) + added);
@@ -131,11 +135,10 @@ final class HistoryBudget {
   }
 
   /** Whether a command is a step of a large undo, which a budget must not stop halfway. */
-  static boolean isExempt(State before, Command command) {
-    return command instanceof Command.Undo undo
-        && undo.isStep()
-        && before.log().contains(undo.revision())
-        && before.undoSteps(undo.revision()).areSeveral();
+  static boolean isExempt(State before, Charge charge) {
+    return charge instanceof Charge.UndoStep(long revision)
+        && before.log().contains(revision)
+        && before.undoSteps(revision).areSeveral();
   }
 
   private static void setUsed(Draft draft, Quota quota, long bytes) {

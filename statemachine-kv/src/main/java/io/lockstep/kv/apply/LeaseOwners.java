@@ -25,22 +25,22 @@ final class LeaseOwners {
   private LeaseOwners() {}
 
   /** Records the owner of the leases that {@code request} has just created. */
-  static void record(Draft draft, Request request, Result result) {
+  static void record(Draft draft, Request request, Charge charge, Result result) {
     Principal client = Principal.parse(request.principal());
     boolean isUser = !client.isTrusted() && !client.user().equals(Principal.ANONYMOUS.user());
     if (isUser && draft.level >= Level.SECOND) {
       List<LeaseId> created = leaseIn(result);
       if (created.isEmpty() && draft.level >= Level.THIRD) {
         created =
-            request.command() instanceof LockAcquire acquire
-                ? leaseOfLock(draft, acquire)
+            charge instanceof Charge.Ticket ticket
+                ? leaseOfLock(draft, ticket.acquire())
                 : leasesOfEntry(draft);
       }
       for (LeaseId lease : created) {
         draft.access = draft.access.withOwner(lease, client.user());
       }
-      if (draft.level >= Level.THIRD && request.command() instanceof LockAcquire acquire) {
-        recordTicket(draft, acquire, client.user());
+      if (draft.level >= Level.THIRD && charge instanceof Charge.Ticket ticket) {
+        recordTicket(draft, ticket.acquire(), client.user());
       }
     }
   }

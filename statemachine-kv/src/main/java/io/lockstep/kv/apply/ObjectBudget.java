@@ -1,12 +1,10 @@
 package io.lockstep.kv.apply;
 
-import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.QuotaSubject;
-import io.lockstep.kv.command.Request;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.quota.ObjectCharges;
 import io.lockstep.kv.quota.QuotaTable;
@@ -23,14 +21,21 @@ final class ObjectBudget {
   private ObjectBudget() {}
 
   /** Records the effect of a command that has just been executed, or returns its refusal. */
-  static @Nullable Failure charge(Draft draft, State before, Request request) {
-    if (request.command() instanceof Command.OfShards command) {
-      return chargeGroup(draft, before, command.group(), request.author());
-    }
-    ObjectCharges.Key key = keyOf(request.command(), request.author());
-    if (key == null) {
-      return null;
-    }
+  static @Nullable Failure charge(Draft draft, State before, Charge charge, String user) {
+    return switch (charge) {
+      case Charge.OnObject(ObjectKind kind, Bytes name) ->
+          kind == ObjectKind.SHARD
+              ? chargeGroup(draft, before, name, user)
+              : chargeObject(draft, before, new ObjectCharges.Key(kind, name, user));
+      case Charge.Claim(Bytes name) ->
+          chargeObject(draft, before, new ObjectCharges.Key(ObjectKind.ONCE, name, user));
+      case Charge.ShardMoves moves -> chargeGroup(draft, before, moves.group(), user);
+      case Charge.Free _, Charge.Events _, Charge.Puts _, Charge.UndoStep _ -> null;
+      case Charge.Ticket _, Charge.ShardRelease _ -> null;
+    };
+  }
+
+  private static @Nullable Failure chargeObject(Draft draft, State before, ObjectCharges.Key key) {
     QuotaTable quotas = draft.access.quotas();
     long growth = growth(draft, before, key);
     if (growth < 0) {
@@ -106,27 +111,5 @@ final class ObjectBudget {
 
   private static long periodBytes(Bytes name) {
     return OncePeriods.PERIOD_WEIGHT_BYTES + name.length();
-  }
-
-  private static ObjectCharges.@Nullable Key keyOf(Command command, String user) {
-    if (command instanceof Command.OfIds ids) {
-      return switch (ids) {
-        case Command.ReserveIds c -> new ObjectCharges.Key(ObjectKind.SEQUENCE, c.name(), user);
-        case Command.TakeIds c -> new ObjectCharges.Key(ObjectKind.SEQUENCE, c.name(), user);
-        case Command.AdvanceFence c -> new ObjectCharges.Key(ObjectKind.FENCE, c.name(), user);
-        case Command.LeaseWorkerId c -> new ObjectCharges.Key(ObjectKind.WORKER, c.name(), user);
-        case Command.RemovePool c -> new ObjectCharges.Key(ObjectKind.WORKER, c.name(), user);
-      };
-    }
-    if (command instanceof Command.OfLatchesAndPeriods other) {
-      return switch (other) {
-        case Command.ArriveLatch c -> new ObjectCharges.Key(ObjectKind.LATCH, c.name(), user);
-        case Command.RemoveLatch c -> new ObjectCharges.Key(ObjectKind.LATCH, c.name(), user);
-        case Command.ClaimOnce c -> new ObjectCharges.Key(ObjectKind.ONCE, c.name(), user);
-        case Command.FinishOnce c -> new ObjectCharges.Key(ObjectKind.ONCE, c.name(), user);
-        case Command.RemoveOnce c -> new ObjectCharges.Key(ObjectKind.ONCE, c.name(), user);
-      };
-    }
-    return null;
   }
 }

@@ -329,10 +329,19 @@ final class OverdueDependencies {
   }
 
   private void group(Command.OfShards command) {
-    ShardGroup group = draft.shards.groups().get(command.group());
-    if (command instanceof Command.ReleaseShards release) {
-      lease(release.lease());
-    } else if (group != null) {
+    switch (command) {
+      case Command.ReleaseShards release -> lease(release.lease());
+      case Command.JoinGroup _,
+          Command.ResizeGroup _,
+          Command.RemoveWorker _,
+          Command.DeleteGroup _ ->
+          workers(command.group());
+    }
+  }
+
+  private void workers(Bytes name) {
+    ShardGroup group = draft.shards.groups().get(name);
+    if (group != null) {
       leasesOf(group.workers(), ShardWorker::lease);
     }
   }

@@ -1,6 +1,5 @@
 package io.lockstep.kv.apply;
 
-import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.CommandTraits;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.KeyRecord;
@@ -54,22 +53,15 @@ final class QuotaCommands {
         : new Failure.TooManyQuotas(QuotaTable.QUOTAS_MAX);
   }
 
-  /** Whether a quota can refuse {@code command}, or must record its effect. */
-  static boolean applyTo(Draft draft, Command command) {
-    boolean changesObject =
-        command instanceof Command.OfIds
-            || command instanceof Command.OfLatchesAndPeriods
-            || command instanceof Command.DeleteGroup;
+  /** Whether a quota can refuse a command, or must record its effect. */
+  static boolean applyTo(Draft draft, CommandTraits traits, Charge charge) {
     return !draft.access.quotas().isEmpty()
-        && (grows(command) || changesObject || isChargedRelease(draft, command));
-  }
-
-  private static boolean isChargedRelease(Draft draft, Command command) {
-    return draft.level >= Level.FIFTH && command instanceof Command.ReleaseShards;
-  }
-
-  private static boolean grows(Command command) {
-    return CommandTraits.of(command).growth() == CommandTraits.Growth.GROWS;
+        && switch (charge) {
+          case Charge.OnObject _, Charge.Claim _, Charge.ShardMoves _ -> true;
+          case Charge.ShardRelease _ -> draft.level >= Level.FIFTH;
+          case Charge.Free _, Charge.Events _, Charge.Puts _, Charge.UndoStep _, Charge.Ticket _ ->
+              traits.grows();
+        };
   }
 
   /**
@@ -81,19 +73,19 @@ final class QuotaCommands {
    * @return the first limit that the command has taken a usage above, or further above; null if
    *     there is none
    */
-  static @Nullable Failure refusal(Draft draft, State before, Request request) {
-    if (isChargedRelease(draft, request.command())) {
+  static @Nullable Failure refusal(
+      Draft draft, State before, Request request, CommandTraits traits, Charge charge) {
+    if (charge instanceof Charge.ShardRelease) {
       HistoryBudget.chargeRelease(draft, before, request.author());
       return null;
     }
-    Failure refusal = ObjectBudget.charge(draft, before, request);
-    if (refusal != null || !grows(request.command())) {
+    Failure refusal = ObjectBudget.charge(draft, before, charge, request.author());
+    if (refusal != null || !traits.grows()) {
       return refusal;
     }
-    List<Cost> costs = costs(draft, before, request);
+    List<Cost> costs = costs(draft, before, request, charge);
     refusal = usageRefusal(draft, before, costs);
-    boolean pays =
-        draft.level >= Level.FOURTH && !HistoryBudget.isExempt(before, request.command());
+    boolean pays = draft.level >= Level.FOURTH && !HistoryBudget.isExempt(before, charge);
     for (int i = 0; pays && refusal == null && i < costs.size(); i++) {
       refusal = HistoryBudget.charge(draft, costs.get(i).quota(), costs.get(i).historyBytes());
     }
@@ -104,7 +96,7 @@ final class QuotaCommands {
   private record Cost(Quota quota, long historyBytes) {}
 
   /** The costs of a command, in the order of the subjects. */
-  private static List<Cost> costs(Draft draft, State before, Request request) {
+  private static List<Cost> costs(Draft draft, State before, Request request, Charge charge) {
     QuotaTable quotas = draft.access.quotas();
     SortedMap<Quota, Long> ofPrefixes = new TreeMap<>(Comparator.comparing(Quota::subject));
     long allPuts = 0;
@@ -127,7 +119,7 @@ final class QuotaCommands {
               ofUser,
               allPuts > 0
                   ? HistoryBudget.costOfRevision(allPuts)
-                  : HistoryBudget.costWithoutPuts(draft, before, request.command())));
+                  : HistoryBudget.costWithoutPuts(draft, before, charge)));
     }
     return costs;
   }

@@ -1,11 +1,60 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.Add;
+import io.lockstep.kv.command.Command.AdvanceFence;
+import io.lockstep.kv.command.Command.AnnounceAddress;
+import io.lockstep.kv.command.Command.ArriveLatch;
+import io.lockstep.kv.command.Command.CancelWait;
+import io.lockstep.kv.command.Command.ChangeAccess;
+import io.lockstep.kv.command.Command.ClaimOnce;
+import io.lockstep.kv.command.Command.Compact;
+import io.lockstep.kv.command.Command.ConfirmWaiter;
+import io.lockstep.kv.command.Command.Delete;
+import io.lockstep.kv.command.Command.DeleteGroup;
+import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.EtcdCompact;
+import io.lockstep.kv.command.Command.FinishOnce;
+import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.JoinGroup;
+import io.lockstep.kv.command.Command.LeaseGrant;
+import io.lockstep.kv.command.Command.LeaseRevoke;
+import io.lockstep.kv.command.Command.LeaseWorkerId;
+import io.lockstep.kv.command.Command.LockAcquire;
+import io.lockstep.kv.command.Command.LockForce;
+import io.lockstep.kv.command.Command.LockRelease;
+import io.lockstep.kv.command.Command.NamedLeaseGrant;
+import io.lockstep.kv.command.Command.Proclaim;
+import io.lockstep.kv.command.Command.PublishKey;
+import io.lockstep.kv.command.Command.Put;
+import io.lockstep.kv.command.Command.RaiseLevel;
+import io.lockstep.kv.command.Command.RaiseRevision;
+import io.lockstep.kv.command.Command.ReleaseAfter;
+import io.lockstep.kv.command.Command.ReleaseShards;
+import io.lockstep.kv.command.Command.RemoveLatch;
+import io.lockstep.kv.command.Command.RemoveOnce;
+import io.lockstep.kv.command.Command.RemovePool;
+import io.lockstep.kv.command.Command.RemoveWorker;
+import io.lockstep.kv.command.Command.Renew;
+import io.lockstep.kv.command.Command.RenewWithTtl;
+import io.lockstep.kv.command.Command.ReserveIds;
+import io.lockstep.kv.command.Command.ResizeGroup;
+import io.lockstep.kv.command.Command.Revert;
+import io.lockstep.kv.command.Command.ServerAlive;
+import io.lockstep.kv.command.Command.ServerGone;
+import io.lockstep.kv.command.Command.SetLeaderZone;
+import io.lockstep.kv.command.Command.SetLimits;
+import io.lockstep.kv.command.Command.SetQuota;
+import io.lockstep.kv.command.Command.TakeIds;
+import io.lockstep.kv.command.Command.Transfer;
+import io.lockstep.kv.command.Command.Txn;
+import io.lockstep.kv.command.Command.Undo;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.QuotaExemption;
+import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lock.Lock;
@@ -15,64 +64,76 @@ import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardWorker;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** Tells whether the target of a release or a delete exists, without executing the command. */
+/**
+ * Tells whether the target of a release or a delete exists, without executing the command. If so,
+ * the command does not count against its user's rate of requests.
+ */
 public final class Removals {
   private Removals() {}
 
-  /** Ignores conditions and guards. Takes one search for each name or range in the command. */
+  /**
+   * Returns false for a command that neither releases nor deletes. Ignores conditions and guards.
+   * Takes one search for each name or range in the command.
+   */
   public static boolean hasTarget(State state, Command command) {
-    return hasKeys(state.keys(), command)
-        || hasGrant(state, command)
-        || hasObject(state, command)
-        || command instanceof Command.OfShards shards && hasTargetInGroup(state, shards);
+    LatchOnceTable table = state.latchesAndPeriods();
+    return switch (command) {
+      case Delete delete -> state.keys().get(delete.key()) != null;
+      case DeletePrefix delete -> state.keys().count(delete.prefix()) > 0;
+      case Txn txn -> deletesKeys(state.keys(), txn.transaction());
+      case LeaseRevoke revoke -> state.leases().get(revoke.lease()) != null;
+      case LockRelease release -> isHeld(state, release.name(), release.grant());
+      case ReleaseAfter release -> isHeld(state, release.name(), release.grant());
+      case Transfer transfer -> isHeld(state, transfer.name(), transfer.claim());
+      case CancelWait cancel -> state.tickets().lockOf(cancel.ticket()) != null;
+      case LockForce force -> hasGrant(state.locks().get(force.name()), force.token());
+      case RemovePool(Bytes pool) -> Objects.equals(pool, state.workers().pools(pool).nextKey());
+      case RemoveLatch remove -> table.latch(remove.name()) != null;
+      case FinishOnce finish -> table.once(finish.name()).periodOfClaim(finish.token()) != null;
+      case RemoveOnce remove -> !table.once(remove.name()).done().isEmpty();
+      case ReleaseShards release -> hasMovingShard(state, release);
+      case RemoveWorker remove -> hasWorker(state, remove);
+      case DeleteGroup delete -> state.shards().groups().get(delete.group()) != null;
+      case Put _, Add _, Revert _, Undo _ -> false;
+      case LeaseGrant _, NamedLeaseGrant _, Renew _ -> false;
+      case LockAcquire _, RenewWithTtl _, ConfirmWaiter _, Proclaim _ -> false;
+      case ReserveIds _, TakeIds _, AdvanceFence _, LeaseWorkerId _ -> false;
+      case ArriveLatch _, ClaimOnce _ -> false;
+      case JoinGroup _, ResizeGroup _ -> false;
+      case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> false;
+      case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> false;
+      case SetLeaderZone _, ChangeAccess _, RaiseRevision _, RaiseLevel _ -> false;
+    };
   }
 
-  private static boolean hasTargetInGroup(State state, Command.OfShards command) {
-    ShardGroup group = state.shards().groups().get(command.group());
+  private static boolean deletesKeys(KeySpace keys, Transaction transaction) {
+    return QuotaExemption.operationsOf(transaction)
+        .anyMatch(
+            step -> step instanceof Operation.Delete delete && keys.count(delete.range()) > 0);
+  }
+
+  /** The token 0 stands for all grants. */
+  private static boolean hasGrant(@Nullable Lock lock, long token) {
+    return lock != null && (token == 0 ? !lock.idle() : lock.grants().firstByToken(token) != null);
+  }
+
+  private static boolean hasMovingShard(State state, ReleaseShards release) {
+    ShardGroup group = state.shards().groups().get(release.group());
     return group != null
-        && switch (command) {
-          case Command.ReleaseShards release ->
-              release.shards().stream()
-                  .anyMatch(
-                      shard -> {
-                        ShardGrant grant = group.grant(shard, release.lease());
-                        return grant != null && grant.isMoving();
-                      });
-          case Command.RemoveWorker remove -> {
-            ShardWorker worker = group.workers().get(remove.worker());
-            yield worker != null && !worker.removed();
-          }
-          case Command.DeleteGroup _ -> true;
-          case Command.JoinGroup _, Command.ResizeGroup _ -> false;
-        };
+        && release.shards().stream()
+            .anyMatch(
+                shard -> {
+                  ShardGrant grant = group.grant(shard, release.lease());
+                  return grant != null && grant.isMoving();
+                });
   }
 
-  private static boolean hasKeys(KeySpace keys, Command command) {
-    return command instanceof Command.Delete delete && keys.get(delete.key()) != null
-        || command instanceof Command.DeletePrefix range && keys.count(range.prefix()) > 0
-        || command instanceof Command.Txn txn
-            && QuotaExemption.operationsOf(txn.transaction())
-                .anyMatch(
-                    step -> step instanceof Operation.Delete part && keys.count(part.range()) > 0);
-  }
-
-  private static boolean hasGrant(State state, Command command) {
-    if (command instanceof Command.LockForce force) {
-      Lock lock = state.locks().get(force.name());
-      return lock != null
-          && (force.token() == 0
-              ? !lock.idle()
-              : lock.grants().firstByToken(force.token()) != null);
-    }
-    return command instanceof Command.LockRelease release
-            && isHeld(state, release.name(), release.grant())
-        || command instanceof Command.ReleaseAfter later
-            && isHeld(state, later.name(), later.grant())
-        || command instanceof Command.Transfer transfer
-            && isHeld(state, transfer.name(), transfer.claim())
-        || command instanceof Command.CancelWait cancel
-            && state.tickets().lockOf(cancel.ticket()) != null;
+  private static boolean hasWorker(State state, RemoveWorker remove) {
+    ShardGroup group = state.shards().groups().get(remove.group());
+    ShardWorker worker = group == null ? null : group.workers().get(remove.worker());
+    return worker != null && !worker.removed();
   }
 
   private static boolean isHeld(State state, LockName name, GrantReference reference) {
@@ -86,17 +147,5 @@ public final class Removals {
         yield lease != null && lease.locks().contains(name);
       }
     };
-  }
-
-  private static boolean hasObject(State state, Command command) {
-    LatchOnceTable table = state.latchesAndPeriods();
-    return command instanceof Command.LeaseRevoke(LeaseId lease)
-            && state.leases().get(lease) != null
-        || command instanceof Command.FinishOnce finish
-            && table.once(finish.name()).periodOfClaim(finish.token()) != null
-        || command instanceof Command.RemoveOnce once && !table.once(once.name()).done().isEmpty()
-        || command instanceof Command.RemoveLatch latch && table.latch(latch.name()) != null
-        || command instanceof Command.RemovePool(Bytes pool)
-            && Objects.equals(pool, state.workers().pools(pool).nextKey());
   }
 }

@@ -32,9 +32,15 @@ final class ShardCommands {
     }
     ShardGroup group = draft.shards.groups().get(command.group());
     if (group == null) {
-      return command instanceof Command.JoinGroup join && join.count() > 0
-          ? create(draft, join)
-          : new Failure.GroupNotFound();
+      return switch (command) {
+        case Command.JoinGroup join when join.count() > 0 -> create(draft, join);
+        case Command.JoinGroup _,
+            Command.ReleaseShards _,
+            Command.ResizeGroup _,
+            Command.RemoveWorker _,
+            Command.DeleteGroup _ ->
+            new Failure.GroupNotFound();
+      };
     }
     return switch (command) {
       case Command.JoinGroup join -> join(draft, group, join);

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change that a client or a node requests from the state machine. A command is untrusted data: if
  * it cannot be executed, the result is a {@link Failure}, and nothing of the command is applied.
+ *
+ * <p>Each decision about commands is a column of {@link CommandTraits} or a switch that names every
+ * command, so a new record does not compile until it has all its answers. See "Add a command" in
+ * docs/architecture.md. The name of a family of commands begins with {@code Of}.
  */
 public sealed interface Command {
   /**
@@ -28,7 +32,7 @@ public sealed interface Command {
       KeyCondition condition,
       List<LockGuard> guards,
       boolean returnCurrent)
-      implements Command, Guarded {
+      implements Command, Guarded, Conditional {
     public Put {
       guards = List.copyOf(guards);
     }
@@ -36,7 +40,7 @@ public sealed interface Command {
 
   /** Deletes a key. */
   record Delete(Bytes key, KeyCondition condition, List<LockGuard> guards, boolean returnCurrent)
-      implements Command, Guarded {
+      implements Command, Guarded, Conditional {
     public Delete {
       guards = List.copyOf(guards);
     }
@@ -70,7 +74,7 @@ public sealed interface Command {
       List<LockGuard> guards,
       boolean returnCurrent,
       Bounds bounds)
-      implements Command, Guarded {
+      implements Command, Guarded, Conditional {
     public Add {
       guards = List.copyOf(guards);
     }

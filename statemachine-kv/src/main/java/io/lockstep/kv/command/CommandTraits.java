@@ -1,8 +1,15 @@
 package io.lockstep.kv.command;
 
-import static io.lockstep.kv.command.CommandTraits.Growth.BOUNDED;
-import static io.lockstep.kv.command.CommandTraits.Growth.GROWS;
+import static io.lockstep.kv.command.CommandTraits.Effect.ADMINISTERS;
+import static io.lockstep.kv.command.CommandTraits.Effect.DELETES;
+import static io.lockstep.kv.command.CommandTraits.Effect.GROWS;
+import static io.lockstep.kv.command.CommandTraits.Effect.RELEASES;
+import static io.lockstep.kv.command.CommandTraits.Effect.RENEWS;
+import static io.lockstep.kv.command.CommandTraits.Enforcement.ALWAYS;
+import static io.lockstep.kv.command.CommandTraits.Enforcement.BY_MODE;
+import static io.lockstep.kv.command.Level.FIFTH;
 import static io.lockstep.kv.command.Level.FIRST;
+import static io.lockstep.kv.command.Level.FOURTH;
 import static io.lockstep.kv.command.Level.SECOND;
 import static io.lockstep.kv.command.Level.THIRD;
 import static io.lockstep.kv.command.RequestPriority.ACQUIRE;
@@ -22,10 +29,12 @@ import io.lockstep.kv.command.Command.ClaimOnce;
 import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.Delete;
+import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.JoinGroup;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
 import io.lockstep.kv.command.Command.LeaseWorkerId;
@@ -39,113 +48,166 @@ import io.lockstep.kv.command.Command.Put;
 import io.lockstep.kv.command.Command.RaiseLevel;
 import io.lockstep.kv.command.Command.RaiseRevision;
 import io.lockstep.kv.command.Command.ReleaseAfter;
+import io.lockstep.kv.command.Command.ReleaseShards;
 import io.lockstep.kv.command.Command.RemoveLatch;
 import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
+import io.lockstep.kv.command.Command.RemoveWorker;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.ReserveIds;
+import io.lockstep.kv.command.Command.ResizeGroup;
+import io.lockstep.kv.command.Command.Revert;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLeaderZone;
 import io.lockstep.kv.command.Command.SetLimits;
+import io.lockstep.kv.command.Command.SetQuota;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
+import io.lockstep.kv.command.Command.Undo;
 import io.lockstep.kv.command.LeaseBinding.OwnTtl;
 
 /**
- * One row of the table of commands, which is {@link #of}.
+ * One row of the table of commands, which is {@link #of}. Members must agree on each column except
+ * the priority, so these must not change for a released command.
  *
  * @param format the oldest request format that can encode the command
  * @param level the lowest {@link Level} at which the command may be proposed
  * @param priority decides when a node refuses the command under load or with a full disk
- * @param growth decides how many stored answers the command may use. Members must agree on it, so
- *     it must not change for a released command
+ * @param effect decides whether quotas and the limits on stored answers can refuse the command
+ * @param enforcement decides in which modes a client needs the permissions of the command
  */
-public record CommandTraits(int format, int level, RequestPriority priority, Growth growth) {
-  /** The effect of a command on the size of the state. */
-  public enum Growth {
-    /** The command can make the state grow. */
+public record CommandTraits(
+    int format, int level, RequestPriority priority, Effect effect, Enforcement enforcement) {
+  /** The effect of a command on the state. {@link QuotaExemption} follows from it. */
+  public enum Effect {
+    /** The command can make the state grow, or it only reads. */
     GROWS,
-    /** The command renews, releases or removes something, or changes state of bounded size. */
-    BOUNDED
+    /** The command extends a lease, so a repetition does no harm. */
+    RENEWS,
+    /** The command ends a grant, a wait, a claim or a lease, or passes a grant on. */
+    RELEASES,
+    /** The command removes keys or another object. */
+    DELETES,
+    /** A node or an administrator changes state of bounded size. */
+    ADMINISTERS
+  }
+
+  /** The values of {@link AuthMode} in which the permissions of a command are enforced. */
+  public enum Enforcement {
+    /** Only in {@link AuthMode#ENFORCE}. */
+    BY_MODE,
+    /** In every mode, because the command changes users, roles, tokens or the mode. */
+    ALWAYS
   }
 
   /** The row of a command. Its guards can raise its format and its level. */
   public static CommandTraits of(Command command) {
     CommandTraits traits = table(command);
-    if (!GuardCodec.needsFullForm(command)) {
-      return traits;
-    }
-    return GuardCodec.namesShard(command)
-        ? row(14, Level.FOURTH, traits.priority, traits.growth)
-        : row(13, THIRD, traits.priority, traits.growth);
+    return command instanceof Guarded guarded
+        ? traits.atLeast(GuardCodec.levelOf(guarded.guards()))
+        : traits;
+  }
+
+  public boolean grows() {
+    return effect == GROWS;
+  }
+
+  public boolean isAlwaysEnforced() {
+    return enforcement == ALWAYS;
   }
 
   /** The table. The first matching row applies, so variants precede their command. */
   private static CommandTraits table(Command command) {
     return switch (command) {
-      case Put c when c.lease() instanceof OwnTtl -> row(2, FIRST, WRITE, GROWS);
-      case Put _ -> row(1, FIRST, WRITE, GROWS);
-      case Delete _, DeletePrefix _ -> row(1, FIRST, REMOVE, BOUNDED);
-      case Add c when !c.bounds().isNone() -> row(13, THIRD, WRITE, GROWS);
-      case Add _ -> row(2, FIRST, WRITE, GROWS);
-      case Command.Revert _ -> row(13, THIRD, WRITE, GROWS);
-      case Command.Undo c when c.isStep() -> row(15, Level.FIFTH, WRITE, GROWS);
-      case Command.Undo _ -> row(14, Level.FOURTH, WRITE, GROWS);
-      case Txn c when c.transaction().hasBounds() -> row(13, THIRD, WRITE, GROWS);
-      case Txn c when c.transaction().onlyRemoves() ->
-          row(TxnCodec.formatOf(c), FIRST, REMOVE, BOUNDED);
-      case Txn c -> row(TxnCodec.formatOf(c), FIRST, WRITE, GROWS);
-      case LeaseGrant c when !c.labels().isEmpty() -> row(2, FIRST, ACQUIRE, GROWS);
-      case LeaseGrant _ -> row(1, FIRST, ACQUIRE, GROWS);
-      case NamedLeaseGrant _ -> row(3, FIRST, ACQUIRE, GROWS);
-      case Renew c when !c.guards().isEmpty() -> row(9, FIRST, RENEW, BOUNDED);
-      case Renew c -> row(CommandCodec.formatOf(c.renewals()), FIRST, RENEW, BOUNDED);
-      case LeaseRevoke _ -> row(1, FIRST, RENEW, BOUNDED);
-      case LockAcquire c when c.confirmable() -> row(11, FIRST, ACQUIRE, GROWS);
-      case LockAcquire c -> row(LockRequestCodec.formatOf(c), FIRST, ACQUIRE, GROWS);
-      case LockRelease c when c.name().kind() != LockKind.LOCK -> row(3, FIRST, RENEW, BOUNDED);
-      case CancelWait c when c.request() != null -> row(8, FIRST, RENEW, BOUNDED);
-      case CancelWait c when c.name().kind() != LockKind.LOCK -> row(3, FIRST, RENEW, BOUNDED);
-      case LockRelease _, CancelWait _ -> row(1, FIRST, RENEW, BOUNDED);
-      case ReleaseAfter _, RenewWithTtl _ -> row(13, THIRD, RENEW, BOUNDED);
-      case ConfirmWaiter _ -> row(11, FIRST, RENEW, BOUNDED);
-      case LockForce _, Transfer _, FinishOnce _ -> row(3, FIRST, RENEW, BOUNDED);
-      case Proclaim _, AdvanceFence _ -> row(3, FIRST, WRITE, GROWS);
-      case ReserveIds _ -> row(3, FIRST, SERVICE, GROWS);
-      case TakeIds _, LeaseWorkerId _ -> row(3, FIRST, IDS, GROWS);
-      case ArriveLatch _ -> row(3, FIRST, ACQUIRE, GROWS);
-      case ClaimOnce _ -> row(9, FIRST, ACQUIRE, GROWS);
-      case RemoveLatch _ -> row(3, FIRST, REMOVE, BOUNDED);
-      case RemovePool _, RemoveOnce _ -> row(8, FIRST, REMOVE, BOUNDED);
+      case Put c when c.lease() instanceof OwnTtl -> row(2, FIRST, WRITE, GROWS, BY_MODE);
+      case Put _ -> row(1, FIRST, WRITE, GROWS, BY_MODE);
+      case Delete _, DeletePrefix _ -> row(1, FIRST, REMOVE, DELETES, BY_MODE);
+      case Add c when !c.bounds().isNone() -> row(13, THIRD, WRITE, GROWS, BY_MODE);
+      case Add _ -> row(2, FIRST, WRITE, GROWS, BY_MODE);
+      case Revert _ -> row(13, THIRD, WRITE, GROWS, BY_MODE);
+      case Undo c when c.isStep() -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
+      case Undo _ -> row(14, FOURTH, WRITE, GROWS, BY_MODE);
+      case Txn c -> ofTransaction(c).atLeast(GuardCodec.levelOf(c.transaction()));
+      case LeaseGrant c when !c.labels().isEmpty() -> row(2, FIRST, ACQUIRE, GROWS, BY_MODE);
+      case LeaseGrant _ -> row(1, FIRST, ACQUIRE, GROWS, BY_MODE);
+      case NamedLeaseGrant _ -> row(3, FIRST, ACQUIRE, GROWS, BY_MODE);
+      case Renew c when !c.guards().isEmpty() -> row(9, FIRST, RENEW, RENEWS, BY_MODE);
+      case Renew c -> row(CommandCodec.formatOf(c.renewals()), FIRST, RENEW, RENEWS, BY_MODE);
+      case LeaseRevoke _ -> row(1, FIRST, RENEW, RELEASES, BY_MODE);
+      case LockAcquire c when c.confirmable() -> row(11, FIRST, ACQUIRE, GROWS, BY_MODE);
+      case LockAcquire c -> row(LockRequestCodec.formatOf(c), FIRST, ACQUIRE, GROWS, BY_MODE);
+      case LockRelease c when !isLock(c.name()) -> row(3, FIRST, RENEW, RELEASES, BY_MODE);
+      case CancelWait c when c.request() != null -> row(8, FIRST, RENEW, RELEASES, BY_MODE);
+      case CancelWait c when !isLock(c.name()) -> row(3, FIRST, RENEW, RELEASES, BY_MODE);
+      case LockRelease _, CancelWait _ -> row(1, FIRST, RENEW, RELEASES, BY_MODE);
+      case ReleaseAfter _ -> row(13, THIRD, RENEW, RELEASES, BY_MODE);
+      case RenewWithTtl _ -> row(13, THIRD, RENEW, RENEWS, BY_MODE);
+      case ConfirmWaiter _ -> row(11, FIRST, RENEW, RELEASES, BY_MODE);
+      case LockForce _, Transfer _ -> row(3, FIRST, RENEW, RELEASES, BY_MODE);
+      case Proclaim _ -> row(3, FIRST, WRITE, GROWS, BY_MODE);
+      case Command.OfIds c -> ofIds(c);
+      case Command.OfLatchesAndPeriods c -> ofLatchesAndPeriods(c);
       case Command.OfShards c -> ofShards(c);
-      case SetLimits c when !c.changesAll() -> row(8, FIRST, SERVICE, BOUNDED);
-      case SetLimits _, Compact _, ServerAlive _ -> row(1, FIRST, SERVICE, BOUNDED);
-      case EtcdCompact _ -> row(13, THIRD, SERVICE, BOUNDED);
-      case Command.SetQuota c when c.quota().level() > THIRD ->
-          row(14, Level.FOURTH, SERVICE, BOUNDED);
-      case Command.SetQuota _ -> row(13, THIRD, SERVICE, BOUNDED);
-      case ServerGone _, FirstQuota _ -> row(8, FIRST, SERVICE, BOUNDED);
-      case AnnounceAddress _ -> row(4, FIRST, SERVICE, BOUNDED);
-      case PublishKey _ -> row(5, FIRST, SERVICE, BOUNDED);
-      case RaiseRevision _, SetLeaderZone _ -> row(13, THIRD, SERVICE, BOUNDED);
-      case ChangeAccess c when permitsShards(c) -> row(14, Level.FOURTH, SERVICE, GROWS);
-      case ChangeAccess _ -> row(12, SECOND, SERVICE, GROWS);
+      case SetLimits c when !c.changesAll() -> row(8, FIRST, SERVICE, ADMINISTERS, BY_MODE);
+      case SetLimits _, Compact _, ServerAlive _ -> row(1, FIRST, SERVICE, ADMINISTERS, BY_MODE);
+      case EtcdCompact _ -> row(13, THIRD, SERVICE, ADMINISTERS, BY_MODE);
+      case SetQuota c when c.quota().level() > THIRD ->
+          row(14, FOURTH, SERVICE, ADMINISTERS, BY_MODE);
+      case SetQuota _ -> row(13, THIRD, SERVICE, ADMINISTERS, BY_MODE);
+      case ServerGone _, FirstQuota _ -> row(8, FIRST, SERVICE, ADMINISTERS, BY_MODE);
+      case AnnounceAddress _ -> row(4, FIRST, SERVICE, ADMINISTERS, BY_MODE);
+      case PublishKey _ -> row(5, FIRST, SERVICE, ADMINISTERS, BY_MODE);
+      case RaiseRevision _, SetLeaderZone _ -> row(13, THIRD, SERVICE, ADMINISTERS, BY_MODE);
+      case ChangeAccess c when permitsShards(c) -> row(14, FOURTH, SERVICE, GROWS, ALWAYS);
+      case ChangeAccess _ -> row(12, SECOND, SERVICE, GROWS, ALWAYS);
       // The only format that is newer than its level allows. A node proposes this command only
       // after all members have reported that they support the new level.
-      case RaiseLevel _ -> row(12, FIRST, SERVICE, BOUNDED);
+      case RaiseLevel _ -> row(12, FIRST, SERVICE, ADMINISTERS, BY_MODE);
+    };
+  }
+
+  private static CommandTraits ofTransaction(Txn txn) {
+    if (txn.transaction().hasBounds()) {
+      return row(13, THIRD, WRITE, GROWS, BY_MODE);
+    }
+    return txn.transaction().onlyRemoves()
+        ? row(TxnCodec.formatOf(txn), FIRST, REMOVE, DELETES, BY_MODE)
+        : row(TxnCodec.formatOf(txn), FIRST, WRITE, GROWS, BY_MODE);
+  }
+
+  private static CommandTraits ofIds(Command.OfIds command) {
+    return switch (command) {
+      case ReserveIds _ -> row(3, FIRST, SERVICE, GROWS, BY_MODE);
+      case TakeIds _, LeaseWorkerId _ -> row(3, FIRST, IDS, GROWS, BY_MODE);
+      case AdvanceFence _ -> row(3, FIRST, WRITE, GROWS, BY_MODE);
+      case RemovePool _ -> row(8, FIRST, REMOVE, DELETES, BY_MODE);
+    };
+  }
+
+  private static CommandTraits ofLatchesAndPeriods(Command.OfLatchesAndPeriods command) {
+    return switch (command) {
+      case ArriveLatch _ -> row(3, FIRST, ACQUIRE, GROWS, BY_MODE);
+      case RemoveLatch _ -> row(3, FIRST, REMOVE, DELETES, BY_MODE);
+      case ClaimOnce _ -> row(9, FIRST, ACQUIRE, GROWS, BY_MODE);
+      case FinishOnce _ -> row(3, FIRST, RENEW, RELEASES, BY_MODE);
+      case RemoveOnce _ -> row(8, FIRST, REMOVE, DELETES, BY_MODE);
     };
   }
 
   private static CommandTraits ofShards(Command.OfShards command) {
     return switch (command) {
-      case Command.JoinGroup _ -> row(14, Level.FOURTH, ACQUIRE, GROWS);
-      case Command.ResizeGroup _ -> row(14, Level.FOURTH, WRITE, GROWS);
-      case Command.ReleaseShards _, Command.RemoveWorker _ -> row(14, Level.FOURTH, RENEW, BOUNDED);
-      case Command.DeleteGroup _ -> row(14, Level.FOURTH, REMOVE, BOUNDED);
+      case JoinGroup _ -> row(14, FOURTH, ACQUIRE, GROWS, BY_MODE);
+      case ResizeGroup _ -> row(14, FOURTH, WRITE, GROWS, BY_MODE);
+      case ReleaseShards _, RemoveWorker _ -> row(14, FOURTH, RENEW, RELEASES, BY_MODE);
+      case DeleteGroup _ -> row(14, FOURTH, REMOVE, DELETES, BY_MODE);
     };
+  }
+
+  private static boolean isLock(LockName name) {
+    return name.kind() == LockKind.LOCK;
   }
 
   private static boolean permitsShards(ChangeAccess command) {
@@ -153,7 +215,15 @@ public record CommandTraits(int format, int level, RequestPriority priority, Gro
         && role.permissions().stream().anyMatch(permission -> permission.on() == ObjectKind.SHARD);
   }
 
-  private static CommandTraits row(int format, int level, RequestPriority priority, Growth growth) {
-    return new CommandTraits(format, level, priority, growth);
+  private static CommandTraits row(
+      int format, int level, RequestPriority priority, Effect effect, Enforcement enforcement) {
+    return new CommandTraits(format, level, priority, effect, enforcement);
+  }
+
+  /** Raises this row to {@code needed} and its format, unless it has that level already. */
+  private CommandTraits atLeast(int needed) {
+    return level >= needed
+        ? this
+        : row(Level.formatMax(needed), needed, priority, effect, enforcement);
   }
 }

@@ -23,23 +23,28 @@ final class GuardCodec {
 
   private GuardCodec() {}
 
-  /** Whether a guard or a condition of {@code command} needs the full form. */
-  static boolean needsFullForm(Command command) {
-    return anyGuard(command, NOT_PLAIN);
+  /** The lowest level that can encode these guards. */
+  static int levelOf(List<LockGuard> guards) {
+    if (!needsFullForm(guards)) {
+      return Level.FIRST;
+    }
+    return anyGuard(guards, GuardCodec::namesShard) ? Level.FOURTH : Level.THIRD;
+  }
+
+  /** The lowest level that can encode the guards among the conditions of a transaction. */
+  static int levelOf(Transaction transaction) {
+    if (!anyGuard(transaction, NOT_PLAIN)) {
+      return Level.FIRST;
+    }
+    return anyGuard(transaction, GuardCodec::namesShard) ? Level.FOURTH : Level.THIRD;
+  }
+
+  private static boolean namesShard(LockGuard guard) {
+    return guard.kind() == GuardKind.SHARD;
   }
 
   private static boolean needsFullForm(List<LockGuard> guards) {
     return anyGuard(guards, NOT_PLAIN);
-  }
-
-  /** Whether a guard or a condition of {@code command} names a shard. */
-  static boolean namesShard(Command command) {
-    return anyGuard(command, guard -> guard.kind() == GuardKind.SHARD);
-  }
-
-  private static boolean anyGuard(Command command, Predicate<LockGuard> test) {
-    return command instanceof Guarded guarded && anyGuard(guarded.guards(), test)
-        || command instanceof Command.Txn txn && anyGuard(txn.transaction(), test);
   }
 
   private static boolean anyGuard(List<LockGuard> guards, Predicate<LockGuard> test) {

@@ -23,19 +23,14 @@ public enum QuotaExemption {
   SERVICE;
 
   public static QuotaExemption of(Command command) {
-    CommandTraits traits = CommandTraits.of(command);
-    if (traits.growth() == CommandTraits.Growth.GROWS) {
-      return NONE;
-    }
-    return switch (traits.priority()) {
-      case RENEW ->
-          command instanceof Command.Renew || command instanceof Command.RenewWithTtl
-              ? RENEWAL
-              : RELEASE;
-      case REMOVE ->
+    return switch (CommandTraits.of(command).effect()) {
+      case GROWS -> NONE;
+      case RENEWS -> RENEWAL;
+      case RELEASES -> RELEASE;
+      // The table leaves this search out, because each member reads the row of each entry.
+      case DELETES ->
           command instanceof Command.Txn txn && readsOtherKeys(txn.transaction()) ? NONE : DELETE;
-      case SERVICE -> SERVICE;
-      case ACQUIRE, WRITE, IDS -> NONE;
+      case ADMINISTERS -> SERVICE;
     };
   }
 

@@ -3,46 +3,18 @@ package io.lockstep.kv.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.kv.random.AccessGenerator;
-import io.lockstep.kv.random.CommandGenerator;
-import io.lockstep.kv.random.MemberGenerator;
-import io.lockstep.kv.random.Profile;
+import io.lockstep.kv.apply.Needs;
+import io.lockstep.kv.random.CommandExamples;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The format of each command fits its level. */
+/** The row of each command fits its level, its fields and its permissions. */
 class CommandTraitsTest {
-  private static final List<Command> COMMANDS = commands();
-
-  private static List<Command> commands() {
-    List<Command> commands = new ArrayList<>();
-    CommandGenerator generator =
-        new CommandGenerator(1, Profile.EVERYTHING.withShards()).withAllGuards().withUndo();
-    for (int i = 0; i < 40_000; i++) {
-      commands.add(generator.next().command());
-    }
-    MemberGenerator members = new MemberGenerator(new SplittableRandom(1));
-    for (int i = 0; i < 20; i++) {
-      commands.add(members.announcement());
-    }
-    AccessGenerator access = new AccessGenerator(new SplittableRandom(1));
-    access.addShards();
-    for (int i = 0; i < 100; i++) {
-      commands.add(access.next().command());
-    }
-    commands.add(new Command.ChangeAccess(0, new AccessChange.SetMode(AuthMode.OFF)));
-    commands.add(new Command.FinishOnce(Bytes.utf8("job"), 1));
-    commands.add(new Command.SetQuota(Quota.none(QuotaSubject.user("ann"))));
-    commands.add(new Command.Undo(7, 10_000));
-    commands.add(new Command.RaiseLevel(Level.NEWEST));
-    commands.add(new Command.RaiseRevision(Command.RaiseRevision.MAX));
-    return commands;
-  }
+  private static final List<Command> COMMANDS = CommandExamples.ALL;
 
   private static Stream<Class<?>> recordsOf(Class<?> type) {
     return type.isSealed()
@@ -55,7 +27,40 @@ class CommandTraitsTest {
     assertEquals(
         List.of(),
         recordsOf(Command.class).filter(c -> COMMANDS.stream().noneMatch(c::isInstance)).toList(),
-        "add these commands to CommandGenerator or to the examples");
+        "add these commands to CommandGenerator or to CommandExamples");
+  }
+
+  @Test
+  void commandWithGuardsOrAConditionImplementsTheirInterface() {
+    recordsOf(Command.class)
+        .forEach(
+            type -> {
+              assertEquals(
+                  has(type, LockGuard.class), Guarded.class.isAssignableFrom(type), type::getName);
+              assertEquals(
+                  has(type, KeyCondition.class),
+                  Conditional.class.isAssignableFrom(type),
+                  type::getName);
+            });
+  }
+
+  /** Whether a record has a component of this type, or a list of it. */
+  private static boolean has(Class<?> record, Class<?> type) {
+    return Arrays.stream(record.getRecordComponents())
+        .anyMatch(component -> component.getGenericType().getTypeName().contains(type.getName()));
+  }
+
+  @Test
+  void commandIsEnforcedInEveryModeExactlyIfItNeedsAPermissionOnUsers() {
+    for (Command command : COMMANDS) {
+      List<Need> needs = new ArrayList<>();
+      Needs.of(command, needs::add);
+      assertEquals(
+          needs.stream()
+              .anyMatch(need -> need instanceof Need.OnRange on && on.on() == ObjectKind.USER),
+          CommandTraits.of(command).isAlwaysEnforced(),
+          command::toString);
+    }
   }
 
   @Test

@@ -1,0 +1,44 @@
+package io.lockstep.kv.random;
+
+import io.lockstep.kv.command.AccessChange;
+import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Quota;
+import io.lockstep.kv.command.QuotaSubject;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** Examples of every command, for tests that must hold for all commands. */
+public final class CommandExamples {
+  public static final List<Command> ALL = List.copyOf(commands());
+
+  private CommandExamples() {}
+
+  private static List<Command> commands() {
+    List<Command> commands = new ArrayList<>();
+    CommandGenerator generator =
+        new CommandGenerator(1, Profile.EVERYTHING.withShards()).withAllGuards().withUndo();
+    for (int i = 0; i < 40_000; i++) {
+      commands.add(generator.next().command());
+    }
+    MemberGenerator members = new MemberGenerator(new SplittableRandom(1));
+    for (int i = 0; i < 20; i++) {
+      commands.add(members.announcement());
+    }
+    AccessGenerator access = new AccessGenerator(new SplittableRandom(1));
+    access.addShards();
+    for (int i = 0; i < 100; i++) {
+      commands.add(access.next().command());
+    }
+    commands.add(new Command.ChangeAccess(0, new AccessChange.SetMode(AuthMode.OFF)));
+    commands.add(new Command.FinishOnce(Bytes.utf8("job"), 1));
+    commands.add(new Command.SetQuota(Quota.none(QuotaSubject.user("ann"))));
+    commands.add(new Command.Undo(7, 10_000));
+    commands.add(new Command.RaiseLevel(Level.NEWEST));
+    commands.add(new Command.RaiseRevision(Command.RaiseRevision.MAX));
+    return commands;
+  }
+}
