@@ -108,7 +108,11 @@ final class SyntaxRules {
     try {
       for (CompilationUnitTree unit : task.parse()) {
         SyntaxRules one = rules.get(unit.getSourceFile().toUri());
-        unit.accept(one.new Scanner(unit, positions), null);
+        Scanner scanner = one.new Scanner(unit, positions);
+        unit.accept(scanner, null);
+        if (one.source.kind() != Kind.TEST) {
+          CommandRules.check(unit, (tree, rule) -> one.report(scanner.lineOf(tree), rule));
+        }
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
