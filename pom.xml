@@ -598,6 +598,8 @@
             <arg>-J-XX:+UseTransparentHugePages</arg>
             <!-- path: manifests of third-party jars name neighbours that a repository does not lay side by side. -->
             <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
+            <!-- Lists every switch that lacks a case, and not only those of the first file. -->
+            <arg>--should-stop=ifError=FLOW</arg>
             <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
