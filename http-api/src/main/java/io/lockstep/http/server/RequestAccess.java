@@ -34,7 +34,7 @@ public final class RequestAccess {
   private final List<AccessCheck> checks = new ArrayList<>(1);
 
   /** The checks of the open parts of a stream; null until there is one. */
-  private @Nullable PartChecks parts;
+  private @Nullable WatchChecks parts;
 
   private @Nullable Caller caller;
   private @Nullable RequestQuota quota;
@@ -197,7 +197,7 @@ public final class RequestAccess {
     boolean admitted = control().admitsPart(exchange, view, check);
     if (admitted) {
       allowed = true;
-      parts = parts == null ? new PartChecks(this::recheckLater) : parts;
+      parts = parts == null ? new WatchChecks(this::recheckLater) : parts;
       parts.add(check);
       if (view.access() != checkedWith) {
         parts.setReadable(null);

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Counts the permission checks of a stream with many parts. */
-class PartChecksTest {
-  private static final int SLICE = PartChecks.SLICE_CHECKS;
+class WatchChecksTest {
+  private static final int SLICE = WatchChecks.SLICE_CHECKS;
   private static final int PARTS = 2 * SLICE + 10;
   private static final Problem REFUSAL = Problem.of(ProblemCode.FORBIDDEN, "revoked");
   private final Queue<Runnable> turns = new ArrayDeque<>();
-  private final PartChecks parts = new PartChecks(turns::add);
+  private final WatchChecks parts = new WatchChecks(turns::add);
   private final List<AccessCheck> checked = new ArrayList<>();
   private final Set<AccessCheck> revoked = new HashSet<>();
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * 100,000 parts, so the checks are repeated only when the client's readable keys change, and in
  * slices. Until the last slice, each write checks the part that sends. Owned by the stream's loop.
  */
-final class PartChecks {
+final class WatchChecks {
   static final int SLICE_CHECKS = 256;
 
   private final Consumer<Runnable> nextTurn;
@@ -42,7 +42,7 @@ final class PartChecks {
    *
    * @param nextTurn runs its argument in a later turn, and then calls {@link #refusal}
    */
-  PartChecks(Consumer<Runnable> nextTurn) {
+  WatchChecks(Consumer<Runnable> nextTurn) {
     this.nextTurn = nextTurn;
   }
 
