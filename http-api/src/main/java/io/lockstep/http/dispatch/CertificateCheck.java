@@ -46,10 +46,11 @@ public final class CertificateCheck {
     if (client instanceof ClientIdentity.Known || withoutCertificate.contains(path)) {
       return;
     }
-    if (client instanceof ClientIdentity.Anonymous && exchange.access().isEnforced()) {
+    if (client instanceof ClientIdentity.Anonymous
+        && exchange.serverContext().enforcesPermissions()) {
       return; // The request gets the permissions of its token, or of the user anonymous.
     }
-    if (exchange.access().replacesCertificate()) {
+    if (exchange.identity().replacesCertificate()) {
       return; // A token of a user also proves that the client belongs to the cluster.
     }
     ErrorFormat format = errorFormats.apply(path);

@@ -253,9 +253,11 @@ public final class RequestDispatcher {
     if (access == null) {
       route(exchange);
     } else if (recovery.blocks(exchange)) {
-      recovery.delay(exchange, () -> access.whenIssuerKeyIsRead(exchange, () -> route(exchange)));
+      recovery.delay(
+          exchange,
+          () -> access.authenticator().whenIssuerKeyIsRead(exchange, () -> route(exchange)));
     } else {
-      access.whenIssuerKeyIsRead(exchange, () -> route(exchange));
+      access.authenticator().whenIssuerKeyIsRead(exchange, () -> route(exchange));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.lockstep.http.etcd;
 
+import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.etcd.proto.AuthStatusResponse;
 import io.lockstep.http.etcd.proto.AuthUserAddRequest;
 import io.lockstep.http.etcd.proto.AuthUserChangePasswordRequest;
@@ -100,12 +101,12 @@ final class AuthCalls {
     }
     call.readPublic(
         view -> {
-          User client = view.access().user(access.user());
-          boolean isAnonymous = access.user().equals(Principal.ANONYMOUS.user());
+          User client = view.access().user(call.identity().user());
+          boolean isAnonymous = call.identity().user().equals(Principal.ANONYMOUS.user());
           if (client != null && !isAnonymous && isOwn.test(client)) {
-            access.requireKnown(view);
+            access.require(view, new AccessCheck.ForAnyUser());
           } else {
-            access.require(view, TO_READ);
+            access.require(view, new AccessCheck.ForNeed(TO_READ));
           }
           reader.accept(view);
         });
@@ -119,7 +120,7 @@ final class AuthCalls {
    */
   static void change(EtcdCall call, Function<AccessTable, @Nullable AccessChange> decide) {
     KvView view = call.coordinator().view();
-    if (view.access().version() == 0 && !call.access().allows(view, TO_CHANGE)) {
+    if (view.access().version() == 0 && !call.identity().permissions(view).allows(TO_CHANGE)) {
       AccessChange change = decide.apply(view.access());
       if (change instanceof AccessChange.SetMode) {
         call.access().allowAlways();

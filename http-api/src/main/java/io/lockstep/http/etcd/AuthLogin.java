@@ -49,7 +49,7 @@ final class AuthLogin {
     if (!Principal.isValidName(name)) {
       throw new EtcdException(FAILED);
     }
-    call.access().login(name);
+    call.auditRecord().login(name);
     call.readPublic(view -> check(call, view, name, password));
   }
 
@@ -62,7 +62,7 @@ final class AuthLogin {
             password,
             call.deadlineNanos(),
             verdict -> call.onLoop(() -> onVerdict(call, user, verdict)));
-    call.access().passwordWorkers().check(login);
+    call.identity().passwordWorkers().check(login);
   }
 
   private static void onVerdict(EtcdCall call, @Nullable User user, Login.Verdict verdict) {

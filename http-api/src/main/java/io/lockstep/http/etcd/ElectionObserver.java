@@ -43,7 +43,7 @@ final class ElectionObserver implements WatchCallback {
   }
 
   private void start(KvView view) {
-    call.access().quota().openWatches(1);
+    call.quota().openWatches(1);
     call.onEnd(this::cancel);
     out.begin(view.revision());
     followAt(view.revision());

@@ -2,14 +2,19 @@ package io.lockstep.http.etcd;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.cluster.BackupOutput;
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.resource.AnswerTask;
 import io.lockstep.http.resource.Mutations;
+import io.lockstep.http.server.AuditRecord;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.RequestAccess;
+import io.lockstep.http.server.RequestIdentity;
 import io.lockstep.http.server.RequestMemory;
+import io.lockstep.http.server.RequestQuota;
 import io.lockstep.http.server.RequestRecord;
+import io.lockstep.http.server.StreamAccess;
 import io.lockstep.http.watch.WatchHub;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
@@ -93,9 +98,29 @@ public final class EtcdCall {
     return transport;
   }
 
-  /** The client and its permissions. */
+  RequestIdentity identity() {
+    return exchange.identity();
+  }
+
   RequestAccess access() {
     return exchange.access();
+  }
+
+  RequestQuota quota() {
+    return exchange.quota();
+  }
+
+  StreamAccess streamAccess() {
+    return exchange.streamAccess();
+  }
+
+  AuditRecord auditRecord() {
+    return exchange.auditRecord();
+  }
+
+  /** See {@link Exchange#isStillAllowed}. */
+  boolean isStillAllowed() {
+    return exchange.isStillAllowed();
   }
 
   /** The facts about this call that the logs and the metrics report. */
@@ -289,7 +314,7 @@ public final class EtcdCall {
 
   /** Hashes a password on a worker thread, and passes the hash to {@code then} on the loop. */
   void hashPassword(String password, Consumer<Bytes> then) {
-    access().passwordWorkers().hash(exchange, password, hash -> run(() -> then.accept(hash)));
+    identity().passwordWorkers().hash(exchange, password, hash -> run(() -> then.accept(hash)));
   }
 
   /**
@@ -306,14 +331,20 @@ public final class EtcdCall {
     service.reads().read(exchange, consistency, need, (x, view) -> run(() -> reader.accept(view)));
   }
 
-  /** As {@link #read(Need, Consumer)}, for a request that needs several permissions. */
-  void read(List<Need> needs, Consumer<KvView> reader) {
-    service.reads().currentIfAllowed(exchange, needs, (x, view) -> run(() -> reader.accept(view)));
+  /** As {@link #read(Need, Consumer)}, for each known client. See {@code Reads.readOwn}. */
+  void readOwn(Consumer<KvView> reader) {
+    service
+        .reads()
+        .readOwn(
+            exchange, new Consistency.Linearizable(), (x, view) -> run(() -> reader.accept(view)));
   }
 
   /** Calls {@code reader} with this node's state, if the client has all of {@code needs}. */
   void readStale(List<Need> needs, Consumer<KvView> reader) {
-    service.reads().staleIfAllowed(exchange, needs, (x, view) -> run(() -> reader.accept(view)));
+    service
+        .reads()
+        .read(
+            exchange, new Consistency.Stale(), needs, (x, view) -> run(() -> reader.accept(view)));
   }
 
   /** As {@link #read(Need, Consumer)}, for a request that every client may make. */
@@ -369,12 +400,13 @@ public final class EtcdCall {
       boolean evenIfDisconnected) {}
 
   private void submit(Write<?> write) {
-    access().whenAllowed(write.command(), () -> send(write));
+    access().whenAllowed(new AccessCheck.ForCommand(write.command()), () -> send(write));
   }
 
   private void send(Write<?> write) {
     coordinator()
-        .submit(access().request(null, write.command()), deadlineNanos(), new Reply<>(this, write));
+        .submit(
+            identity().request(null, write.command()), deadlineNanos(), new Reply<>(this, write));
   }
 
   /** Waits as etcd does, because its clients do not retry after "too many requests". */

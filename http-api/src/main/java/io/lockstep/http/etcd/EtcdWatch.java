@@ -105,7 +105,7 @@ final class EtcdWatch implements WatchCallback {
       return 0; // A message without events would be a progress message.
     }
     hadEvents = true;
-    call.access().sendsPart(spec.need());
+    call.streamAccess().sendsWatch(spec.need());
     WatchCursor cursor = Objects.requireNonNull(watch).cursor();
     long bytes = 0;
     for (OfKey change : wanted) {

@@ -36,7 +36,7 @@ final class ExpiryCheck {
         check,
         TxnDone.class,
         (_, done) -> {
-          call.access().noLongerNeeds(check);
+          call.streamAccess().commandEnded(check);
           (done.then() ? alive : expired).run();
         });
   }

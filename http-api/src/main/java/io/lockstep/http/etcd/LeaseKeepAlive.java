@@ -48,8 +48,7 @@ final class LeaseKeepAlive implements RequestStream {
     }
     // No renewal checks the client, so check here that it is known.
     call.restartTimeout();
-    call.read(
-        List.of(),
+    call.readOwn(
         view -> {
           out.begin(view.revision());
           out.end();
@@ -76,7 +75,7 @@ final class LeaseKeepAlive implements RequestStream {
         Result.Renewed.class,
         (revision, renewed) -> {
           answer(revision, leases, renewed.results());
-          call.access().noLongerNeeds(renew);
+          call.streamAccess().commandEnded(renew);
           renewing = false;
           renewWaiting();
         });

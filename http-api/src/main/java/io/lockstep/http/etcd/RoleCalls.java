@@ -76,7 +76,8 @@ final class RoleCalls {
 
   /** The role root always exists, but other clients see an empty etcd until there are users. */
   private static boolean showsRoot(EtcdCall call, KvView view) {
-    return view.access().version() > 0 || call.access().allows(view, AuthCalls.TO_READ);
+    return view.access().version() > 0
+        || call.identity().permissions(view).allows(AuthCalls.TO_READ);
   }
 
   static void add(EtcdCall call, AuthRoleAddRequest request) {

@@ -86,7 +86,7 @@ final class WatchBatch {
 
   void start() {
     // The watch can be cancelled before the batch writes, and its permission is not checked then.
-    if (!call.access().recheck()) {
+    if (!call.isStillAllowed()) {
       return;
     }
     out.readsFrom(log.latest().number());

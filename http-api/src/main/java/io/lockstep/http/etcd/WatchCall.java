@@ -122,7 +122,7 @@ final class WatchCall implements RequestStream {
     waitingBytes = 0;
     call.restartTimeout();
     if (!out.hasBegun()) {
-      call.read(List.of(), view -> handle(batch, view));
+      call.readOwn(view -> handle(batch, view));
     } else if (batch.stream().anyMatch(WatchCall::needsRead)) {
       call.readPublic(view -> handle(batch, view));
     } else {
@@ -171,7 +171,7 @@ final class WatchCall implements RequestStream {
     Set<Request> forbidden = Collections.newSetFromMap(new IdentityHashMap<>());
     for (Request request : batch) {
       if (request instanceof Request.Create(WatchSpec spec)
-          && !call.access().admitsPart(view, spec.need())) {
+          && !call.streamAccess().admitsWatch(view, spec.need())) {
         forbidden.add(request);
       }
     }
@@ -188,7 +188,7 @@ final class WatchCall implements RequestStream {
       refusal = reserve(spec);
     }
     if (refusal != null) {
-      call.access().noLongerNeeds(spec.need());
+      call.streamAccess().watchEnded(spec.need());
       refuse(view, refusal);
       return;
     }
@@ -207,7 +207,7 @@ final class WatchCall implements RequestStream {
   /** Counts a watch against its user's quota and the memory. Returns the refusal, or null. */
   private @Nullable String reserve(WatchSpec spec) {
     try {
-      call.access().quota().openWatches(1);
+      call.quota().openWatches(1);
     } catch (ProblemException e) {
       anyRefused = true;
       return EXHAUSTED + EtcdError.of(e.problem()).message();
@@ -215,7 +215,7 @@ final class WatchCall implements RequestStream {
     if (call.memory().resizeWatches(weightBytes, weightBytes + spec.weightBytes())) {
       return null;
     }
-    call.access().quota().closeWatch();
+    call.quota().closeWatch();
     return EXHAUSTED + EtcdError.TOO_MANY_REQUESTS.message();
   }
 
@@ -249,7 +249,7 @@ final class WatchCall implements RequestStream {
       return; // The client has canceled it during its last batch.
     }
     remove(watch);
-    call.access().noLongerNeeds(watch.spec().need());
+    call.streamAccess().watchEnded(watch.spec().need());
     out.send(revision, response.setWatchId(watch.id()).setCanceled(true));
     progress.check();
   }
@@ -266,7 +266,7 @@ final class WatchCall implements RequestStream {
     watches.remove(watch.id());
     progress.remove(watch);
     watch.cancel();
-    call.access().quota().closeWatch();
+    call.quota().closeWatch();
     long remaining = weightBytes - watch.spec().weightBytes();
     call.memory().resizeWatches(weightBytes, remaining);
     weightBytes = remaining;

@@ -1,5 +1,6 @@
 package io.lockstep.http.keys;
 
+import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
 import io.lockstep.http.request.ProblemException;
@@ -97,7 +98,8 @@ final class RevertPreview {
     }
     Failure refusal = plan.refusal();
     if (refusal instanceof Failure.Forbidden(Need missing)) {
-      exchange.access().require(view, missing); // Throws, and records the refusal.
+      // Throws, and records the refusal.
+      exchange.access().require(view, new AccessCheck.ForNeed(missing));
     }
     if (refusal != null) {
       exchange.problem(Problems.of(refusal, null));

@@ -1,6 +1,7 @@
 package io.lockstep.http.keys;
 
 import io.lockstep.http.auth.AccessCheck;
+import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.Digits;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.JsonWriter;
@@ -16,7 +17,6 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.http.server.ReadTask;
-import io.lockstep.http.server.RequestAccess;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.apply.UndoSteps;
 import io.lockstep.kv.apply.UndoneKeys;
@@ -29,7 +29,6 @@ import io.lockstep.kv.watch.Revision;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.RequestRefusal;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -71,9 +70,9 @@ public final class UndoResource implements Resource {
     int limit = RevertPreview.limit(exchange.query());
     boolean allowsSteps = exchange.query().flag("steps");
     exchange.query().finish();
-    reads.currentIfAllowed(
+    reads.readOwn(
         exchange,
-        List.of(),
+        new Consistency.Linearizable(),
         (x, view) -> {
           RevertPreview.requireInHistory(view, revision);
           boolean inSteps = allowsSteps && view.undoSteps(revision).areSeveral();
@@ -81,7 +80,7 @@ public final class UndoResource implements Resource {
             throw new ProblemException(Problems.of(new Failure.LevelTooLow(Level.FIFTH), null));
           }
           Command.Undo first = new Command.Undo(revision, inSteps ? 0 : Command.Undo.WHOLE);
-          Iterator<Differences> steps = new Steps(x.access(), view, first);
+          Iterator<Differences> steps = new Steps(x, view, first);
           new RevertPreview(
                   x, view, steps, limit, (json, size) -> write(json, view, revision, size))
               .advance();
@@ -90,13 +89,13 @@ public final class UndoResource implements Resource {
 
   /** The keys of each command that an undo takes. */
   private static final class Steps implements Iterator<Differences> {
-    private final RequestAccess access;
+    private final Exchange exchange;
     private final KvView view;
     private Command.@Nullable Undo next;
     private boolean isObserved = true;
 
-    Steps(RequestAccess access, KvView view, Command.Undo first) {
-      this.access = access;
+    Steps(Exchange exchange, KvView view, Command.Undo first) {
+      this.exchange = exchange;
       this.view = view;
       this.next = first;
     }
@@ -112,8 +111,8 @@ public final class UndoResource implements Resource {
       UndoSteps steps = view.undoSteps(undo.revision());
       int position = undo.isStep() ? steps.next(undo.from()) : 0;
       next = position == 0 ? null : new Command.Undo(undo.revision(), position);
-      isObserved = isObserved && access.observe(view, checkOf(steps, undo, false));
-      return UndoneKeys.toRead(view.events(), undo, steps, access.reader(view));
+      isObserved = isObserved && exchange.auditRecord().observe(view, checkOf(steps, undo, false));
+      return UndoneKeys.toRead(view.events(), undo, steps, exchange.access().reader(view));
     }
   }
 
@@ -174,7 +173,7 @@ public final class UndoResource implements Resource {
   private void submit(Exchange exchange, Command.Undo undo, JsonBody json) {
     KvView view = coordinator.view();
     if (view.readable(undo.revision())) {
-      exchange.access().observe(view, checkOf(view.undoSteps(undo.revision()), undo, true));
+      exchange.auditRecord().observe(view, checkOf(view.undoSteps(undo.revision()), undo, true));
     }
     mutations.submit(exchange, undo, json, RevertResource::reverted);
   }

@@ -49,7 +49,7 @@ final class LeasePages {
     Reads.Reading reading =
         (x, view) -> {
           Authorization reader = x.access().reader(view);
-          String user = x.access().user();
+          String user = x.identity().user();
           show(
               x,
               view,

@@ -1,5 +1,6 @@
 package io.lockstep.http.locks;
 
+import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.Utf8;
@@ -55,10 +56,10 @@ final class ForceRelease {
     exchange
         .access()
         .whenAllowed(
-            force,
+            new AccessCheck.ForCommand(force),
             () ->
                 coordinator.submit(
-                    exchange.access().request(key, force),
+                    exchange.identity().request(key, force),
                     exchange.deadlineNanos(0),
                     new Reply(exchange, force)));
   }
@@ -96,7 +97,7 @@ final class ForceRelease {
                   + " reason="
                   + quoted(force.reason())
                   + " principal="
-                  + exchange().access().user()
+                  + exchange().identity().user()
                   + " "
                   + outcome(result));
       super.arrived(result);

@@ -80,11 +80,12 @@ public final class ListResource implements Resource {
     Consistency consistency = Consistency.of(query);
     query.finish();
     Keys.requireNamePrefix(range.prefix());
-    reads.readStale(
+    boolean stale = consistency instanceof Consistency.Stale;
+    reads.read(
         exchange,
         consistency,
         new Need.OnRange(kind, Verb.READ, KeyRange.prefix(range.prefix())),
-        (x, view, stale) -> {
+        (x, view) -> {
           if (sorted == null) {
             answer(x, view, stale, range, writer);
           } else {

@@ -1,5 +1,6 @@
 package io.lockstep.http.locks;
 
+import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
@@ -111,7 +112,11 @@ final class LockAcquisition {
             durable || key != null,
             coordinator.nonce(),
             waitMillis > 0);
-    exchange.access().whenAllowed(command, () -> submit(exchange, command, key, path, options));
+    exchange
+        .access()
+        .whenAllowed(
+            new AccessCheck.ForCommand(command),
+            () -> submit(exchange, command, key, path, options));
   }
 
   private void submit(
@@ -128,7 +133,7 @@ final class LockAcquisition {
             : new Reply(exchange, options, deadline);
     LockWait lockWait =
         coordinator.acquire(
-            exchange.access().request(key, command),
+            exchange.identity().request(key, command),
             command,
             durable
                 ? deadline - TimeUnit.MILLISECONDS.toNanos(options.request().waitMillis())

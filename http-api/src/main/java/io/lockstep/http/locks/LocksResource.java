@@ -138,8 +138,8 @@ public final class LocksResource implements Resource {
     if (history) {
       reads.read(exchange, consistency, need, (x, view) -> LockStatus.showHistory(x, view, name));
     } else {
-      reads.readStale(
-          exchange, consistency, need, (x, view, stale) -> LockStatus.show(x, view, stale, name));
+      boolean stale = consistency instanceof Consistency.Stale;
+      reads.read(exchange, consistency, need, (x, view) -> LockStatus.show(x, view, stale, name));
     }
   }
 }

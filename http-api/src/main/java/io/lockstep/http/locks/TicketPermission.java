@@ -1,5 +1,6 @@
 package io.lockstep.http.locks;
 
+import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.LockName;
@@ -41,7 +42,7 @@ final class TicketPermission {
 
   private static void whenAllowed(Exchange exchange, List<LockName> locks, Runnable then) {
     if (locks.size() > 1) {
-      exchange.access().whenAllowedToPoll(locks, then);
+      exchange.access().whenAllowed(new AccessCheck.ForTicket(locks), then);
     } else {
       then.run();
     }

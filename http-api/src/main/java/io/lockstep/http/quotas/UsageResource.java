@@ -53,7 +53,7 @@ public final class UsageResource implements Resource {
   /** A report on a thousand prefixes takes milliseconds, so a worker thread writes it. */
   private void answer(Exchange exchange, KvView view, Function<UsageReport, JsonWriter> content) {
     UsageReport report =
-        new UsageReport(view, node, exchange.access().reader(view), exchange.access().user());
+        new UsageReport(view, node, exchange.access().reader(view), exchange.identity().user());
     exchange
         .loop()
         .context()

@@ -34,7 +34,7 @@ public abstract class AnswerTask extends LoopTask implements SubmissionCallback 
     SubmissionResult given = result;
     if (given != null) {
       // If the client has lost a permission, the exchange ends here, and a grant is given back.
-      exchange.access().recheck();
+      exchange.isStillAllowed();
       arrived(given);
     }
   }
@@ -46,7 +46,7 @@ public abstract class AnswerTask extends LoopTask implements SubmissionCallback 
     }
     if (given instanceof SubmissionResult.Done done
         && done.applied().result() instanceof Failure.Forbidden) {
-      exchange.run(() -> exchange.access().unlessTokenIsRefused(() -> answered(given)));
+      exchange.run(() -> exchange.identity().unlessTokenIsRefused(() -> answered(given)));
     } else {
       exchange.run(() -> answered(given));
     }

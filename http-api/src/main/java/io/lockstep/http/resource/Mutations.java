@@ -1,5 +1,6 @@
 package io.lockstep.http.resource;
 
+import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.request.AppliedResults;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.JsonBody;
@@ -51,10 +52,10 @@ public final class Mutations {
     exchange
         .access()
         .whenAllowed(
-            command,
+            new AccessCheck.ForCommand(command),
             () ->
                 coordinator.submit(
-                    exchange.access().request(key, command),
+                    exchange.identity().request(key, command),
                     exchange.deadlineNanos(0),
                     new Reply(exchange, conditionOf(command), rendering)));
   }
@@ -105,7 +106,7 @@ public final class Mutations {
 
   private static boolean hasIdempotencyKey(Exchange exchange) {
     return exchange.header(HeaderNames.IDEMPOTENCY_KEY) != null
-        && !exchange.access().isKeyIgnored();
+        && !exchange.identity().isKeyIgnored();
   }
 
   /** Responds with the reason why a command was refused. */

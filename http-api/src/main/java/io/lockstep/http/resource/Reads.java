@@ -1,5 +1,7 @@
 package io.lockstep.http.resource;
 
+import io.lockstep.http.auth.AccessCheck;
+import io.lockstep.http.auth.Permissions;
 import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.Problem;
@@ -22,9 +24,11 @@ public final class Reads {
   private static final String UNKNOWN_AGE = "unknown";
 
   private final Coordinator coordinator;
+  private final Permissions permissions;
 
   public Reads(Coordinator coordinator) {
     this.coordinator = coordinator;
+    this.permissions = new Permissions(coordinator);
   }
 
   /** Responds to a read from a view that is new enough. */
@@ -39,41 +43,6 @@ public final class Reads {
    */
   public void current(Exchange exchange, Need need, Reading reading) {
     read(exchange, new Consistency.Linearizable(), need, reading);
-  }
-
-  /** As {@link #current}, for a request that needs several permissions, or none. */
-  public void currentIfAllowed(Exchange exchange, List<Need> needs, Reading reading) {
-    readChecked(
-        exchange,
-        new Consistency.Linearizable(),
-        0,
-        (x, view) -> {
-          x.access().requireKnown(view);
-          needs.forEach(need -> x.access().require(view, need));
-          reading.read(x, view);
-        });
-  }
-
-  /** As {@link #currentIfAllowed}, for a state of any age. */
-  public void staleIfAllowed(Exchange exchange, List<Need> needs, Reading reading) {
-    Consistency stale = new Consistency.Stale();
-    readChecked(exchange, stale, 0, checked(stale, needs, reading));
-  }
-
-  /** Like {@link Reading}, for responses that differ between stale reads and other reads. */
-  public interface StaleReading {
-    /**
-     * Called on the event loop of the exchange.
-     *
-     * @param stale whether the client accepts a state of any age
-     */
-    void read(Exchange exchange, KvView view, boolean stale);
-  }
-
-  /** As {@link #read}, for responses that differ between stale reads and other reads. */
-  public void readStale(Exchange exchange, Consistency wanted, Need need, StaleReading reading) {
-    boolean stale = wanted instanceof Consistency.Stale;
-    read(exchange, wanted, need, (x, view) -> reading.read(x, view, stale));
   }
 
   /**
@@ -98,14 +67,22 @@ public final class Reads {
     readChecked(exchange, wanted, atRevision, checked(wanted, List.of(need), reading));
   }
 
-  /** As {@link #read}, for a response that contains only the client's own data. */
+  /** As {@link #read}, for a request that needs several permissions. */
+  public void read(Exchange exchange, Consistency wanted, List<Need> needs, Reading reading) {
+    readChecked(exchange, wanted, 0, checked(wanted, needs, reading));
+  }
+
+  /**
+   * As {@link #read}, for each known client. The response contains only the client's own data, or
+   * {@code reading} checks the permissions for the rest.
+   */
   public void readOwn(Exchange exchange, Consistency wanted, Reading reading) {
     readChecked(
         exchange,
         wanted,
         0,
         (x, view) -> {
-          x.access().requireKnown(view);
+          x.access().require(view, new AccessCheck.ForAnyUser());
           reading.read(x, view);
         });
   }
@@ -120,7 +97,7 @@ public final class Reads {
     if (!coordinator.mayServe()) {
       throw new ProblemException(Problems.of(RequestRefusal.DIVERGED));
     }
-    exchange.access().quota().countRequest();
+    exchange.quota().countRequest();
     switch (wanted) {
       case Consistency.Linearizable linearizable ->
           coordinator.read(
@@ -149,15 +126,19 @@ public final class Reads {
   private Reading checked(Consistency wanted, List<Need> needs, Reading reading) {
     return (exchange, view) -> {
       boolean weak = !(wanted instanceof Consistency.Linearizable);
-      if (weak && needs.stream().anyMatch(need -> exchange.access().isRefused(view, need))) {
-        exchange.access().identifyAgain();
+      if (weak && needs.stream().anyMatch(need -> isRefused(exchange, view, need))) {
+        exchange.identity().identifyAgain();
         Consistency current = new Consistency.Linearizable();
         readChecked(exchange, current, 0, checked(current, needs, reading));
       } else {
-        needs.forEach(need -> exchange.access().require(view, need));
+        needs.forEach(need -> exchange.access().require(view, new AccessCheck.ForNeed(need)));
         reading.read(exchange, view);
       }
     };
+  }
+
+  private boolean isRefused(Exchange exchange, KvView view, Need need) {
+    return permissions.isRefused(exchange.identity(), view, new AccessCheck.ForNeed(need));
   }
 
   /**

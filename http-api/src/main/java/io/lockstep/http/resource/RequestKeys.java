@@ -55,7 +55,7 @@ public final class RequestKeys {
             sent);
     // Members that support only the first level would not compare the second digest.
     Bytes digests = view.level() > Level.FIRST ? concatenate(digest, meaningDigest.get()) : digest;
-    return new RequestKey(exchange.access().user(), text, digests);
+    return new RequestKey(exchange.identity().user(), text, digests);
   }
 
   /** The digest of the normalized request. Equivalent requests have the same digest. */

@@ -42,7 +42,7 @@ public final class RequestsResource implements Resource {
   }
 
   private static void show(Exchange exchange, KvView view, Bytes key) {
-    String user = exchange.access().user();
+    String user = exchange.identity().user();
     KnownRequest known = view.request(user, key);
     boolean isOwn = known != null || view.access().mode() != AuthMode.ENFORCE;
     if (known == null) {

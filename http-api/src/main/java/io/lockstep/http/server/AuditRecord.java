@@ -6,7 +6,9 @@ import io.lockstep.http.audit.AuditObjects;
 import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.RequestOutcome;
+import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Result;
@@ -18,15 +20,63 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a request for the audit log: its client, its route, the objects that it names, and its
- * outcome. Contains no value, no header and no secret.
+ * outcome. Contains no value, no header and no secret. Owned by the loop of the exchange.
  */
-final class AuditRecord {
+public final class AuditRecord {
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
   private static final int FIRST_ERROR = 400;
   private static final int SERVER_ERROR = 500;
 
-  private AuditRecord() {}
+  private final Exchange exchange;
+
+  /** The user name of a login attempt; null for all other requests. */
+  private @Nullable String login;
+
+  /** The permission for which the request or one of its watches was refused; null for none. */
+  private @Nullable Need lacking;
+
+  private boolean watchRefused;
+
+  AuditRecord(Exchange exchange) {
+    this.exchange = exchange;
+  }
+
+  /** Records that the client tries to log in with a password. */
+  public void login(String asUser) {
+    login = asUser;
+  }
+
+  /**
+   * Records permissions that other code enforces, for the audit log and the mode {@code observe}.
+   * Returns false if that mode has counted the request as refused.
+   */
+  public boolean observe(KvView view, AccessCheck check) {
+    RequestAccess access = exchange.access();
+    if (!exchange.isRead()) {
+      access.checks().add(check);
+    }
+    Need missing = view.access().mode() == AuthMode.OBSERVE ? access.missing(view, check) : null;
+    if (missing != null) {
+      access.count(missing);
+    }
+    return missing == null;
+  }
+
+  /**
+   * Records that a check ends the request.
+   *
+   * @param missing null if the client lacks no permission, but is not known
+   */
+  void refused(@Nullable Need missing) {
+    lacking = missing;
+  }
+
+  /** Records that a watch was refused, although its stream continues. */
+  void watchRefused(Need missing) {
+    lacking = missing;
+    watchRefused = true;
+  }
 
   /**
    * Writes the audit line for a request, unless it was an allowed read. Backups and login attempts
@@ -35,44 +85,38 @@ final class AuditRecord {
    * @param status the HTTP status; 0 if the client disconnected before the response
    * @param reported the outcome that an error response reported; null if it reported none
    */
-  static void write(Exchange exchange, int status, @Nullable RequestOutcome reported) {
-    AuditLog log = exchange.serverContext().audit();
-    if (log == null) {
-      return;
-    }
-    RequestAccess access = exchange.access();
+  void write(AuditLog log, int status, @Nullable RequestOutcome reported) {
     AuditObjects objects = new AuditObjects();
-    access.checks().forEach(check -> check.forEachNeed(objects::add));
-    boolean refused = status == UNAUTHORIZED || status == FORBIDDEN || access.isPartRefused();
-    Command command = lastCommand(exchange);
+    exchange.access().checks().forEach(check -> check.forEachNeed(objects::add));
+    exchange.watchChecks().forEach(check -> check.forEachNeed(objects::add));
+    boolean refused = status == UNAUTHORIZED || status == FORBIDDEN || watchRefused;
+    Command command = lastCommand();
     Consumer<JsonWriter> change = command == null ? null : AuditChanges.of(command, !refused);
     // An undo may have no objects: this node may no longer have the revision that names its keys.
-    if (refused || access.loginUser() != null || objects.hasChange() || change != null) {
-      JsonWriter json = begin(exchange);
-      writeChange(json, exchange, change);
-      writeObjects(json, exchange, objects, refused);
+    if (refused || login != null || objects.hasChange() || change != null) {
+      JsonWriter json = begin();
+      writeChange(json, change);
+      writeObjects(json, objects, refused);
       RequestOutcome outcome = refused ? RequestOutcome.NOT_APPLIED : outcomeOf(status);
       end(json, exchange.record(), status, reported == null ? outcome : reported);
       log.write(new String(json.array(), 0, json.size(), StandardCharsets.UTF_8));
     }
   }
 
-  private static JsonWriter begin(Exchange exchange) {
+  private JsonWriter begin() {
     long wallMillis = exchange.serverContext().nodeInfo().wallMillis();
     JsonWriter json =
         new JsonWriter(256)
             .begin()
             .field("at", Instant.ofEpochMilli(wallMillis).toString())
-            .field("user", exchange.access().user())
-            .field("by", exchange.access().credential())
+            .field("user", exchange.identity().user())
+            .field("by", exchange.identity().credential())
             .field("from", exchange.address())
             .field("route", exchange.record().operation());
-    String login = exchange.access().loginUser();
     return login == null ? json : json.field("login", login);
   }
 
-  private static void writeChange(
-      JsonWriter json, Exchange exchange, @Nullable Consumer<JsonWriter> ofCommand) {
+  private void writeChange(JsonWriter json, @Nullable Consumer<JsonWriter> ofCommand) {
     MembershipChange membership = exchange.record().membershipChange();
     if (membership != null) {
       AuditChanges.write(json, membership);
@@ -82,13 +126,11 @@ final class AuditRecord {
   }
 
   /** Of a transaction that was executed, lists only the conditions and the steps that ran. */
-  private static void writeObjects(
-      JsonWriter json, Exchange exchange, AuditObjects requested, boolean refused) {
+  private void writeObjects(JsonWriter json, AuditObjects requested, boolean refused) {
     AppliedResult applied = exchange.record().applied();
-    Need lacking = exchange.access().lacking();
     if (refused) {
       requested.writeRefused(json, lacking);
-    } else if (lastCommand(exchange) instanceof Command.Txn txn
+    } else if (lastCommand() instanceof Command.Txn txn
         && applied != null
         && applied.result() instanceof Result.TxnDone done) {
       AuditObjects.ofExecuted(txn, done).write(json);
@@ -100,7 +142,7 @@ final class AuditRecord {
     }
   }
 
-  private static @Nullable Command lastCommand(Exchange exchange) {
+  private @Nullable Command lastCommand() {
     for (AccessCheck check : exchange.access().checks().reversed()) {
       if (check instanceof AccessCheck.ForCommand(Command command, _)) {
         return command;

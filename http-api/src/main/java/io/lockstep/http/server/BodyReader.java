@@ -130,7 +130,9 @@ final class BodyReader implements BodyListener {
   private @Nullable Problem reserve(int bytes) {
     if (bytes > RequestMemory.SMALL_BYTES) {
       try {
-        exchange.access().countUpload();
+        if (exchange.serverContext().access() != null) { // A node that is starting has no quotas.
+          exchange.quota().countUpload();
+        }
       } catch (ProblemException e) {
         return e.problem();
       }

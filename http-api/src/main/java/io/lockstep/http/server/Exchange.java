@@ -1,5 +1,6 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.connection.RequestChannel;
 import io.lockstep.http.request.Durations;
 import io.lockstep.http.request.HeaderNames;
@@ -14,6 +15,7 @@ import io.lockstep.http.tls.ClientIdentity;
 import io.lockstep.raft.bytes.Bytes;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,11 @@ public final class Exchange {
   private final HttpLoop loop;
   private final ServerContext serverContext;
   private final RequestRecord record;
+  private final RequestIdentity identity;
   private final RequestAccess access;
+  private @Nullable RequestQuota quota;
+  private @Nullable StreamAccess streamAccess;
+  private @Nullable AuditRecord auditRecord;
   private @Nullable Target target;
   private @Nullable Query query;
   private boolean over;
@@ -52,7 +58,8 @@ public final class Exchange {
     this.loop = loop;
     this.serverContext = parts;
     this.record = new RequestRecord(this, parts);
-    this.access = new RequestAccess(this, parts.access());
+    this.identity = new RequestIdentity(this);
+    this.access = new RequestAccess(this, identity);
   }
 
   /** The request's method, in capitals. */
@@ -134,9 +141,43 @@ public final class Exchange {
     return connection.identity(serverContext.tls());
   }
 
-  /** The client and its permissions. */
+  /** The user who sends this request. */
+  public RequestIdentity identity() {
+    return identity;
+  }
+
+  /** The permission checks of this request. */
   public RequestAccess access() {
     return access;
+  }
+
+  /** The share of this request in the quota of its user. */
+  public RequestQuota quota() {
+    if (quota == null) {
+      quota = new RequestQuota(this, serverContext.requireAccess());
+    }
+    return quota;
+  }
+
+  /** The checks that this request repeats while it streams or waits. */
+  public StreamAccess streamAccess() {
+    if (streamAccess == null) {
+      streamAccess = new StreamAccess(this);
+    }
+    return streamAccess;
+  }
+
+  /** The checks of the watches that the client has added to this stream. */
+  Set<AccessCheck> watchChecks() {
+    return streamAccess == null ? Set.of() : streamAccess.watchChecks();
+  }
+
+  /** The facts about this request that only the audit log reports. */
+  public AuditRecord auditRecord() {
+    if (auditRecord == null) {
+      auditRecord = new AuditRecord(this);
+    }
+    return auditRecord;
   }
 
   /** The address of the client; empty for a Unix socket. */
@@ -231,7 +272,7 @@ public final class Exchange {
   public void run(Runnable step) {
     RequestRecord outer = loop.swapRequest(record);
     try {
-      if (access.recheck()) {
+      if (isStillAllowed()) {
         step.run();
       }
     } catch (ProblemException e) {
@@ -271,11 +312,26 @@ public final class Exchange {
         });
   }
 
+  /**
+   * Ends a waiting or streaming request, and returns false, if the client has lost its token or a
+   * required permission. Other requests continue, because they get their result soon.
+   *
+   * <p>Call this after reading the state and before sending it. The check then sees each revocation
+   * that the log has before that state.
+   */
+  public boolean isStillAllowed() {
+    return !mayStayOpen() || streamAccess().recheck();
+  }
+
+  private boolean mayStayOpen() {
+    return streamAccess != null || isWaiting();
+  }
+
   /** Keeps the token of an open request valid, and ends the request if it has lost a permission. */
   public void recheckPermissions() {
-    if (!over) {
-      access.tokenIsInUse();
-      access.recheck();
+    if (!over && mayStayOpen()) {
+      streamAccess().tokenIsInUse();
+      streamAccess().recheck();
     }
   }
 
@@ -436,8 +492,7 @@ public final class Exchange {
   void disconnected() {
     if (!over) {
       over = true;
-      serverContext.requestMemory().release(this);
-      access.ended();
+      releaseShares();
       record.disconnected();
       Runnable action = onDisconnect;
       onDisconnect = null;
@@ -451,11 +506,18 @@ public final class Exchange {
   void complete(int status) {
     over = true;
     onDisconnect = null;
-    serverContext.requestMemory().release(this);
-    access.ended();
+    releaseShares();
     long now = serverContext.nodeInfo().nanoTime();
     connection.end(this, now);
     record.answered(status, now);
+  }
+
+  /** Gives back this request's memory, and its share in the quota of its user. */
+  private void releaseShares() {
+    serverContext.requestMemory().release(this);
+    if (quota != null) {
+      quota.requestEnded();
+    }
   }
 
   /** Whether the method is GET or HEAD, which change nothing. */

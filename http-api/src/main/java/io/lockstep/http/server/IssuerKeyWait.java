@@ -22,7 +22,7 @@ final class IssuerKeyWait {
    * @return whether the request waits
    */
   static boolean run(Exchange exchange, @Nullable TokenVerifier tokens, Runnable then) {
-    String header = tokens == null ? null : exchange.access().authorization();
+    String header = tokens == null ? null : exchange.identity().authorization();
     String token = header == null ? null : BearerToken.textOf(header);
     CompletionStage<?> fetch =
         tokens == null || token == null ? null : tokens.fetchMissingKey(token);

@@ -1,293 +1,102 @@
 package io.lockstep.http.server;
 
 import io.lockstep.http.auth.AccessCheck;
-import io.lockstep.http.auth.BearerToken;
-import io.lockstep.http.auth.Caller;
+import io.lockstep.http.auth.LongKeys;
+import io.lockstep.http.auth.Permissions;
+import io.lockstep.http.auth.RefusedRequests;
+import io.lockstep.http.request.AccessProblems;
+import io.lockstep.http.request.AppliedResults;
+import io.lockstep.http.request.HeaderNames;
+import io.lockstep.http.request.IdempotencyKey;
+import io.lockstep.http.request.KeyProblems;
 import io.lockstep.http.request.Problem;
-import io.lockstep.http.request.RequestOutcome;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Problems;
+import io.lockstep.kv.KnownRequest;
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.access.AccessTable;
-import io.lockstep.kv.access.Rights;
 import io.lockstep.kv.apply.Authorization;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
-import io.lockstep.kv.command.LockName;
+import io.lockstep.kv.command.Failure.LevelTooLow;
 import io.lockstep.kv.command.Need;
-import io.lockstep.kv.command.ObjectKind;
-import io.lockstep.kv.command.Request;
-import io.lockstep.kv.command.RequestKey;
-import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.Invariant;
-import io.vertx.core.http.HttpHeaders;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of one request, and the permissions that it needs while the request is open. Owned by
- * the loop of the exchange.
+ * Checks the permissions of one request. Most routes leave this to {@code Mutations} or {@code
+ * Reads}: see "Ask for permission" in docs/architecture.md. Owned by the loop of the exchange.
+ *
+ * <p>The state machine checks each command again when it applies it, and each read is checked
+ * against the state that it reads. So the check of a command here only keeps refused commands out
+ * of the log. Before this node refuses a command, it confirms that its state is current, because a
+ * new permission or level may not have arrived yet.
  */
 public final class RequestAccess {
+  /** How long {@link #whenAllowedNow} may still accept a permission that was revoked. */
+  private static final long REVOKED_MILLIS_MAX = 2_000;
+
   private final Exchange exchange;
-  private final @Nullable AccessControl control;
+  private final RequestIdentity client;
   private final List<AccessCheck> checks = new ArrayList<>(1);
-
-  /** The checks of the open parts of a stream; null until there is one. */
-  private @Nullable WatchChecks parts;
-
-  private @Nullable Caller caller;
-  private @Nullable RequestQuota quota;
-  private @Nullable String login;
-  private @Nullable String authorization;
-  private @Nullable Need lacking;
-  private boolean needsToken;
   private boolean allowed;
-  private boolean keyIgnored;
-  private boolean revoked;
-  private boolean partRefused;
 
-  /** The response, once it has begun as a stream. */
-  private @Nullable ResponseStream stream;
-
-  /** The users and roles with which {@link #recheck} last passed all checks; null for none. */
-  private @Nullable AccessTable checkedWith;
-
-  /**
-   * Creates the access state of one request.
-   *
-   * @param control null while the node is starting and serves no data yet
-   */
-  RequestAccess(Exchange exchange, @Nullable AccessControl control) {
+  RequestAccess(Exchange exchange, RequestIdentity client) {
     this.exchange = exchange;
-    this.control = control;
+    this.client = client;
   }
 
   private AccessControl control() {
-    return Invariant.present(control, "a node that serves data has access control");
+    return exchange.serverContext().requireAccess();
   }
 
-  /** The share of this request in the quota of its user. */
-  public RequestQuota quota() {
-    if (quota == null) {
-      quota = new RequestQuota(exchange, control());
-    }
-    return quota;
-  }
-
-  /** See {@link RequestQuota#countUpload}. A node that is starting has no quotas. */
-  void countUpload() {
-    if (control != null) {
-      quota().countUpload();
-    }
-  }
-
-  /** Called when the response is complete, or the client has disconnected. */
-  void ended() {
-    if (quota != null) {
-      quota.requestEnded();
-    }
-  }
-
-  /** The value of the header {@code Authorization}, or its replacement; null if there is none. */
-  public @Nullable String authorization() {
-    return authorization == null ? exchange.header(HttpHeaders.AUTHORIZATION) : authorization;
-  }
-
-  /** Replaces the header {@code Authorization}, for a protocol that sends its token elsewhere. */
-  public void useToken(String token) {
-    authorization = BearerToken.textOf(token) == null ? "Bearer " + token : token;
-  }
-
-  /** The client, identified by its token or its certificate. */
-  Caller caller() {
-    Caller identified = caller;
-    if (identified == null) {
-      identified = control == null ? Caller.ANONYMOUS : control.identify(exchange);
-      caller = identified;
-    }
-    return identified;
-  }
-
-  /** The client; null if no step of the request has identified it yet. */
-  @Nullable Caller identifiedCaller() {
-    return caller;
-  }
-
-  /** The name of the client's user. */
-  public String user() {
-    return caller().principal().user();
-  }
-
-  /** Identifies the client again, because this node may know more users by now. */
-  public void identifyAgain() {
-    caller = null;
-  }
-
-  /** Wraps a command of this client in the {@link Request} that goes into the log. */
-  public Request request(@Nullable RequestKey key, Command command) {
-    // Use the current user: the client may have been identified again since the key was read.
-    RequestKey own = key == null ? null : new RequestKey(user(), key.text(), key.fingerprint());
-    keyIgnored = own != null && control().ignoresKey(exchange, own);
-    return new Request(caller().principal().text(), keyIgnored ? null : own, command);
-  }
-
-  /** Whether {@link #request} left out the idempotency key, so that no answer is stored. */
-  public boolean isKeyIgnored() {
-    return keyIgnored;
-  }
-
-  /** Runs {@code then} if the client may submit {@code command}. May run it asynchronously. */
-  public void whenAllowed(Command command, Runnable then) {
-    quota()
-        .admit(
-            command,
-            () -> control().whenAllowed(exchange, new AccessCheck.ForCommand(command), then));
-  }
-
-  /** Runs {@code then} if the client has the permission {@code need}. May run it asynchronously. */
+  /** As {@link #whenAllowed(AccessCheck, Runnable)}, for a single permission. */
   public void whenAllowed(Need need, Runnable then) {
-    quota().countOpen();
-    control().whenAllowed(exchange, new AccessCheck.ForNeed(need), then);
+    whenAllowed(new AccessCheck.ForNeed(need), then);
   }
 
-  /** Runs {@code then} if the client may poll a ticket for {@code locks}. May run it later. */
-  public void whenAllowedToPoll(List<LockName> locks, Runnable then) {
-    AccessCheck check = new AccessCheck.ForTicket(locks);
-    if (checks.contains(check)) {
-      then.run(); // The request has passed this check, and recheck repeats it.
-    } else {
-      control().whenAllowed(exchange, check, then);
+  /**
+   * Counts the request against the quota of its user. Then runs {@code then}, perhaps later, if the
+   * cluster has the level and the client has the permissions of {@code check}.
+   */
+  public void whenAllowed(AccessCheck check, Runnable then) {
+    switch (check) {
+      case AccessCheck.ForCommand(Command command, _) ->
+          exchange.quota().admit(command, () -> check(check, then));
+      case AccessCheck.ForNeed _, AccessCheck.ForAnyUser _, AccessCheck.ForUndo _ -> {
+        exchange.quota().countOpen();
+        check(check, then);
+      }
+      // The request has passed this check, and StreamAccess repeats it.
+      case AccessCheck.ForTicket _ when checks.contains(check) -> then.run();
+      // The check of the lock in the path has counted the request.
+      case AccessCheck.ForTicket _ -> check(check, then);
     }
   }
 
   /**
-   * As {@link #whenAllowed(Need, Runnable)}, for a change that is not checked again when it is
-   * applied, because it is not a state machine command.
+   * As {@link #whenAllowed}, for a change that is no command, so that the state machine does not
+   * check it again. If this node's state may be older than {@link #REVOKED_MILLIS_MAX}, first
+   * confirms that it is current.
    */
   public void whenAllowedNow(Need need, Runnable then) {
-    quota().countOpen();
-    control().whenAllowedNow(exchange, new AccessCheck.ForNeed(need), then);
-  }
-
-  /** See {@link AccessControl#unlessTokenIsRefused}. */
-  public void unlessTokenIsRefused(Runnable then) {
-    control().unlessTokenIsRefused(exchange, then);
-  }
-
-  /** Throws if {@code view} does not give the client the permission for {@code need}. */
-  public void require(KvView view, Need need) {
-    control().require(exchange, view, new AccessCheck.ForNeed(need));
-  }
-
-  /**
-   * Records permissions that other code enforces, for the audit log and the mode {@code observe}.
-   * Returns false if that mode has counted the request as refused.
-   */
-  public boolean observe(KvView view, AccessCheck check) {
-    if (!exchange.isRead()) {
-      checks.add(check);
-    }
-    return control().observe(exchange, view, check);
-  }
-
-  /** See {@link AccessControl#admitsPart}. {@code need} must be the permission to read keys. */
-  public boolean admitsPart(KvView view, Need need) {
+    exchange.quota().countOpen();
     AccessCheck check = new AccessCheck.ForNeed(need);
-    boolean admitted = control().admitsPart(exchange, view, check);
-    if (admitted) {
-      allowed = true;
-      parts = parts == null ? new WatchChecks(this::recheckLater) : parts;
-      parts.add(check);
-      if (view.access() != checkedWith) {
-        parts.setReadable(null);
-      }
+    if (control().coordinator().local().within(REVOKED_MILLIS_MAX)) {
+      check(check, then);
     } else {
-      lacking = need;
-      partRefused = true;
+      checkWhenCurrent(check, then);
     }
-    return admitted;
-  }
-
-  private void recheckLater(Runnable before) {
-    exchange.later(
-        () -> {
-          before.run();
-          recheck();
-        });
   }
 
   /**
-   * Declares that the next writes have the data of the part that was admitted with {@code need}.
+   * Throws if the permissions of {@code check} are enforced, and the client is unknown or lacks one
+   * of them in {@code view}.
    */
-  public void sendsPart(Need need) {
-    Invariant.present(parts, "a part is admitted before it sends")
-        .setSending(new AccessCheck.ForNeed(need));
-  }
-
-  /** Whether {@link #admitsPart} has returned false. */
-  boolean isPartRefused() {
-    return partRefused;
-  }
-
-  /** Whether {@link #require} would throw. */
-  public boolean isRefused(KvView view, Need need) {
-    return control().permissions().isRefused(this::caller, view, new AccessCheck.ForNeed(need));
-  }
-
-  /** Records for the audit log that the client tries to log in with a password. */
-  public void login(String asUser) {
-    login = asUser;
-  }
-
-  /** The threads that check and hash passwords, which all loops share. */
-  public PasswordWorkers passwordWorkers() {
-    return control().passwordWorkers();
-  }
-
-  /** The user name of a login attempt; null for all other requests. */
-  @Nullable String loginUser() {
-    return login;
-  }
-
-  /** How the client was identified, in human-readable form. */
-  public String credential() {
-    return caller().credential();
-  }
-
-  /**
-   * Returns whether the client has a valid token of an existing user, and so needs no certificate.
-   * If so, {@link #recheck} ends the request when the token or the user is no longer valid.
-   */
-  public boolean replacesCertificate() {
-    needsToken =
-        control != null
-            && caller().isAuthenticated()
-            && control.permissions().isKnown(this::caller, control.view());
-    return needsToken;
-  }
-
-  /** Whether permissions are enforced. */
-  public boolean isEnforced() {
-    return control != null && control.isEnforced();
-  }
-
-  /** Whether the client has the permission {@code need}, whether or not it is enforced. */
-  public boolean allows(KvView view, Need need) {
-    return view.authorization(caller().principal().text()).allows(need);
-  }
-
-  /** All permissions of the client, whether or not they are enforced. */
-  public Rights rights(KvView view) {
-    return view.authorization(caller().principal().text()).rights();
-  }
-
-  /**
-   * Throws if permissions are enforced and the client is unknown. For requests that show a client
-   * only its own data.
-   */
-  public void requireKnown(KvView view) {
-    control().require(exchange, view, new AccessCheck.ForAnyUser());
+  public void require(KvView view, AccessCheck check) {
+    verify(view, check);
+    passed(check);
   }
 
   /**
@@ -295,52 +104,143 @@ public final class RequestAccess {
    * enforced, so that the client may see everything.
    */
   public @Nullable Authorization reader(KvView view) {
-    return control().permissions().reader(this::caller, view);
-  }
-
-  /** Records that the client has the permissions of {@code check} at the moment. */
-  void allowed(AccessCheck check) {
-    allowed = true;
-    checks.add(check);
-  }
-
-  /** Undoes one successful {@link #admitsPart}, because that part of a stream has ended. */
-  public void noLongerNeeds(Need need) {
-    if (parts != null) {
-      parts.remove(new AccessCheck.ForNeed(need));
-    }
-  }
-
-  /** Undoes one successful check of {@code command}, because the stream has sent its result. */
-  public void noLongerNeeds(Command command) {
-    checks.remove(new AccessCheck.ForCommand(command));
-  }
-
-  /**
-   * Records for the audit log that {@code check} ends the request.
-   *
-   * @param missing null if the client lacks no permission, but is not known
-   */
-  void refused(AccessCheck check, @Nullable Need missing) {
-    lacking = missing;
-    if (!checks.contains(check) && (parts == null || !parts.all().contains(check))) {
-      checks.add(check);
-    }
-  }
-
-  /** The checks that the request has passed or failed so far. */
-  List<AccessCheck> checks() {
-    return parts == null ? checks : Stream.concat(checks.stream(), parts.all().stream()).toList();
-  }
-
-  /** The permission for which the request was refused; null for none. */
-  @Nullable Need lacking() {
-    return lacking;
+    return control().permissions().reader(client, view);
   }
 
   /** Records that every client may make this request. */
   public void allowAlways() {
     allowed = true;
+  }
+
+  private void check(AccessCheck check, Runnable then) {
+    KvView present = control().view();
+    Need missing = missing(present, check);
+    boolean isAllowed = isAllowed(present, check, missing);
+    // The log entry of a command names the client, so this node must identify the client first.
+    boolean isNamed = !(check instanceof AccessCheck.ForCommand) || client.isCertain();
+    if (isAllowed && isNamed && levelRefusal(present.level(), check) == null) {
+      if (missing != null) {
+        count(missing); // The mode observe tolerates it.
+      }
+      passed(check);
+      then.run();
+    } else {
+      checkWhenCurrent(check, then);
+    }
+  }
+
+  /** Confirms that the state is current, and then checks the level and the permissions. */
+  private void checkWhenCurrent(AccessCheck check, Runnable then) {
+    control()
+        .whenCurrent(
+            exchange,
+            () -> {
+              Problem tooLow = levelRefusal(control().view().level(), check);
+              if (tooLow != null) {
+                throw new ProblemException(tooLow);
+              }
+              client.identifyAgain();
+              require(control().view(), check);
+              then.run();
+            });
+  }
+
+  /** The error if the request needs a level above {@code level}; null if it does not. */
+  private static @Nullable Problem levelRefusal(int level, AccessCheck check) {
+    if (level < check.level()) {
+      return Problems.of(new LevelTooLow(check.level()), null);
+    }
+    Bytes key = LongKeys.refusedAt(level, check);
+    return key == null ? null : KeyProblems.needsHigherLevel(key);
+  }
+
+  /** As {@link #require}, but does not record that the request has passed the check. */
+  private void verify(KvView view, AccessCheck check) {
+    Need missing = missing(view, check);
+    Problem refusal = refusal(view, check, missing);
+    if (missing != null) {
+      count(missing);
+    }
+    if (refusal != null) {
+      throw new ProblemException(outcomeOfRetry(view, refusal));
+    }
+  }
+
+  /**
+   * As {@link #require}, for one of several watches, whose checks {@link StreamAccess} keeps. If a
+   * client with valid credentials lacks the permission, returns false, so that its other watches
+   * can continue.
+   */
+  boolean admits(KvView view, AccessCheck check) {
+    Need missing = missing(view, check);
+    if (missing != null
+        && control().permissions().isEnforced(view, check)
+        && client.hasValidCredentials(view)) {
+      count(missing);
+      return false;
+    }
+    verify(view, check);
+    allowed = true;
+    return true;
+  }
+
+  /** The error if {@code view} refuses the client at this moment; null if it does not. */
+  @Nullable Problem refusal(KvView view, AccessCheck check) {
+    return refusal(view, check, missing(view, check));
+  }
+
+  private @Nullable Problem refusal(KvView view, AccessCheck check, @Nullable Need missing) {
+    if (isAllowed(view, check, missing)) {
+      return null;
+    }
+    exchange.auditRecord().refused(missing);
+    if (!checks.contains(check) && !exchange.watchChecks().contains(check)) {
+      checks.add(check);
+    }
+    return missing != null && client.hasValidCredentials(view)
+        ? AccessProblems.forbidden(check.reported(missing))
+        : client.unauthenticated(view);
+  }
+
+  /** See {@link Permissions#missing}. */
+  @Nullable Need missing(KvView view, AccessCheck check) {
+    return control().permissions().missing(client, view, check);
+  }
+
+  private boolean isAllowed(KvView view, AccessCheck check, @Nullable Need missing) {
+    return !control().permissions().isEnforced(view, check)
+        || missing == null && client.isKnown(view);
+  }
+
+  /** Returns {@code problem}. For a retry, adds the outcome of the first attempt to it. */
+  private Problem outcomeOfRetry(KvView view, Problem problem) {
+    String header = exchange.header(HeaderNames.IDEMPOTENCY_KEY);
+    KnownRequest first =
+        header == null || client.get().hasUnknownToken()
+            ? null
+            : view.request(client.user(), IdempotencyKey.parse(header));
+    return first == null ? problem : problem.withOutcome(AppliedResults.outcomeOf(first.answer()));
+  }
+
+  /** Adds this request to the node's {@link RefusedRequests}. */
+  void count(Need missing) {
+    RefusedRequests.Kind kind =
+        new RefusedRequests.Kind(
+            client.user(), exchange.address(), exchange.record().operation(), missing);
+    control().refused().add(kind);
+  }
+
+  private void passed(AccessCheck check) {
+    allowed = true;
+    checks.add(check);
+  }
+
+  /**
+   * The checks that the request has passed or failed so far, without those of a stream's watches.
+   * {@link AuditRecord} adds to this list, and {@link StreamAccess} removes from it.
+   */
+  List<AccessCheck> checks() {
+    return checks;
   }
 
   /**
@@ -350,79 +250,7 @@ public final class RequestAccess {
   void requireChecked(int status) {
     boolean success = status / 100 == 2;
     Invariant.check(
-        !success || allowed || !isEnforced(), "permissions are checked before a response");
-  }
-
-  /** See {@link AccessControl#tokenIsInUse}. */
-  void tokenIsInUse() {
-    if (control != null && (stream != null || exchange.isWaiting())) {
-      control.tokenIsInUse(exchange);
-    }
-  }
-
-  /** Records that the response has begun as a stream. */
-  void streamsTo(ResponseStream begun) {
-    stream = begun;
-  }
-
-  /**
-   * Ends a waiting or streaming request, and returns false, if the client has lost its token or a
-   * required permission. Other requests continue, because they get their result soon.
-   *
-   * <p>Call this after reading the state and before sending it. The check then sees each revocation
-   * that the log has before that state.
-   */
-  public boolean recheck() {
-    if (control == null || exchange.isOver() || stream == null && !exchange.isWaiting()) {
-      return true;
-    }
-    Problem refusal = revoked ? null : refusal(control.view());
-    if (refusal != null) {
-      revoked = true;
-      if (stream != null) {
-        stream.deny(refusal);
-      } else {
-        // The wait may have succeeded at the same moment.
-        Problem problem = exchange.isRead() ? refusal : refusal.withOutcome(RequestOutcome.UNKNOWN);
-        exchange.cancel(() -> exchange.problem(problem));
-      }
-    }
-    return !revoked;
-  }
-
-  /** The error if {@code view} refuses the client; null if it does not. */
-  private @Nullable Problem refusal(KvView view) {
-    if (view.access().mode() != AuthMode.ENFORCE && !needsToken) {
-      return null;
-    }
-    if (view.access() == checkedWith
-        && control().permissions().tokenRefusal(this::caller, view) == null) {
-      return partRefusal(view);
-    }
-    if (caller != null && !caller.isAuthenticated()) {
-      identifyAgain();
-    }
-    if (needsToken && !control().permissions().isKnown(this::caller, view)) {
-      return control().unauthenticated(exchange, view);
-    }
-    boolean needsLease = false;
-    for (AccessCheck check : checks) {
-      Problem refusal = control().refusal(exchange, view, check);
-      if (refusal != null) {
-        return refusal;
-      }
-      needsLease |= check instanceof AccessCheck.ForNeed(Need.OnLease _);
-    }
-    if (parts != null) {
-      boolean isEnforced = view.access().mode() == AuthMode.ENFORCE;
-      parts.setReadable(isEnforced ? rights(view).allowedRanges(ObjectKind.KEY, Verb.READ) : null);
-    }
-    // The right to watch a lease also depends on the lease, so the next call must check it again.
-    checkedWith = needsLease ? null : view.access();
-    return partRefusal(view);
-  }
-
-  private @Nullable Problem partRefusal(KvView view) {
-    return parts == null ? null : parts.refusal(check -> control().refusal(exchange, view, check));
+        !success || allowed || !exchange.serverContext().enforcesPermissions(),
+        "permissions are checked before a response");
   }
 }

@@ -131,7 +131,7 @@ public final class RequestQuota {
 
   private void countOpen(NodeQuotas.RequestGroup group) {
     if (!counted && slot == null && !control.view().usage().quotas().isEmpty()) {
-      occupy(control.identify(exchange).principal().user(), group);
+      occupy(control.authenticator().identify(exchange).principal().user(), group);
     }
   }
 
@@ -141,7 +141,7 @@ public final class RequestQuota {
     counted = true;
     // The request must not keep this identity: a follower may learn of the token only later.
     return isFirst && !control.view().usage().quotas().isEmpty()
-        ? control.identify(exchange).principal()
+        ? control.authenticator().identify(exchange).principal()
         : null;
   }
 
@@ -181,7 +181,7 @@ public final class RequestQuota {
   public void openWatches(int count) {
     countRequest();
     if (!exchange.isOver()) {
-      watchUser = watches == 0 ? exchange.access().user() : watchUser;
+      watchUser = watches == 0 ? exchange.identity().user() : watchUser;
       long max = max(watchUser, QuotaLimit.WATCHES);
       control.quotas().openWatches(watchUser, count, max);
       watches += count;
@@ -191,7 +191,8 @@ public final class RequestQuota {
 
   /** Whether the user has a quota. */
   boolean isSet() {
-    return control.view().usage().quotas().get(QuotaSubject.user(exchange.access().user())) != null;
+    return control.view().usage().quotas().get(QuotaSubject.user(exchange.identity().user()))
+        != null;
   }
 
   /** Closes one watch of a stream that has several. */

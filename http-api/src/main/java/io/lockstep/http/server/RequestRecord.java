@@ -1,5 +1,6 @@
 package io.lockstep.http.server;
 
+import io.lockstep.http.audit.AuditLog;
 import io.lockstep.http.auth.Caller;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.Problem;
@@ -75,7 +76,7 @@ public final class RequestRecord {
    * immutable objects, so at worst it sees an earlier value.
    */
   String describe() {
-    Caller caller = exchange.access().identifiedCaller();
+    Caller caller = exchange.identity().identifiedCaller();
     String user = caller == null ? "" : " user=" + caller.principal().user();
     return "route=\"" + operation() + '"' + user + " request_id=" + id;
   }
@@ -92,7 +93,7 @@ public final class RequestRecord {
   /** Records the result of the request's command. */
   public void applied(AppliedResult result) {
     applied = result;
-    exchange.access().quota().applied(result);
+    exchange.quota().applied(result);
   }
 
   /** The result of the request's last command; null if there is none. */
@@ -149,12 +150,19 @@ public final class RequestRecord {
   void answered(int status, long nowNanos) {
     exchange.serverContext().listener().answered(route, status, nowNanos - startedNanos);
     logIfSlow(status, nowNanos);
-    AuditRecord.write(exchange, status, reported);
+    writeAuditLine(status);
   }
 
   /** Reports the request, because its client has disconnected. */
   void disconnected() {
-    AuditRecord.write(exchange, 0, reported);
+    writeAuditLine(0);
+  }
+
+  private void writeAuditLine(int status) {
+    AuditLog log = exchange.serverContext().audit();
+    if (log != null) {
+      exchange.auditRecord().write(log, status, reported);
+    }
   }
 
   /** Logs a write that took too long. Skips reads, because large reads and streams take long. */

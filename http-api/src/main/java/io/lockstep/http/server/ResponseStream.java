@@ -53,7 +53,7 @@ public final class ResponseStream {
     status = statusCode;
     exchange.response().begin(statusCode, revision, contentType);
     exchange.loop().addStream(this);
-    exchange.access().streamsTo(this);
+    exchange.streamAccess().streamsTo(this);
   }
 
   /**
@@ -110,7 +110,7 @@ public final class ResponseStream {
   }
 
   private boolean isOpen() {
-    return !exchange.isOver() && exchange.access().recheck();
+    return !exchange.isOver() && exchange.isStillAllowed();
   }
 
   private void send(Buffer buffer) {
@@ -192,7 +192,7 @@ public final class ResponseStream {
       limit.release(retainedSlot);
       retainedSlot = RetainedStateLimit.NONE;
     } else if (!retainsState && !over && paused && isStateCompacted()) {
-      retainedSlot = limit.tryRetain(exchange.access().user(), exchange.access().quota().isSet());
+      retainedSlot = limit.tryRetain(exchange.identity().user(), exchange.quota().isSet());
       if (retainedSlot == RetainedStateLimit.NONE) {
         endEarly();
       }

@@ -3,6 +3,7 @@ package io.lockstep.http.server;
 import io.lockstep.http.audit.AuditLog;
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.tls.ClientPortTls;
+import io.lockstep.raft.Invariant;
 import io.lockstep.raft.RecoveryStatus;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,16 @@ public record ServerContext(
         access,
         audit,
         true);
+  }
+
+  /** The access control, for code that runs only on a node that serves data. */
+  AccessControl requireAccess() {
+    return Invariant.present(access, "a node that serves data has access control");
+  }
+
+  /** Whether this node serves data, and its state enforces permissions. */
+  public boolean enforcesPermissions() {
+    return access != null && access.isEnforced();
   }
 
   /**

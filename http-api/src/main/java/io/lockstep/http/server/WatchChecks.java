@@ -13,9 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permission checks of the open parts of a stream, such as its watches. A stream may have
- * 100,000 parts, so the checks are repeated only when the client's readable keys change, and in
- * slices. Until the last slice, each write checks the part that sends. Owned by the stream's loop.
+ * The permission checks of the watches that a client has added to a stream. A stream may have
+ * 100,000 watches, so the checks are repeated only when the client's readable keys change, and in
+ * slices. Until the last slice, each write checks the watch that sends. Owned by the stream's loop.
  */
 final class WatchChecks {
   static final int SLICE_CHECKS = 256;
@@ -23,7 +23,7 @@ final class WatchChecks {
   private final Consumer<Runnable> nextTurn;
 
   /**
-   * The number of parts for each check. A passed check moves to the end, so that frequent changes
+   * The number of watches for each check. A passed check moves to the end, so that frequent changes
    * of permissions cannot keep a check from its turn.
    */
   private final SequencedMap<AccessCheck, Integer> counts = new LinkedHashMap<>();
@@ -38,7 +38,7 @@ final class WatchChecks {
   private boolean sliceScheduled;
 
   /**
-   * Creates an instance without parts.
+   * Creates an instance without watches.
    *
    * @param nextTurn runs its argument in a later turn, and then calls {@link #refusal}
    */
@@ -46,7 +46,7 @@ final class WatchChecks {
     this.nextTurn = nextTurn;
   }
 
-  /** Adds a part that has passed {@code check}. */
+  /** Adds a watch that has passed {@code check}. */
   void add(AccessCheck check) {
     counts.merge(check, 1, Integer::sum);
   }
@@ -63,7 +63,7 @@ final class WatchChecks {
     return counts.keySet();
   }
 
-  /** Declares that the next writes have the data of a part with this check. */
+  /** Declares that the next writes have the data of a watch with this check. */
   void setSending(AccessCheck check) {
     sending = check;
   }

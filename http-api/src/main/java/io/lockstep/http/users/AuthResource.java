@@ -78,13 +78,13 @@ public final class AuthResource implements Resource {
             .json()
             .begin()
             .field("mode", view.access().mode().text())
-            .field("user", exchange.access().user())
-            .field("credential", exchange.access().credential());
+            .field("user", exchange.identity().user())
+            .field("credential", exchange.identity().credential());
     if (permissions) {
       int bytesMax = exchange.loop().options().sizes().pageBytesMax();
-      writePermissions(json, exchange.access().rights(view), bytesMax);
+      writePermissions(json, exchange.identity().permissions(view).rights(), bytesMax);
     }
-    if (exchange.access().allows(view, Need.on(ObjectKind.USER, Verb.READ))) {
+    if (exchange.identity().permissions(view).allows(Need.on(ObjectKind.USER, Verb.READ))) {
       json.name("would_refuse").beginArray();
       for (RefusedRequests.Count count : refused.list()) {
         json.begin()

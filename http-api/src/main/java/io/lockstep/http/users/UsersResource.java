@@ -207,7 +207,7 @@ public final class UsersResource implements Resource {
 
   private void hash(Exchange exchange, String name, List<String> roles, String password) {
     exchange
-        .access()
+        .identity()
         .passwordWorkers()
         .hash(exchange, password, hash -> put(exchange, name, roles, hash));
   }

@@ -1,5 +1,7 @@
 package io.lockstep.http.watch;
 
+import io.lockstep.http.auth.AccessCheck;
+import io.lockstep.http.request.Consistency;
 import io.lockstep.http.request.HeaderNames;
 import io.lockstep.http.request.JsonBody;
 import io.lockstep.http.request.ProblemException;
@@ -95,7 +97,13 @@ public final class MultiWatchResource implements Resource {
                 needs.iterator(),
                 () -> open(exchange, format, coordinator.view(), requests));
           } else {
-            reads.currentIfAllowed(exchange, needs, (x, view) -> open(x, format, view, requests));
+            reads.readOwn(
+                exchange,
+                new Consistency.Linearizable(),
+                (x, view) -> {
+                  needs.forEach(need -> x.access().require(view, new AccessCheck.ForNeed(need)));
+                  open(x, format, view, requests);
+                });
           }
         });
   }

@@ -92,7 +92,7 @@ public final class WatchHub {
       Selection selection,
       long after,
       @Nullable WatchInitialState state) {
-    exchange.access().quota().openWatches(1);
+    exchange.quota().openWatches(1);
     open(new HttpWatchOutput(exchange), format, selection, after, state);
   }
 
@@ -116,7 +116,7 @@ public final class WatchHub {
    */
   public void open(
       Exchange exchange, WatchFormat format, long revision, List<WatchRequest> requests) {
-    exchange.access().quota().openWatches(requests.size());
+    exchange.quota().openWatches(requests.size());
     WatchGroup group = new WatchGroup(new WatchQueue(this), new HttpWatchOutput(exchange), format);
     List<WatchStream> streams = new ArrayList<>();
     long completeUntil = Long.MAX_VALUE;
@@ -162,7 +162,7 @@ public final class WatchHub {
    */
   public void poll(
       Exchange exchange, Selection selection, long after, long waitMillis, LongPoll.Ending ending) {
-    exchange.access().quota().openWatches(1);
+    exchange.quota().openWatches(1);
     LongPoll poll = new LongPoll(this, exchange, selection, after, ending);
     register(poll);
     poll.start(waitMillis);

@@ -23,33 +23,33 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Counts the permission checks of a stream with many parts. */
+/** Counts the permission checks of a stream with many watches. */
 class WatchChecksTest {
   private static final int SLICE = WatchChecks.SLICE_CHECKS;
-  private static final int PARTS = 2 * SLICE + 10;
+  private static final int WATCHES = 2 * SLICE + 10;
   private static final Problem REFUSAL = Problem.of(ProblemCode.FORBIDDEN, "revoked");
   private final Queue<Runnable> turns = new ArrayDeque<>();
-  private final WatchChecks parts = new WatchChecks(turns::add);
+  private final WatchChecks watches = new WatchChecks(turns::add);
   private final List<AccessCheck> checked = new ArrayList<>();
   private final Set<AccessCheck> revoked = new HashSet<>();
 
   @BeforeEach
-  void addParts() {
-    IntStream.range(0, PARTS).forEach(i -> parts.add(part(i)));
+  void addWatches() {
+    IntStream.range(0, WATCHES).forEach(i -> watches.add(watch(i)));
     mayRead("a");
   }
 
-  private static AccessCheck part(int number) {
+  private static AccessCheck watch(int number) {
     return new AccessCheck.ForNeed(
         new Need.OnName(ObjectKind.KEY, Verb.READ, Bytes.utf8("k" + number)));
   }
 
   private void mayRead(String prefix) {
-    parts.setReadable(List.of(KeyRange.prefix(Bytes.utf8(prefix))));
+    watches.setReadable(List.of(KeyRange.prefix(Bytes.utf8(prefix))));
   }
 
   private @Nullable Problem refusal() {
-    return parts.refusal(
+    return watches.refusal(
         check -> {
           checked.add(check);
           return revoked.contains(check) ? REFUSAL : null;
@@ -72,7 +72,7 @@ class WatchChecksTest {
   @Test
   void onlyChangedReadableKeysRepeatTheChecksOneSliceInATurn() {
     assertEquals(List.of(SLICE, SLICE, 10), checksPerTurn());
-    assertEquals(parts.all(), Set.copyOf(checked));
+    assertEquals(watches.all(), Set.copyOf(checked));
     mayRead("a");
     assertEquals(List.of(0), checksPerTurn());
     mayRead("b");
@@ -80,18 +80,18 @@ class WatchChecksTest {
   }
 
   @Test
-  void sendingPartIsCheckedBeforeItsSliceUntilItIsRemoved() {
-    revoked.add(part(PARTS - 1));
+  void sendingWatchIsCheckedBeforeItsSliceUntilItIsRemoved() {
+    revoked.add(watch(WATCHES - 1));
     assertNull(refusal());
-    parts.setSending(part(PARTS - 1));
+    watches.setSending(watch(WATCHES - 1));
     assertEquals(REFUSAL, refusal());
-    parts.remove(part(PARTS - 1));
+    watches.remove(watch(WATCHES - 1));
     assertNull(refusal());
   }
 
   @Test
   void changeInEachTurnDoesNotDelayTheLastCheck() {
-    revoked.add(part(PARTS - 1));
+    revoked.add(watch(WATCHES - 1));
     for (String prefix : List.of("b", "c")) {
       assertNull(refusal());
       turns.remove().run();
@@ -101,11 +101,11 @@ class WatchChecksTest {
   }
 
   @Test
-  void partsThatOpenAndEndBetweenSlicesHideNoOtherPart() {
+  void watchesThatOpenAndEndBetweenSlicesHideNoOtherWatch() {
     assertNull(refusal());
-    parts.remove(part(0));
-    parts.add(part(PARTS));
+    watches.remove(watch(0));
+    watches.add(watch(WATCHES));
     checksPerTurn();
-    IntStream.range(0, PARTS).forEach(i -> assertTrue(checked.contains(part(i))));
+    IntStream.range(0, WATCHES).forEach(i -> assertTrue(checked.contains(watch(i))));
   }
 }

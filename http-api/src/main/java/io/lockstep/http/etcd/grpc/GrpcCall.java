@@ -86,7 +86,7 @@ final class GrpcCall implements Transport {
 
   /** Like {@link #abort}, for a problem that the HTTP server found. */
   static void refuse(Exchange exchange, Problem problem) {
-    EtcdError error = GrpcErrors.of(problem, exchange.access().authorization() != null);
+    EtcdError error = GrpcErrors.of(problem, exchange.identity().authorization() != null);
     exchange.cancel(() -> endWith(exchange, error));
   }
 

@@ -48,7 +48,7 @@ final class Metadata {
   static void useToken(Exchange exchange) {
     String token = exchange.header("token");
     if (token != null && !token.isEmpty()) {
-      exchange.access().useToken(token);
+      exchange.identity().useToken(token);
     }
   }
 
