@@ -118,7 +118,8 @@ final class Call {
       throw e;
     } finally {
       if (maybeApplied && !known) {
-        api.cleanups.undo(request, key.header(), undo);
+        api.cleanups.releaseInBackground(
+            undo.subject(), new UnknownCreation(request, key.header(), undo), "The request has an unknown outcome.");
       } else {
         api.keys.finish(key);
       }

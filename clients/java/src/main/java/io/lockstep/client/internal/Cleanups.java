@@ -85,7 +85,7 @@ final class Cleanups {
       if (!canSucceedLater(e)) {
         throw e;
       }
-      boolean continues = start(new Task(subject, sending(request)), e.getMessage());
+      boolean continues = releaseInBackground(subject, sending(request), e.getMessage());
       throw continues ? Failures.withOutcome(e, Outcome.UNKNOWN) : e;
     } finally {
       endCall();
@@ -93,32 +93,31 @@ final class Cleanups {
   }
 
   /** Like {@link #release}, but it waits only briefly, and it logs a failure. */
-  void run(String subject, Request request) {
+  void releaseOrLog(String subject, Request request) {
     try {
       release(subject, () -> request.timeout(DELAY_MAX));
     } catch (LockstepException e) {
       if (!canSucceedLater(e) && !LeaseClient.hasEnded(e)) {
-        giveUp(subject, e.getMessage());
+        warnMayStayHeld(subject, e.getMessage());
       }
     }
   }
 
-  /** Sends the request only in the background. */
-  void runLater(String subject, Request request) {
-    start(new Task(subject, sending(() -> request)), "A release has failed.");
-  }
-
-  /**
-   * Ends something that blocks no other client, in the background and without a line in the log.
-   */
-  void runQuietly(String subject, Request request) {
+  /** Returns at once, and logs only a final failure. */
+  void releaseInBackground(String subject, Request request) {
     start(new Task(subject, sending(() -> request)));
   }
 
-  /** Undoes a request with this idempotency key, if it turns out to be applied. */
-  void undo(Request request, String key, Request.Undo undo) {
-    Work work = new UnknownCreation(request, key, undo);
-    start(new Task(undo.subject(), work), "The request has an unknown outcome.");
+  /**
+   * Returns at once, and logs that the subject may still be held, with the cause. Returns false if
+   * the client takes no more tasks.
+   */
+  boolean releaseInBackground(String subject, Work work, String cause) {
+    boolean queued = start(new Task(subject, work));
+    if (queued) {
+      api.log.info(subject + " may be held. The client ends it in the background. " + cause);
+    }
+    return queued;
   }
 
   /** Gives the open calls and clean-ups a short time to finish, and then stops the clean-ups. */
@@ -134,24 +133,16 @@ final class Cleanups {
     }
     closed = true;
     api.threads.cleanups.cancelAll();
-    tasks.forEach(task -> abandon(task, CLOSED));
+    tasks.forEach(task -> giveUp(task, CLOSED));
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private boolean start(Task task, String cause) {
-    boolean queued = start(task);
-    if (queued) {
-      api.log.info(task.subject + " may be held. The client ends it in the background. " + cause);
-    }
-    return queued;
-  }
-
   /** Returns false if the client takes no more tasks. */
   private boolean start(Task task) {
     if (tasks.size() >= TASKS_MAX) {
-      giveUp(task.subject, "The client has " + TASKS_MAX + " open clean-ups.");
+      warnMayStayHeld(task.subject, "The client has " + TASKS_MAX + " open clean-ups.");
       return false;
     }
     tasks.add(task);
@@ -160,7 +151,7 @@ final class Cleanups {
 
   private boolean enqueue(Task task) {
     if (closed) {
-      abandon(task, CLOSED);
+      giveUp(task, CLOSED);
       return false;
     }
     api.threads.cleanups.execute(() -> takeTurn(task));
@@ -181,10 +172,10 @@ final class Cleanups {
       } else if (canSucceedLater(e) && System.nanoTime() - task.startedAt < AGE_MAX.toNanos()) {
         retry(task);
       } else {
-        abandon(task, closed ? CLOSED : e.getMessage());
+        giveUp(task, closed ? CLOSED : e.getMessage());
       }
     } catch (RuntimeException e) {
-      abandon(task, e.toString());
+      giveUp(task, e.toString());
     } catch (OutOfMemoryError e) {
       retry(task);
     }
@@ -205,7 +196,7 @@ final class Cleanups {
     }
   }
 
-  private static Work sending(Supplier<Request> request) {
+  static Work sending(Supplier<Request> request) {
     return sender -> {
       sender.send(request.get());
       return true;
@@ -217,13 +208,13 @@ final class Cleanups {
         || (failure.status() == 401 && api.credentials.areRenewable());
   }
 
-  private void abandon(Task task, String reason) {
+  private void giveUp(Task task, String reason) {
     if (tasks.remove(task)) {
-      giveUp(task.subject, reason);
+      warnMayStayHeld(task.subject, reason);
     }
   }
 
-  private void giveUp(String subject, String reason) {
+  private void warnMayStayHeld(String subject, String reason) {
     api.log.warn(
         subject + " may stay held until its ttl ends, because the clean-up failed. " + reason);
   }

@@ -35,7 +35,7 @@ final class HeldFixedLock implements FixedLock {
     GrantId id = request.granted(response.json());
     HeldFixedLock lock = new HeldFixedLock(grants, id, Expiry.of(response).deadline());
     if (lock.remaining().isZero()) {
-      grants.api.cleanups.run(id.subject(), id.release());
+      grants.api.cleanups.releaseOrLog(id.subject(), id.release());
       String message = " ended before the response arrived. Acquire it for a longer time.";
       throw new GrantLostException("grant-lost", Outcome.APPLIED, 0, id.subject() + message, null);
     }

@@ -82,7 +82,7 @@ public class HeldGrant extends Held implements Grant {
     WaiterLease lease = acquired.separateLease;
     if (timer.release() == State.LOST) {
       // The cluster may count the grant as held for a little longer than the client does.
-      cleanups.run(id.subject(), lease != null ? leaseDeletion() : id.release());
+      cleanups.releaseOrLog(id.subject(), lease != null ? leaseDeletion() : id.release());
       throw timer.lostError();
     }
     cleanups.beginCall();
@@ -91,7 +91,7 @@ public class HeldGrant extends Held implements Grant {
       if (lease != null && reusable) {
         leases.idle.add(lease, timer.expiry());
       } else if (lease != null) {
-        cleanups.run(LeaseClient.subject(id.lease()), leaseDeletion());
+        cleanups.releaseOrLog(LeaseClient.subject(id.lease()), leaseDeletion());
       }
     } finally {
       cleanups.endCall();
@@ -105,7 +105,7 @@ public class HeldGrant extends Held implements Grant {
   void abandon() {
     if (!closed.getAndSet(true)) {
       timer.lose("each future that waited for it has ended.");
-      cleanups.runQuietly(
+      cleanups.releaseInBackground(
           id.subject(), acquired.separateLease != null ? leaseDeletion() : id.release());
     }
   }
@@ -157,7 +157,8 @@ public class HeldGrant extends Held implements Grant {
     } catch (LockstepException e) {
       if (!LeaseClient.hasEnded(e)) {
         if (acquired.separateLease != null) {
-          cleanups.runLater(LeaseClient.subject(id.lease()), leaseDeletion());
+          cleanups.releaseInBackground(
+              LeaseClient.subject(id.lease()), Cleanups.sending(this::leaseDeletion), "A release has failed.");
         }
         throw maybeApplied ? Failures.withOutcome(e, Outcome.UNKNOWN) : e;
       }

@@ -24,7 +24,7 @@ final class HeldLease extends Held implements Lease {
   public void close() {
     State before = timer.release();
     if (before == State.LOST) {
-      leases.api.cleanups.run(LeaseClient.subject(id), LeaseClient.deletion(id));
+      leases.api.cleanups.releaseOrLog(LeaseClient.subject(id), LeaseClient.deletion(id));
     } else if (before != State.RELEASED) {
       try {
         leases.api.cleanups.release(LeaseClient.subject(id), () -> LeaseClient.deletion(id));

@@ -96,6 +96,6 @@ final class IdleLeases {
 
   private void delete(Idle unused) {
     String id = unused.lease.id;
-    api.cleanups.runQuietly(LeaseClient.subject(id), LeaseClient.deletion(id));
+    api.cleanups.releaseInBackground(LeaseClient.subject(id), LeaseClient.deletion(id));
   }
 }

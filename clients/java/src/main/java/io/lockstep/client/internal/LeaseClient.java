@@ -74,7 +74,7 @@ public final class LeaseClient implements Leases {
         throw Api.closedError(Outcome.APPLIED);
       }
     } catch (LockstepException e) {
-      api.cleanups.run(subject, grant == null ? deletion(lease) : grant.release());
+      api.cleanups.releaseOrLog(subject, grant == null ? deletion(lease) : grant.release());
       throw LockstepException.of(e.code(), Outcome.APPLIED, e.status(), e.getMessage(), e);
     }
     LeaseTimer timer = new LeaseTimer(subject, clock, expiry, log, api.threads);

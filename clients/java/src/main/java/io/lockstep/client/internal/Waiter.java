@@ -206,7 +206,7 @@ final class Waiter {
     Position present = position;
     if (present != null) {
       forget(present);
-      api.cleanups.run(request.subject(), LeaseClient.deletion(present.lease.id));
+      api.cleanups.releaseOrLog(request.subject(), LeaseClient.deletion(present.lease.id));
     }
   }
 

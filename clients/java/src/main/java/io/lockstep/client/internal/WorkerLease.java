@@ -35,6 +35,6 @@ final class WorkerLease {
   /** Deletes the lease, in the background if necessary. All tasks must have ended. */
   void leave() {
     timer.release();
-    api.cleanups.run(id.subject(), id.release());
+    api.cleanups.releaseOrLog(id.subject(), id.release());
   }
 }
