@@ -60,7 +60,7 @@ class Cleaner:
         """
         if cleanup.timer:
             cleanup.timer.release()
-        if not cleanup.is_open():
+        if not cleanup.needs_start():
             return
         job = _Job(cleanup)
         try:

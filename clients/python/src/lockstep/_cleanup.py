@@ -22,13 +22,15 @@ class Cleanup:
 
     Attributes:
         subject: begins messages, such as "The lock 'backup'".
-        ending: returns the request that ends it, for the id of its lease.
+        release_request: returns the request that ends it, for the id of its lease.
         receipt: the progress of the request that creates it.
     """
 
-    def __init__(self, subject: str, creation: Request, ending: Callable[[str], Request]) -> None:
+    def __init__(
+        self, subject: str, creation: Request, release_request: Callable[[str], Request]
+    ) -> None:
         self.subject = subject
-        self.ending = ending
+        self.release_request = release_request
         self.receipt = Receipt()
         self.creation = creation
         self.timer: LeaseTimer | None = None
@@ -38,16 +40,16 @@ class Cleanup:
 
     def copy(self, subject: str) -> "Cleanup":
         """Returns a clean-up for the same lease, which can take the place of this one."""
-        copy = Cleanup(subject, self.creation, self.ending)
+        copy = Cleanup(subject, self.creation, self.release_request)
         copy.receipt = Receipt(self.receipt.key, True, self.receipt.response)
         return copy
 
-    def dismiss(self) -> None:
+    def mark_ended(self) -> None:
         """Records that the lease or grant has ended."""
         self.receipt.maybe_applied = False
 
-    def is_open(self) -> bool:
-        """Returns whether it may still have to start."""
+    def needs_start(self) -> bool:
+        """Returns whether the lease or grant may exist, and no cleaner has started to end it."""
         return self.receipt.maybe_applied and not self.is_started
 
     def attempt(self, send: Send) -> bool:
@@ -56,7 +58,7 @@ class Cleanup:
             lease_id = self._lease_id or self._find_lease(send)
             if lease_id is not None:
                 self._lease_id = lease_id
-                send(self.ending(lease_id))
+                send(self.release_request(lease_id))
         except GrantLostError:
             pass
         except LockstepError as error:

@@ -137,12 +137,12 @@ class Grant(Held, Guard):
         if self._acquired.own_lease:
             self._leases.clean_up(self._cleanup, wait=True)
         else:
-            self._cleanup.dismiss()
+            self._cleanup.mark_ended()
         if self.state is GrantState.LOST:
             raise self._timer.lost_error()
 
     def _send_release(self) -> None:
-        """Makes the lease idle if the first attempt succeeds. That dismisses the clean-up."""
+        """Makes the lease idle if the first attempt succeeds. Then no clean-up is needed."""
         api, lease, timer = self._leases.api, self._acquired.own_lease, self._timer
         request = self._acquired.target.release(self._acquired.lease_id)
         if lease is None or not lease.is_reusable or timer.had_trouble():

@@ -57,7 +57,7 @@ class IdleLeases:
         _pools.get().add(self)
 
     def keep(self, lease: OwnLease, expiry: Expiry, cleanup: Cleanup) -> None:
-        """Takes over a lease that holds nothing, and dismisses its clean-up if it does."""
+        """Takes over a lease that holds nothing, and then marks its clean-up as ended."""
         now = self._clock()
         until = min(expiry.renew_at, now + _IDLE_MAX)
         idle = IdleLease(lease, expiry, cleanup.copy("An idle lease"), until)

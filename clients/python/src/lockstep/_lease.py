@@ -161,7 +161,7 @@ class Lease(Held, LeaseRef):
         elif before is not GrantState.RELEASED:
             with contextlib.suppress(GrantLostError):
                 self._send_end(lease_deletion(self.id))
-            self._cleanup.dismiss()
+            self._cleanup.mark_ended()
 
 
 def take_lease(leases: Leases, kind: type[L], request: Request) -> Take[L]:

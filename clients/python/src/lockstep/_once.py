@@ -53,7 +53,7 @@ class Claim(Grant):
             raise self._timer.lost_error()
         done = self._acquired.target.repeatable("done", {"token": self.token})
         if self._first_end.acquire(blocking=False):
-            self._cleanup.ending = lambda _: done
+            self._cleanup.release_request = lambda _: done
             self._is_completing = True
         if not self._is_completing:
             raise self._timer.released_error()
@@ -62,7 +62,7 @@ class Claim(Grant):
         except GrantLostError as error:
             self._timer.lost_before_release(error.message)
             raise
-        self._cleanup.dismiss()
+        self._cleanup.mark_ended()
 
     def _finish(self) -> None:
         if self._first_end.locked():

@@ -196,4 +196,4 @@ def _confirms_grant(result: Json) -> bool:
 def _is_releasing(entry: _Entry) -> bool:
     """A release needs the spare socket, and the clean-up if it fails."""
     is_released = entry.timer.state() is GrantState.RELEASED
-    return is_released and entry.cleanup.timer is entry.timer and entry.cleanup.is_open()
+    return is_released and entry.cleanup.timer is entry.timer and entry.cleanup.needs_start()
