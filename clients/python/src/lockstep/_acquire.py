@@ -5,7 +5,7 @@ import threading
 import time
 from collections.abc import Callable
 from dataclasses import replace
-from typing import TypeVar
+from typing import Generic, TypeVar
 
 from ._cleanup import Cleanup
 from ._deadline import Deadline
@@ -21,7 +21,7 @@ from ._errors import (
 from ._expiry import Expiry
 from ._grant import Acquired, Target
 from ._idle_leases import OwnLease
-from ._leases import Leases, Take, lease_deletion, lease_renewal
+from ._leases import Leases, lease_deletion, lease_renewal
 from ._request import Receipt, Request, Response
 from ._scope import current_scope
 from ._timer import LeaseTimer
@@ -35,7 +35,7 @@ _SHORT_POLL = 0.001
 _RETRY_PAUSE = 0.1
 
 
-class Acquisition:
+class Acquisition(Generic[G]):
     """One call that acquires a grant.
 
     It waits with a lease and a durable ticket, so its position survives failed nodes and any
@@ -46,16 +46,20 @@ class Acquisition:
     def __init__(
         self,
         leases: Leases,
+        new_grant: Callable[[Leases, Acquired], G],
         target: Target,
         fields: Json,
         ttl: Duration,
+        wait: Duration = 0,
         cancel: threading.Event | None = None,
     ) -> None:
         self._leases = leases
         self._api = leases.api
+        self._new_grant = new_grant
         self._target = target
         self._fields = fields
         self._ttl = ttl_text(ttl)
+        self._wait_max = seconds("wait", wait)
         self._cancel = cancel
         self._cancelled = cancel.is_set if cancel else None
         self._deadline = math.inf
@@ -67,10 +71,9 @@ class Acquisition:
         self._ticket: str | None = None
         self._waiter: Waiter | None = None
 
-    def take(self, grant: Callable[[Leases, Acquired], G], wait: Duration = 0) -> Take[G]:
-        """Returns the argument for `Leases.acquire`."""
-        wait = seconds("wait", wait)
-        return lambda cleanups: grant(self._leases, self._acquire(cleanups, wait))
+    def take(self, cleanups: list[Cleanup]) -> G:
+        """Gets the grant. Run it through `Leases.acquire`."""
+        return self._new_grant(self._leases, self._acquire(cleanups, self._wait_max))
 
     def _acquire(self, cleanups: list[Cleanup], wait: float) -> Acquired:
         self._cleanups = cleanups

@@ -15,7 +15,7 @@ from ._grant import Grant, Target
 from ._ids import Ids
 from ._keys import Keys
 from ._lease import Lease, take_lease
-from ._leases import Leases, Take
+from ._leases import Leases
 from ._lock_status import LockStatus, read_lock_status
 from ._monitor import ConnectionState, Subscription
 from ._mutex import Mutex
@@ -87,14 +87,15 @@ class Client:
         if shared and len(names) > 1:
             raise ValueError("Several locks cannot be shared. Acquire each one alone.")
         fields = {"mode": "shared" if shared else None}
-        return self._leases.acquire(self._take(Target("lock", names), fields, wait, ttl, cancel))
+        acquisition = self._acquisition(Target("lock", names), fields, ttl, wait, cancel)
+        return self._leases.acquire(acquisition.take)
 
     def mutex(
         self, name: str, *, wait: Duration = math.inf, ttl: Duration = 15, shared: bool = False
     ) -> Mutex:
         """Returns a reusable object for a lock. `wait` applies to its blocks and its decorator."""
         target, fields = Target("lock", (name,)), {"mode": "shared" if shared else None}
-        return Mutex(self._leases, name, wait, lambda w: self._take(target, fields, w, ttl, None))
+        return Mutex(self._leases, name, wait, partial(self._acquisition, target, fields, ttl))
 
     def lock_status(self, name: str) -> LockStatus:
         """Returns the holders and the queue of a lock."""
@@ -113,7 +114,7 @@ class Client:
         """Acquires `permits` of the `limit` that all clients share. The rest is as for a lock."""
         fields = {"limit": limit, "permits": permits}
         target = Target("semaphore", (name,))
-        return self._leases.acquire(self._take(target, fields, wait, ttl, cancel))
+        return self._leases.acquire(self._acquisition(target, fields, ttl, wait, cancel).take)
 
     def election(
         self,
@@ -169,14 +170,15 @@ class Client:
             period = period_at(time.time(), every)
         elif every is not None or period is None:
             raise ValueError("Give either every or period.")
-        acquisition = Acquisition(self._leases, Target("once", (name,)), {"period": period}, ttl)
-        return self._leases.acquire(acquisition.take(partial(Claim, period=period)))
+        claim, target = partial(Claim, period=period), Target("once", (name,))
+        acquisition = Acquisition(self._leases, claim, target, {"period": period}, ttl)
+        return self._leases.acquire(acquisition.take)
 
     def lease(self, ttl: Duration = 15, *, labels: Mapping[str, str] | None = None) -> Lease:
         """Grants a lease, which the client renews."""
         body = {"ttl": ttl_text(ttl), "labels": dict(labels) if labels else None}
         request = Request("POST", "/v1/leases", body=body)
-        return self._leases.acquire(take_lease(self._leases, Lease, request))
+        return self._leases.acquire(partial(take_lease, self._leases, Lease, request))
 
     def register(self, key: Data, value: Data, *, ttl: Duration = 15) -> Registration:
         """Writes a key that exists while this client runs, and for at most `ttl` longer."""
@@ -227,14 +229,13 @@ class Client:
     def __exit__(self, *exception: object) -> None:
         self.close()
 
-    def _take(
+    def _acquisition(
         self,
         target: Target,
         fields: Json,
-        wait: Duration,
         ttl: Duration,
-        cancel: threading.Event | None,
-    ) -> Take[Grant]:
+        wait: Duration,
+        cancel: threading.Event | None = None,
+    ) -> Acquisition[Grant]:
         fields = {**fields, "owner": self._api.settings.owner_name()}
-        acquisition = Acquisition(self._leases, target, fields, ttl, cancel)
-        return acquisition.take(Grant, wait)
+        return Acquisition(self._leases, Grant, target, fields, ttl, wait, cancel)

@@ -103,7 +103,7 @@ class Election:
 
     def campaign(self, *, wait: Duration = 0, cancel: threading.Event | None = None) -> Leadership:
         """Becomes the leader, or raises BusyError after `wait`. The rest is as for a lock."""
-        return self._leases.acquire(self._take(wait, cancel))
+        return self._leases.acquire(self._campaign(wait, cancel).take)
 
     def run(
         self, work: Callable[[Leadership], object], *, cancel: threading.Event | None = None
@@ -118,7 +118,7 @@ class Election:
         latest: list[Leadership] = []
 
         def take(cleanups: list[Cleanup]) -> Leadership:
-            latest[:] = [self._take(math.inf, cancel)(cleanups)]
+            latest[:] = [self._campaign(math.inf, cancel).take(cleanups)]
             return latest[0]
 
         try:
@@ -150,10 +150,9 @@ class Election:
         message = "%s is not available, and the campaign goes on. %s"
         self._leases.api.log.warning(message, self._target.subject(), str(error))
 
-    def _take(self, wait: Duration, cancel: threading.Event | None) -> Take[Leadership]:
+    def _campaign(self, wait: Duration, cancel: threading.Event | None) -> Acquisition[Leadership]:
         fields = {**self._fields, "owner": self._leases.api.settings.owner_name()}
-        acquisition = Acquisition(self._leases, self._target, fields, self._ttl, cancel)
-        return acquisition.take(Leadership, wait)
+        return Acquisition(self._leases, Leadership, self._target, fields, self._ttl, wait, cancel)
 
 
 def _lead(work: Callable[[Leadership], object], leadership: Leadership) -> bool:

@@ -1,5 +1,7 @@
 """Sequences and pools of worker ids."""
 
+from functools import partial
+
 from ._cleanup import Cleanup
 from ._encoding import Duration, escape, ttl_text
 from ._lease import Lease, take_lease
@@ -42,4 +44,4 @@ class Ids:
         """Leases the smallest free number below 2**bits."""
         body = {"bits": bits, "ttl": ttl_text(ttl)}
         request = Request("POST", f"/v1/worker-ids/{escape(pool)}:lease", body=body)
-        return self._leases.acquire(take_lease(self._leases, WorkerId, request))
+        return self._leases.acquire(partial(take_lease, self._leases, WorkerId, request))

@@ -11,7 +11,7 @@ from typing import TypeVar
 from ._cleanup import Cleanup, lease_id_of
 from ._errors import GrantLostError, LockstepError
 from ._expiry import Expiry
-from ._leases import Leases, Take, lease_deletion, lease_renewal
+from ._leases import Leases, lease_deletion, lease_renewal
 from ._request import Request, Response
 from ._timer import Callback, GrantState, LeaseTimer
 
@@ -164,12 +164,8 @@ class Lease(Held, LeaseRef):
             self._cleanup.mark_ended()
 
 
-def take_lease(leases: Leases, kind: type[L], request: Request) -> Take[L]:
-    """The result sends a request that creates a lease, and starts its renewals."""
-
-    def take(cleanups: list[Cleanup]) -> L:
-        cleanup = Cleanup("A lease", request, lease_deletion)
-        cleanups.append(cleanup)
-        return kind(leases, cleanup, leases.api.call(request, cleanup.receipt))
-
-    return take
+def take_lease(leases: Leases, kind: type[L], request: Request, cleanups: list[Cleanup]) -> L:
+    """Sends a request that creates a lease, and starts its renewals. See `Leases.acquire`."""
+    cleanup = Cleanup("A lease", request, lease_deletion)
+    cleanups.append(cleanup)
+    return kind(leases, cleanup, leases.api.call(request, cleanup.receipt))

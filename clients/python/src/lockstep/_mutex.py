@@ -8,12 +8,13 @@ from collections.abc import Callable
 from types import TracebackType
 from typing import ParamSpec, TypeVar
 
+from ._acquire import Acquisition
 from ._bodies import finish
 from ._cleanup import Cleanup
 from ._encoding import Duration
 from ._errors import BusyError
 from ._grant import Grant
-from ._leases import Leases, Take
+from ._leases import Leases
 from ._lock_status import read_lock_status
 
 P = ParamSpec("P")
@@ -38,12 +39,16 @@ class Mutex:
     """
 
     def __init__(
-        self, leases: Leases, name: str, wait: Duration, take: Callable[[Duration], Take[Grant]]
+        self,
+        leases: Leases,
+        name: str,
+        wait: Duration,
+        new_acquisition: Callable[[Duration], Acquisition[Grant]],
     ) -> None:
         self.name = name
         self._leases = leases
         self._wait = wait
-        self._take = take
+        self._new_acquisition = new_acquisition
         self._threads = _ThreadHolds()
         # The open with blocks. A dict needs no call, at which an interrupt could come.
         self._blocks: dict[_Hold, None] = {}
@@ -157,7 +162,7 @@ class Mutex:
         """An interrupt can come before the result is in a variable of the caller."""
 
         def take(cleanups: list[Cleanup]) -> Grant:
-            self._threads.own.grant = self._take(wait)(cleanups)
+            self._threads.own.grant = self._new_acquisition(wait).take(cleanups)
             return self._threads.own.grant
 
         return self._leases.acquire(take)

@@ -89,7 +89,7 @@ class Registration:
 
     def _write_on_new_lease(self, cleanups: list[Cleanup]) -> "Registration":
         old, self._is_written = self._lease, False
-        lease = take_lease(self._leases, Lease, self._creation)(cleanups)
+        lease = take_lease(self._leases, Lease, self._creation, cleanups)
         self._kv.put(self.key, self._value, lease=lease)
         self._lease = lease
         if old:
