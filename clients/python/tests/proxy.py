@@ -23,6 +23,7 @@ class Proxy(http.server.ThreadingHTTPServer):
         latency: the seconds before each response.
         user: the only token, or common name of a certificate, that does not get 401.
         forbid: these requests get 403.
+        intercept: gets the line of each request, and returns a status and a body, or None.
         rewrite: gets the line of each request and the body of its response, and returns a body.
     """
 
@@ -37,6 +38,7 @@ class Proxy(http.server.ThreadingHTTPServer):
         self.latency = 0
         self.users = []
         self.refuse = self.drop_response = self.delay = self.forbid = None
+        self.intercept = lambda _line: None
         self.rewrite = lambda _line, body: body
         self.response_headers = {"Lockstep-Revision": "1"}
         self.deliver = threading.Event()
@@ -87,6 +89,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             self.reply(401, b'{"code":"unauthenticated","outcome":"not_applied"}')
         elif _matches(proxy.forbid, line):
             self.reply(403, b'{"code":"forbidden","outcome":"not_applied"}')
+        elif own := proxy.intercept(line):
+            self.reply(*own)
         elif refuse:
             self.reply(503, b'{"code":"no-leader","outcome":"not_applied"}')
         elif drop or delay:

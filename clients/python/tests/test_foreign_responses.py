@@ -6,9 +6,10 @@ import threading
 
 import lockstep
 from proxy import Proxy
-from support import BOUND, TTL, LeasesTestCase, ScriptedNode, node_url, wait_until
+from support import BOUND, TTL, LeasesTestCase, ScriptedNode, node_url, send, wait_until
 
 MARK = b"Lockstep-Node: n1\r\n"
+NDJSON = b"Content-Type: application/x-ndjson\r\n"
 CHUNKED = b"HTTP/1.1 %d X\r\nTransfer-Encoding: chunked\r\n"
 
 
@@ -121,9 +122,42 @@ class ForeignResponsesTest(LeasesTestCase):
             self.assertEqual("a", client.kv.get(self.name).text)
             self.jumped += 0.5 * TTL
             wait_until(lambda: grant.remaining > 0.6 * TTL)
-        frame = response(200, b'{"event":"synced","revision":7}\n')
+        frame = response(200, b'{"event":"synced","revision":7}\n', NDJSON)
         with self.connect(RawServer(self, frame).url).watch("a", initial=True) as watch:
             self.assertEqual(7, next(watch).revision)
+
+    def test_ids_and_claims_work_behind_a_proxy_that_hides_the_headers(self):
+        proxy = Proxy(self)
+        proxy.response_headers = {}
+        client = self.connect(proxy.url)
+        self.assertEqual(3, len(client.ids.reserve(self.name, 3)))
+        client.once(self.name, period="1", ttl=TTL).complete()
+        self.assertEqual("done", send("GET", f"/v1/once/{self.name}?period=1")["state"])
+
+    def test_idle_watch_opens_behind_a_proxy_that_hides_the_headers(self):
+        server = RawServer(self, response(200, b"", NDJSON))
+        self.connect(server.url).watch("a", from_revision=7).close()
+        self.assertEqual(1, server.requests)
+
+    def test_registration_rolls_back_only_a_value_that_a_node_refuses(self):
+        problem = b'{"code":"value-too-large","outcome":"not_applied"}'
+        for body, expected in [(problem, "old"), (b"too large", "new")]:
+            proxy = Proxy(self)
+            proxy.response_headers = {}
+            client = self.connect(proxy.url, timeout=BOUND)
+            with client.register(self.name, "old", ttl=TTL) as registration:
+
+                def refuse_once(_line, proxy=proxy, body=body):
+                    proxy.intercept = lambda _line: None
+                    self.jumped += BOUND
+                    return 413, body
+
+                proxy.intercept = refuse_once
+                with self.assertRaises(lockstep.LockstepError) as raised:
+                    registration.update("new")
+                self.assertEqual(413, raised.exception.status)
+                wait_until(lambda registration=registration: registration.is_registered)
+                self.assertEqual(expected, self.ls.kv.get(self.name).text)
 
     def test_renewal_and_clean_up_leave_an_intermediary(self):
         for status in (404, 410):

@@ -1,12 +1,28 @@
 """Tells the answers of a node from those of an intermediary."""
 
+import re
+
 from ._channel import NetworkError
 from ._connection import Connection
 from ._encoding import Json, json_object
+from ._request import Request
 
 _PROBLEM_BYTES_MAX = 1 << 20
 _UNMARKED_BYTES_MAX = 32 << 20
+# A proxy may hide the headers Lockstep-*. Most responses then show a node by one of these numbers.
 _NUMBERS = ("revision", "mod_revision", "ttl_ms")
+# The other responses: a pattern for the method and the path, and one for each necessary field.
+_FIELDS = {
+    "POST /v1/ids/.+:next": {"first": r"\d+", "last": r"\d+"},
+    "GET /v1/once/.+": {"state": "free|running|done"},
+    "POST /v1/once/.+:done": {"state": "done", "token": r"\d+"},
+    "GET /v1/shards/.+": {"count": r"\d+", "worker_count": r"\d+"},
+    "POST /v1/shards/.+:release": {"released": r"\d+"},
+    "POST /v1/shards/.+:remove": {"worker": ".+", "expires_in_ms": r"\d+"},
+    "POST /v1/shards/.+:resize": {"count": r"\d+"},
+    "POST /v1/shards/.+:sign": {"grant": ".+"},
+    "DELETE /v1/(once|shards|worker-ids)/.+": {"deleted": r"\d+"},
+}
 
 
 class ForeignResponseError(NetworkError):
@@ -17,15 +33,15 @@ class ForeignResponseError(NetworkError):
         self.status = status
 
 
-def read_answer(connection: Connection, status: int, is_stream: bool) -> Json:
+def read_answer(connection: Connection, status: int, request: Request) -> Json:
     """Returns the body, or raises ForeignResponseError. A stream's body stays in the connection."""
-    body = _read_own(connection, status, is_stream)
+    body = _read_own(connection, status, request)
     if body is None:
         raise ForeignResponseError(status)
     return body
 
 
-def _read_own(connection: Connection, status: int, is_stream: bool) -> Json | None:
+def _read_own(connection: Connection, status: int, request: Request) -> Json | None:
     if status < 200 or status == 204 or _is_encoded(connection):
         return None
     is_marked = bool(connection.header("Lockstep-Node") or connection.header("Lockstep-Revision"))
@@ -35,11 +51,29 @@ def _read_own(connection: Connection, status: int, is_stream: bool) -> Json | No
             return None
         return body if is_marked or isinstance(body.get("outcome"), str) else None
     if is_marked:
-        return {} if is_stream else json_object(connection.read_body())
-    # A proxy may hide the headers.
-    read = connection.peek_line if is_stream else connection.read_body
-    body = json_object(read(_UNMARKED_BYTES_MAX))
-    return body if body and any(type(body.get(name)) in (int, float) for name in _NUMBERS) else None
+        return {} if request.is_stream else json_object(connection.read_body())
+    if request.is_stream:
+        media_type = connection.header("Content-Type") or ""
+        return {} if media_type.startswith("application/x-ndjson") else None
+    body = json_object(connection.read_body(_UNMARKED_BYTES_MAX))
+    if request.path in ("/livez", "/readyz"):
+        # A proxy's own health check can have the same body.
+        return body if connection.header("Request-Id") else None
+    return body if body and _has_fields_of_route(body, f"{request.method} {request.path}") else None
+
+
+def _has_fields_of_route(body: Json, route: str) -> bool:
+    return any(type(body.get(name)) in (int, float) for name in _NUMBERS) or any(
+        re.fullmatch(pattern, route) and _has_fields(body, fields)
+        for pattern, fields in _FIELDS.items()
+    )
+
+
+def _has_fields(body: Json, fields: dict[str, str]) -> bool:
+    return all(
+        name in body and re.fullmatch(pattern, str(body[name]), re.DOTALL)
+        for name, pattern in fields.items()
+    )
 
 
 def _is_encoded(connection: Connection) -> bool:

@@ -78,7 +78,7 @@ class Attempt:
         request, applied_before = self.request, self.receipt.maybe_applied
         sent_at = self.transport.clock()
         status = connection.send(request.method, request.target(wait), headers, request.content())
-        body = read_answer(connection, status, request.is_stream)
+        body = read_answer(connection, status, request)
         node, leader = connection.header("Lockstep-Node"), connection.header("Lockstep-Leader")
         self.transport.leader.responded(self.route, request.method != "GET", node, leader)
         if status < 300:

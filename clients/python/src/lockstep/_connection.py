@@ -53,7 +53,6 @@ class Connection:
         self.route = route
         self.tls = tls
         self._response: http.client.HTTPResponse | None = None
-        self._peeked = b""
         self._sockets = sockets
         self._channel = Channel(sockets.open(route.address.family, purpose), deadline)
         try:
@@ -105,15 +104,9 @@ class Connection:
                 raise NetworkError(BROKEN)
             return bytes(body)
 
-    def peek_line(self, limit: int) -> bytes:
-        """Returns the start of the first line, which `read_line` then returns again."""
-        assert self._response is not None
-        self._peeked = _receive(partial(self._response.readline, limit))
-        return self._peeked
-
     def read_line(self) -> bytes:
         assert self._response is not None
-        line, self._peeked = self._peeked or _receive(self._response.readline), b""
+        line = _receive(self._response.readline)
         if not line.endswith(b"\n"):
             raise NetworkError(BROKEN)
         return line

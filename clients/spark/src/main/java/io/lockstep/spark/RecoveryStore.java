@@ -50,7 +50,7 @@ final class RecoveryStore extends PersistenceEngine {
     try {
       write(keys -> keys.put(Bytes.of(namespace.key(name)), Bytes.of(value)));
     } catch (LockstepException e) {
-      if (e.status() == 413) {
+      if (isTooLarge(e)) {
         String advice = "Shorten its configuration, environment or arguments.";
         throw new IllegalArgumentException(
             "%s has %s bytes, which is too large for a value in Lockstep. %s"
@@ -103,7 +103,7 @@ final class RecoveryStore extends PersistenceEngine {
     try {
       change.accept(guardedKeys());
     } catch (LockstepException e) {
-      if (e.status() != 413 && e.outcome() != Outcome.NOT_APPLIED) {
+      if (!isTooLarge(e) && e.outcome() != Outcome.NOT_APPLIED) {
         resign(e);
       }
       throw e;
@@ -111,6 +111,11 @@ final class RecoveryStore extends PersistenceEngine {
       resign(e);
       throw e;
     }
+  }
+
+  /** A proxy's own 413 says nothing about the outcome. */
+  private static boolean isTooLarge(LockstepException e) {
+    return e.status() == 413 && !e.code().equals("bad-response");
   }
 
   private void resign(Throwable cause) {

@@ -47,7 +47,9 @@ final class Backups {
         throw new LockstepException(
             "bad-response",
             Outcome.NOT_APPLIED,
-            response.endpoint() + " did not send a backup. Check that it is a Lockstep node.");
+            response.endpoint()
+                + " did not send the revision of the backup. Check that it is a Lockstep"
+                + " node, and that no proxy hides the header Lockstep-Revision.");
       }
       for (byte[] bytes = response.read(silence); bytes != null; bytes = response.read(silence)) {
         out.write(bytes);

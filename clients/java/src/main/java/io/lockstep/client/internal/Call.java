@@ -119,7 +119,9 @@ final class Call {
     } finally {
       if (maybeApplied && !known) {
         api.cleanups.releaseInBackground(
-            undo.subject(), new UnknownCreation(request, key.header(), undo), "The request has an unknown outcome.");
+            undo.subject(),
+            new UnknownCreation(request, key.header(), undo),
+            "The request has an unknown outcome.");
       } else {
         api.keys.finish(key);
       }
@@ -240,7 +242,9 @@ final class Call {
       }
       if (stream.status() >= 300 || stream.status() < 200) {
         Response error = readAll(stream, attempt.sentAt());
-        throw request.isOfEtcd() ? Problems.ofEtcd(error) : Problems.toException(error);
+        throw request.isOfEtcd()
+            ? Problems.ofEtcd(request, error)
+            : Problems.toException(request, error);
       }
       T result = reader.read(stream, attempt.sentAt());
       api.routes.responded(attempt.route());
@@ -265,9 +269,9 @@ final class Call {
     }
   }
 
-  /** Only the status tells whether an error of etcd's gateway is temporary. */
-  private boolean isTemporary(LockstepException problem) {
-    return request.isOfEtcd() && problem.code().equals("bad-response")
+  /** Only the status tells whether an error without a problem document is temporary. */
+  private static boolean isTemporary(LockstepException problem) {
+    return problem.code().equals("bad-response")
         ? TEMPORARY_STATUSES.contains(problem.status())
         : Failures.isTemporary(problem);
   }
@@ -329,15 +333,12 @@ final class Call {
   private Response readSuccess(ResponseStream stream, long sentAt)
       throws IOException, InterruptedException {
     Response response = readAll(stream, sentAt);
-    return request.isOfEtcd() ? response : ForeignResponse.requireSuccess(response);
+    return request.isOfEtcd() ? response : ForeignResponse.requireSuccess(request, response);
   }
 
   private ResponseStream beginStream(ResponseStream stream, long sentAt) throws ForeignResponse {
-    if (!request.isOfEtcd()
-        && !ForeignResponse.hasHeadersOfNode(stream)
-        && !stream.header("Content-Type").orElse("").startsWith("application/x-ndjson")) {
-      stream.close();
-      throw new ForeignResponse(new Response(stream, new byte[0], sentAt));
+    if (!request.isOfEtcd()) {
+      ForeignResponse.requireStream(request, stream, sentAt);
     }
     return stream.withoutDeadline();
   }

@@ -89,7 +89,7 @@ final class Failures {
       String message =
           "No node responded: %s. Check that each endpoint is a Lockstep node, or a proxy that"
                   .formatted(tried)
-              + " reaches one and passes its headers on.";
+              + " reaches one.";
       return LockstepException.of(lastForeign, Json.object(), outcome, message);
     }
     String remedy =

@@ -2,7 +2,6 @@ package io.lockstep.client.internal;
 
 import io.lockstep.client.Json;
 import java.net.ProtocolException;
-import java.util.List;
 
 /**
  * A response that did not come from a node, but from a proxy or another server. It says nothing
@@ -11,9 +10,6 @@ import java.util.List;
 final class ForeignResponse extends ProtocolException {
   private static final long serialVersionUID = 1;
 
-  /** These fields show a node behind a proxy that hides its headers. */
-  private static final List<String> FIELDS = List.of("revision", "mod_revision", "ttl_ms");
-
   final transient Response response;
 
   ForeignResponse(Response response) {
@@ -21,44 +17,53 @@ final class ForeignResponse extends ProtocolException {
     this.response = response;
   }
 
-  static boolean hasHeadersOfNode(ResponseStream head) {
-    return (head.header("Lockstep-Node").isPresent()
-            || head.header("Lockstep-Revision").isPresent())
-        && head.header("Content-Encoding").orElse("identity").equalsIgnoreCase("identity");
-  }
-
   /** Returns a successful response, unless it is foreign. */
-  static Response requireSuccess(Response response) throws ForeignResponse {
-    if (!hasHeadersOfNode(response.head)) {
-      Json body = parse(response);
-      if (FIELDS.stream().noneMatch(field -> body.get(field).toString().matches("\\d+"))) {
-        throw new ForeignResponse(response);
-      }
+  static Response requireSuccess(Request request, Response response) throws ForeignResponse {
+    if (isEncoded(response.head)
+        || !(isMarked(response.head) || UnmarkedResponses.isSuccess(request, response))) {
+      throw new ForeignResponse(response);
     }
     return response;
   }
 
+  /** Closes a successful response whose body has not been read, if it is foreign. */
+  static void requireStream(Request request, ResponseStream stream, long sentAt)
+      throws ForeignResponse {
+    if (isEncoded(stream) || !(isMarked(stream) || UnmarkedResponses.isStream(request, stream))) {
+      stream.close();
+      throw new ForeignResponse(new Response(stream, new byte[0], sentAt));
+    }
+  }
+
   /** Returns the body of an error response, unless it is foreign. */
   static Json requireProblem(Response response) throws ForeignResponse {
-    Json problem = parse(response);
+    Json problem = response.objectOrEmpty();
     if (!problem.get("code").isText()
-        || !(hasHeadersOfNode(response.head) || problem.get("outcome").isText())) {
+        || !(isMarked(response.head) || problem.get("outcome").isText())) {
       throw new ForeignResponse(response);
     }
     return problem;
   }
 
-  /** A node's 503 for {@code /readyz} is its only error without a code. */
-  static boolean isNotReady(Response response) {
-    return hasHeadersOfNode(response.head) && !parse(response).get("code").isText();
+  /** Returns whether this is a 304 or 307 of a node. They have no body. */
+  static boolean isRedirectionOfNode(Request request, Response response) {
+    return (response.status() == 304 || response.status() == 307)
+        && (isMarked(response.head) || UnmarkedResponses.isRedirection(request, response.head));
   }
 
-  private static Json parse(Response response) {
-    try {
-      Json body = Json.parse(response.body());
-      return body.isObject() ? body : Json.NULL;
-    } catch (IllegalArgumentException e) {
-      return Json.NULL;
-    }
+  /** A node's 503 for {@code /readyz} is its only error without a code. */
+  static boolean isNotReady(Response response) {
+    return isMarked(response.head)
+        && !isEncoded(response.head)
+        && !response.objectOrEmpty().get("code").isText();
+  }
+
+  private static boolean isMarked(ResponseStream head) {
+    return head.header("Lockstep-Node").isPresent() || head.header("Lockstep-Revision").isPresent();
+  }
+
+  /** The client asks for no coding, and a node uses none. */
+  private static boolean isEncoded(ResponseStream head) {
+    return !head.header("Content-Encoding").orElse("identity").equalsIgnoreCase("identity");
   }
 }

@@ -158,7 +158,9 @@ public class HeldGrant extends Held implements Grant {
       if (!LeaseClient.hasEnded(e)) {
         if (acquired.separateLease != null) {
           cleanups.releaseInBackground(
-              LeaseClient.subject(id.lease()), Cleanups.sending(this::leaseDeletion), "A release has failed.");
+              LeaseClient.subject(id.lease()),
+              Cleanups.sending(this::leaseDeletion),
+              "A release has failed.");
         }
         throw maybeApplied ? Failures.withOutcome(e, Outcome.UNKNOWN) : e;
       }

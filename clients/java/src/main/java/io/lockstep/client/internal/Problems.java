@@ -9,10 +9,13 @@ import java.util.StringJoiner;
 final class Problems {
   private Problems() {}
 
-  static LockstepException toException(Response response) throws ForeignResponse {
-    if (response.status() == 304 && ForeignResponse.hasHeadersOfNode(response.head)) {
-      String message = "The resource has not changed. Omit If-None-Match to read it.";
-      return new LockstepException("bad-response", Outcome.NOT_APPLIED, 304, message, null);
+  static LockstepException toException(Request request, Response response) throws ForeignResponse {
+    if (ForeignResponse.isRedirectionOfNode(request, response)) {
+      String message =
+          response.status() == 304
+              ? "The resource has not changed. Omit If-None-Match to read it."
+              : "The node does not lead. Omit the parameter redirect, or follow Location.";
+      return LockstepException.of(response, Json.object(), Outcome.NOT_APPLIED, message);
     }
     if (response.status() == 503 && ForeignResponse.isNotReady(response)) {
       String message = response.endpoint() + " is not ready. Check its log.";
@@ -29,9 +32,9 @@ final class Problems {
   }
 
   /** The caller reads the error of etcd's gateway from the response. */
-  static LockstepException ofEtcd(Response response) {
+  static LockstepException ofEtcd(Request request, Response response) {
     try {
-      return toException(response);
+      return toException(request, response);
     } catch (ForeignResponse e) {
       String message = response.endpoint() + " responded with status " + response.status() + ".";
       Outcome outcome = response.status() >= 500 ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;

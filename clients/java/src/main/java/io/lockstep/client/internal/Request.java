@@ -225,6 +225,16 @@ public final class Request implements ApiRequest {
     return target.toString();
   }
 
+  /** Returns the method and the path without the query, such as {@code GET /v1/kv/a}. */
+  String route() {
+    int query = target.indexOf("?");
+    return method + " " + (query < 0 ? target : target.substring(0, query));
+  }
+
+  boolean hasParameter(String name) {
+    return target().matches("[^?]*\\?(.*&)?" + name + "([=&].*)?");
+  }
+
   /** Escapes a name for a path, a query or a header such as {@code If-Lock}. */
   public static String escape(String name) {
     // Proxies resolve the segments "." and "..", so a name with a segment like these has no

@@ -48,6 +48,16 @@ public final class Response implements ApiResponse {
     return body;
   }
 
+  /** Returns the body if it is a JSON object, or else an empty object. */
+  Json objectOrEmpty() {
+    try {
+      Json json = Json.parse(body);
+      return json.isObject() ? json : Json.object();
+    } catch (IllegalArgumentException e) {
+      return Json.object();
+    }
+  }
+
   @Override
   public Json json() {
     try {
