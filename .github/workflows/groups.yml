@@ -10,11 +10,15 @@ permissions:
 
 jobs:
   group:
-    name: ${{ matrix.group }}
+    name: ${{ matrix.group }}${{ matrix.python == 'newest' && ' (newest Python)' || '' }}
     strategy:
       fail-fast: false
       matrix:
         group: [verify, server, clients, upgrade, simulation, faults, client-faults, limits, etcd, model, platforms, ha, packaging]
+        python: [oldest]
+        include:
+          - group: clients
+            python: newest
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # .ci/run needs root on Debian 12. Its tests create network namespaces and mount disk images.
@@ -27,11 +31,11 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/tools
-      - run: .ci/run ${{ matrix.group }}
+      - run: .ci/run -Dtests.python=${{ matrix.python }} ${{ matrix.group }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports-${{ matrix.group }}
+          name: test-reports-${{ matrix.group }}-${{ matrix.python }}
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports

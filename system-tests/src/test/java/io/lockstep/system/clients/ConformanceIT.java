@@ -76,7 +76,7 @@ class ConformanceIT {
     List<Suite.Client> clients = new ArrayList<>();
     clients.add(client("java-", JavaDrivers.onThisJava(), seeds, chosen));
     Stream<DynamicTest> skipped = Stream.empty();
-    if (Python.isInstalled()) {
+    if (Python.isExpected()) {
       clients.add(client("python-", Python.driver(Python.interpreter()), seeds, chosen));
       if (slow) {
         clients.add(client("aio-", Python.asyncioDriver(Python.interpreter()), seeds, _ -> false));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockstep.spring.boot.LockstepProperties;
+import io.lockstep.system.clients.python.Python;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -20,7 +21,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,10 +32,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReleasedApiTest {
   private static final Path RELEASED = Path.of("..", "clients", "api");
   private static final Path CURRENT = Path.of("target", "api");
-
-  /** The place where {@code .ci/install} installs Python. */
-  private static final Path INSTALLED_PYTHON =
-      Path.of("/opt/lockstep-tests/python-3.10/bin/python3");
 
   @ParameterizedTest
   @CsvSource({
@@ -120,24 +116,12 @@ class ReleasedApiTest {
 
   @Test
   void pythonClientKeepsItsReleasedNames() throws Exception {
-    String python = Files.isExecutable(INSTALLED_PYTHON) ? INSTALLED_PYTHON.toString() : "python3";
-    Assumptions.assumeTrue(isSupported(python), "Python 3.10 or newer is missing");
     ProcessBuilder builder =
-        new ProcessBuilder(python, "-B", "../clients/python/tests/list_api.py");
-    builder.environment().put("PYTHONPATH", "../clients/python/src");
+        new ProcessBuilder(Python.command(List.of(), Python.CLIENT + "/tests/list_api.py"));
     Process process = builder.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertEquals(0, process.waitFor(), output);
     assertKeepsReleasedLines("python-client", new TreeSet<>(output.lines().toList()));
-  }
-
-  private static boolean isSupported(String python) throws InterruptedException {
-    String check = "import sys; sys.exit(sys.version_info < (3, 10))";
-    try {
-      return new ProcessBuilder(python, "-c", check).start().waitFor() == 0;
-    } catch (IOException missing) {
-      return false;
-    }
   }
 
   /** Also writes the current list, which the next release copies. */

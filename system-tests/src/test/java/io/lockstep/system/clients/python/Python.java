@@ -1,5 +1,7 @@
 package io.lockstep.system.clients.python;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.lockstep.system.harness.Program;
@@ -12,36 +14,82 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds Python and its tools: where {@code .ci/install} installs them, or else on the PATH. */
+/**
+ * Finds Python and its tools: where {@code .ci/install} installs them, or else on the PATH.
+ *
+ * <p>{@code -Dtests.python=oldest} or {@code newest} selects the interpreter for a run. The tests
+ * then fail if that version is missing. Without the property, they take any supported version, the
+ * oldest if it is installed, and are skipped if there is none.
+ */
 public final class Python {
+  /** Surefire does not set the property, and runs in the folder of this module. */
   static final Path HOME =
-      Path.of(System.getProperty("lockstep.home")).toAbsolutePath().normalize();
+      Path.of(System.getProperty("lockstep.home", "..")).toAbsolutePath().normalize();
+
   public static final Path CLIENT = HOME.resolve("clients/python");
 
-  private static final String INSTALLED = "/opt/lockstep-tests/python-3.10/bin";
-  private static final Path NEWEST = Path.of("/opt/lockstep-tests/python-3.15/bin/python3");
+  private static final String OLDEST = "3.10";
+  private static final String NEWEST = "3.15";
+  private static final String INSTALLED = "/opt/lockstep-tests/python-%s/bin";
+  private static final String SEARCH_PATH =
+      String.join(
+          ":", INSTALLED.formatted(OLDEST), System.getenv("PATH"), INSTALLED.formatted(NEWEST));
+  private static final String SELECTED = System.getProperty("tests.python", "");
   private static final Optional<Path> INTERPRETER =
-      find("python3")
-          .filter(python -> succeeds(python, "import sys; assert sys.version_info >= (3, 10)"))
-          .findFirst();
+      select(SELECTED, SEARCH_PATH).map(Python::announce);
 
   private Python() {}
 
-  public static boolean isInstalled() {
-    return INTERPRETER.isPresent();
+  /** Returns false if the tests that need Python are skipped. */
+  public static boolean isExpected() {
+    return INTERPRETER.isPresent() || !SELECTED.isEmpty();
   }
 
-  /** Skips the test if the interpreter is missing. */
+  /** Returns the interpreter of this run. */
   public static Path interpreter() {
-    return INTERPRETER.orElseGet(() -> skip("Python 3.10 or newer"));
+    return INTERPRETER.orElseGet(() -> missing(SELECTED));
   }
 
   /** The newest stable version. Skips the test if it is missing. */
   public static Path newest() {
-    if (Files.isExecutable(NEWEST)) {
-      return NEWEST;
-    }
-    return find("python3.15").findFirst().orElseGet(() -> skip("python3.15"));
+    return select("newest", SEARCH_PATH).orElseGet(() -> skip("python" + NEWEST));
+  }
+
+  /** Returns the first interpreter in these folders that fits the value of the property. */
+  static Optional<Path> select(String selected, String searchPath) {
+    return switch (selected) {
+      case "" -> find("python3", searchPath).filter(python -> is(python, ">=", OLDEST)).findFirst();
+      case "oldest" -> withVersion(OLDEST, searchPath);
+      case "newest" -> withVersion(NEWEST, searchPath);
+      default -> Optional.empty();
+    };
+  }
+
+  /** Fails the test if the run has selected an interpreter, and skips it otherwise. */
+  static Path missing(String selected) {
+    return selected.isEmpty()
+        ? skip("Python " + OLDEST + " or newer")
+        : fail(
+            "-Dtests.python=%s selects no installed Python. Give oldest (%s) or newest (%s), and"
+                    .formatted(selected, OLDEST, NEWEST)
+                + " run .ci/install or put that version on the PATH.");
+  }
+
+  private static Optional<Path> withVersion(String version, String searchPath) {
+    return Stream.concat(find("python" + version, searchPath), find("python3", searchPath))
+        .filter(python -> is(python, "==", version))
+        .findFirst();
+  }
+
+  private static boolean is(Path python, String comparison, String version) {
+    String tuple = "(" + version.replace('.', ',') + ")";
+    return run(python, "import sys; assert sys.version_info[:2] " + comparison + tuple).isPresent();
+  }
+
+  private static Path announce(Path python) {
+    String version = run(python, "import platform; print(platform.python_version())").orElse("");
+    System.out.println("The tests run on Python " + version + ": " + python);
+    return python;
   }
 
   /** Returns the command of the driver for the conformance suite. */
@@ -56,14 +104,19 @@ public final class Python {
 
   /** Skips the test if the tool is missing. */
   static Path tool(String name) {
-    return find(name).findFirst().orElseGet(() -> skip(name));
+    return find(name, SEARCH_PATH).findFirst().orElseGet(() -> skip(name));
   }
 
-  /** Skips the test unless the interpreter can build a wheel without a download. */
-  static void assumeWheelBuilder() {
-    if (!succeeds(interpreter(), "import setuptools.command.bdist_wheel, pip")) {
-      skip("pip with setuptools 70.1 or newer");
-    }
+  /**
+   * Returns an interpreter that can build a wheel without a download, or skips the test. The wheel
+   * is the same for all versions.
+   */
+  static Path wheelBuilder() {
+    return find("python3", SEARCH_PATH)
+        .filter(python -> is(python, ">=", OLDEST))
+        .filter(python -> run(python, "import setuptools.command.bdist_wheel, pip").isPresent())
+        .findFirst()
+        .orElseGet(() -> skip("pip with setuptools 70.1 or newer"));
   }
 
   /** Returns the command that runs Python with the client's source, and with these variables. */
@@ -93,19 +146,21 @@ public final class Python {
     return new Program(folder, Path.of(command.getFirst()), command.subList(1, command.size()));
   }
 
-  private static Stream<Path> find(String name) {
-    return Arrays.stream((INSTALLED + ":" + System.getenv("PATH")).split(":"))
+  private static Stream<Path> find(String name, String searchPath) {
+    return Arrays.stream(searchPath.split(":"))
         .map(folder -> Path.of(folder, name))
         .filter(Files::isExecutable);
   }
 
-  private static boolean succeeds(Path python, String code) {
+  /** Returns the output of the code, or nothing if it fails. */
+  private static Optional<String> run(Path python, String code) {
     ProcessBuilder builder = new ProcessBuilder(python.toString(), "-c", code);
     try {
       Process process = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      return process.onExit().join().exitValue() == 0;
+      String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+      return process.onExit().join().exitValue() == 0 ? Optional.of(output) : Optional.empty();
     } catch (IOException cannotStart) {
-      return false;
+      return Optional.empty();
     }
   }
 

@@ -51,7 +51,6 @@ class PythonClientIT {
 
   @Test
   void builtWheelInstallsAndHasTheVersionOfTheProject(LockstepNode node) throws Exception {
-    Python.assumeWheelBuilder();
     pip("wheel", "--wheel-dir=wheels", copyOfClient().toString());
     String version =
         Pattern.compile("<revision>(.*?)</revision>")
@@ -69,7 +68,6 @@ class PythonClientIT {
   @InGroup(Group.PACKAGING)
   @Test
   void gitUrlInstalls(LockstepNode node) throws Exception {
-    Python.assumeWheelBuilder();
     Path git = Python.tool("git");
     copyOfClient();
     run(git, "init", "repository");
@@ -121,7 +119,7 @@ class PythonClientIT {
 
   private void pip(String command, String target, String source) throws Exception {
     run(
-        Python.interpreter(),
+        Python.wheelBuilder(),
         "-m",
         "pip",
         "--isolated",
