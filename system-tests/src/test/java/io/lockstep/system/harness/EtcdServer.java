@@ -97,7 +97,7 @@ public final class EtcdServer implements AutoCloseable {
   /** Sends SIGTERM, and waits for the end. */
   public void stop() throws InterruptedException {
     process.destroy();
-    assertTrue(process.waitFor(Program.BOUND), "etcd did not stop");
+    assertTrue(ProgressWait.untilExit(process, Program.BOUND), "etcd did not stop");
   }
 
   @Override

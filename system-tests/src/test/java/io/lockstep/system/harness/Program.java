@@ -12,14 +12,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A child process whose standard output and standard error go to files. */
 public final class Program implements AutoCloseable {
   public static final Path ETCD = Path.of("/opt/lockstep-tests/etcd-3.5/bin");
   public static final Path KUBERNETES = Path.of("/opt/lockstep-tests/kubernetes-1.34/bin");
+
+  /** The time for one step. In a wait for a program, only the time without progress counts. */
   public static final Duration BOUND = Duration.ofMinutes(3);
+
   private static final int LOG_CHARACTERS = 4_000;
 
   private final String name;
@@ -90,14 +92,14 @@ public final class Program implements AutoCloseable {
 
   /** Waits for a condition. Fails at once if the program ends before the condition holds. */
   public void awaitWhileAlive(String expectation, Callable<Boolean> condition) {
-    until(
-        expectation,
+    Callable<Boolean> whileAlive =
         () -> {
           boolean alive = isAlive();
           boolean holds = condition.call();
           assertTrue(alive || holds, "no " + expectation + " before the end of " + log());
           return holds;
-        });
+        };
+    assertTrue(ProgressWait.until(process, BOUND, whileAlive), name + " gave no " + expectation);
   }
 
   public void awaitOutput(String text) {
@@ -105,8 +107,13 @@ public final class Program implements AutoCloseable {
   }
 
   public int awaitStatus() throws IOException, InterruptedException {
-    assertTrue(process.waitFor(BOUND.toSeconds(), TimeUnit.SECONDS), log());
+    assertTrue(
+        ProgressWait.untilExit(process, BOUND, this::outputBytes), "no progress in " + log());
     return process.exitValue();
+  }
+
+  private long outputBytes() {
+    return files.resolve("out").toFile().length() + files.resolve("err").toFile().length();
   }
 
   /** Waits until the program succeeds, and returns its output. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** The condition becomes true long after the timeout, which only a working process reaches. */
@@ -23,6 +24,30 @@ class ProgressWaitTest {
     assertFalse(waitsForPolls(200, "echo; read line"));
   }
 
+  @Test
+  void theWorkOfAChildCounts() throws IOException {
+    assertTrue(waitsForPolls(5, "(echo; while :; do :; done) & wait"));
+  }
+
+  @Test
+  void theWaitForTheExitLastsAsLongAsAnIdleProcessWrites() throws Exception {
+    Process process = new ProcessBuilder("cat").start();
+    try {
+      AtomicInteger bytes = new AtomicInteger();
+      LongSupplier growingOutput =
+          () -> {
+            if (bytes.incrementAndGet() == 5) {
+              process.destroy();
+            }
+            return bytes.get();
+          };
+      assertFalse(ProgressWait.untilExit(process, IDLE_MAX));
+      assertTrue(ProgressWait.untilExit(process, IDLE_MAX, growingOutput));
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
   private static boolean waitsForPolls(int count, String script) throws IOException {
     Process process = new ProcessBuilder("sh", "-c", script).start();
     try {
@@ -30,6 +55,7 @@ class ProgressWaitTest {
       AtomicInteger polls = new AtomicInteger();
       return ProgressWait.until(process, IDLE_MAX, () -> polls.incrementAndGet() == count);
     } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly();
     }
   }

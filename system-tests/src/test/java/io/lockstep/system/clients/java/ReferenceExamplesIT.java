@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.core.JsonFactory;
 import io.lockstep.client.Lockstep;
 import io.lockstep.junit.LockstepNode;
+import io.lockstep.system.harness.Program;
+import io.lockstep.system.harness.ProgressWait;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -14,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,9 @@ public class ReferenceExamplesIT {
 
     Process program = builder.start();
     try {
-      assertTrue(program.waitFor(3, TimeUnit.MINUTES), "the program ends");
+      assertTrue(
+          ProgressWait.untilExit(program, Program.BOUND, output.toFile()::length),
+          "the program ends");
     } finally {
       program.destroyForcibly();
     }
