@@ -1,4 +1,4 @@
-/** Decides which tests a run includes, and reports on the run. */
+/** Decides which tests a run includes, reports on the run, and starts JVMs for tests. */
 @NullMarked
 package io.lockstep.testing;
 

@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.DataInputStream;
-import java.io.File;
+import io.lockstep.testing.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.spark.SparkConf;
 import org.apache.spark.serializer.JavaSerializer;
@@ -57,36 +55,11 @@ class HostVersionIT {
 
   @Test
   void factoryIsCompiledForJava8() throws IOException {
-    Class<?> factory = LockstepRecoveryModeFactory.class;
-    try (DataInputStream file =
-        new DataInputStream(factory.getResourceAsStream(factory.getSimpleName() + ".class"))) {
-      file.skipNBytes(6);
-      assertEquals(52, file.readUnsignedShort());
-    }
+    assertEquals(8, ChildJvm.javaVersionOf(LockstepRecoveryModeFactory.class));
   }
 
-  /** Returns the output, which includes the names of the loaded classes. */
   private String run(int status, String scala, String java) throws Exception {
     Files.writeString(folder.resolve("library.properties"), "version.number=" + scala);
-    Path log = folder.resolve("log");
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-verbose:class",
-            Host.class.getName(),
-            java);
-    builder
-        .environment()
-        .put("CLASSPATH", folder + File.pathSeparator + System.getProperty("java.class.path"));
-    Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    try {
-      assertTrue(process.waitFor(2, TimeUnit.MINUTES));
-    } finally {
-      process.destroyForcibly();
-    }
-    String output = Files.readString(log);
-    assertEquals(status, process.exitValue(), () -> output.replaceAll(".*class,load.*\\R", ""));
-    return output;
+    return ChildJvm.run(folder, status, Host.class, java);
   }
 }
