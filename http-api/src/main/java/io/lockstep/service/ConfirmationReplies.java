@@ -53,7 +53,7 @@ final class ConfirmationReplies {
   /** The waits whose clients have disconnected. The log may not record that yet. */
   private final Map<LockWait, TicketId> disconnected = new LinkedHashMap<>();
 
-  private final SlicedWalk<LockWait> walk;
+  private final StepwiseWalk<LockWait> walk;
   private final int inFlightMax;
   private int inFlight;
 
@@ -72,7 +72,7 @@ final class ConfirmationReplies {
       BiConsumer<LockWait, AppliedResult> onConfirmed) {
     this.parts = parts;
     this.inFlightMax = options.outstandingMax() / SHARE;
-    this.walk = new SlicedWalk<>(disconnected::keySet, parts.service()::execute);
+    this.walk = new StepwiseWalk<>(disconnected::keySet, parts.service()::execute);
     this.router = router;
     this.principal = principal;
     this.waiting = waiting;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrantWaits<W> {
   /** The most waits that one task of the service loop checks, or that one sweep acts on. */
-  static final int SLICE_WAITS = SlicedWalk.SLICE_ITEMS;
+  static final int SLICE_WAITS = StepwiseWalk.SLICE_ITEMS;
 
   private final CoordinatorParts parts;
   private final int waitsMax;

@@ -53,8 +53,8 @@ final class LockWaits implements Sweeper.Task {
   private final ConfirmationReplies replies;
   private final Map<LockWait, TicketId> cancelling = new LinkedHashMap<>();
   private final OrphanedAcquires orphans;
-  private final SlicedWalk<LockWait> waitingWalk;
-  private final SlicedWalk<LockWait> cancellingWalk;
+  private final StepwiseWalk<LockWait> waitingWalk;
+  private final StepwiseWalk<LockWait> cancellingWalk;
 
   /** The timeouts and the repeated cancellations since the last sweep began. */
   private int timeouts;
@@ -79,8 +79,8 @@ final class LockWaits implements Sweeper.Task {
     this.replies =
         new ConfirmationReplies(parts, options, router, principal, waiting, this::confirmed);
     this.orphans = new OrphanedAcquires(parts.views());
-    this.waitingWalk = new SlicedWalk<>(waiting::all, parts.service()::execute);
-    this.cancellingWalk = new SlicedWalk<>(cancelling::keySet, parts.service()::execute);
+    this.waitingWalk = new StepwiseWalk<>(waiting::all, parts.service()::execute);
+    this.cancellingWalk = new StepwiseWalk<>(cancelling::keySet, parts.service()::execute);
     this.reportedAliveNanos = parts.clock().nanoTime();
     this.checkedAllNanos = reportedAliveNanos;
   }

@@ -46,7 +46,7 @@ final class TicketWaits implements Sweeper.Task {
   private final AtomicBoolean swept = new AtomicBoolean();
 
   private final GrantWaits<TicketWait> waiting;
-  private final SlicedWalk<TicketWait> walk;
+  private final StepwiseWalk<TicketWait> walk;
 
   /** The timeouts since the last sweep began. */
   private int timeouts;
@@ -67,7 +67,7 @@ final class TicketWaits implements Sweeper.Task {
     this.sweeper = sweeper;
     this.principal = principal;
     this.waiting = new GrantWaits<>(parts, options, this::check);
-    this.walk = new SlicedWalk<>(waiting::all, parts.service()::execute);
+    this.walk = new StepwiseWalk<>(waiting::all, parts.service()::execute);
     this.checkedAllNanos = parts.clock().nanoTime();
   }
 

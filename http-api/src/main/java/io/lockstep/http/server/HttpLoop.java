@@ -4,7 +4,7 @@ import io.lockstep.http.connection.SendQueue;
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.request.DateText;
 import io.lockstep.http.request.JsonWriter;
-import io.lockstep.service.SlicedWalk;
+import io.lockstep.service.StepwiseWalk;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.internal.ContextInternal;
@@ -48,11 +48,11 @@ public final class HttpLoop {
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final Set<BodyReader> bodies = new LinkedHashSet<>();
   private final Set<ResponseStream> streams = new LinkedHashSet<>();
-  private final SlicedWalk<Connection> connectionWalk =
-      new SlicedWalk<>(() -> connections, one -> Math.max(1, one.openExchanges()), this::later);
-  private final SlicedWalk<BodyReader> bodyWalk = new SlicedWalk<>(() -> bodies, this::later);
-  private final SlicedWalk<ResponseStream> streamWalk =
-      new SlicedWalk<>(() -> streams, this::later);
+  private final StepwiseWalk<Connection> connectionWalk =
+      new StepwiseWalk<>(() -> connections, one -> Math.max(1, one.openExchanges()), this::later);
+  private final StepwiseWalk<BodyReader> bodyWalk = new StepwiseWalk<>(() -> bodies, this::later);
+  private final StepwiseWalk<ResponseStream> streamWalk =
+      new StepwiseWalk<>(() -> streams, this::later);
   private final List<LongConsumer> sweeps = new ArrayList<>();
   private final List<Runnable> closings = new ArrayList<>();
   private final UnsentLimit unsent;

@@ -10,7 +10,7 @@ import io.lockstep.http.connection.RequestChannel;
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.fixture.RawHttp2Client;
 import io.lockstep.http.fixture.Waiting;
-import io.lockstep.service.SlicedWalk;
+import io.lockstep.service.StepwiseWalk;
 import io.netty.channel.Channel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -71,7 +71,7 @@ class ConnectionSweepTest {
   @Test
   void sweepClosesOneSliceOfIdleConnectionsInATurn() throws IOException {
     int port = listen(_ -> {});
-    for (int i = 0; i < SlicedWalk.SLICE_ITEMS + 10; i++) {
+    for (int i = 0; i < StepwiseWalk.SLICE_ITEMS + 10; i++) {
       clients.add(new Socket(InetAddress.getLoopbackAddress(), port));
     }
     Waiting.until("all are accepted", () -> channels.size() == clients.size());

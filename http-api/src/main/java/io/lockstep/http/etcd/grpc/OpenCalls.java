@@ -5,7 +5,7 @@ import io.lockstep.http.etcd.EtcdException;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.service.Coordinator;
 import io.lockstep.service.RequestRefusal;
-import io.lockstep.service.SlicedWalk;
+import io.lockstep.service.StepwiseWalk;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +27,13 @@ final class OpenCalls {
 
   private final Coordinator coordinator;
   private final Map<GrpcCall, Entry> entries = new HashMap<>();
-  private final SlicedWalk<Entry> walk;
+  private final StepwiseWalk<Entry> walk;
   private long leaderSeenNanos;
 
   OpenCalls(HttpLoop loop, Coordinator coordinator) {
     this.coordinator = coordinator;
     this.leaderSeenNanos = coordinator.clock().nanoTime();
-    this.walk = new SlicedWalk<>(entries::values, loop::later);
+    this.walk = new StepwiseWalk<>(entries::values, loop::later);
     loop.onSweep(this::sweep);
     loop.onClosing(() -> abort(entry -> entry.call().isStream(), STOPPED));
   }

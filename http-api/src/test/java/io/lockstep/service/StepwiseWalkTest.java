@@ -10,13 +10,13 @@ import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 /** The slices of a periodic walk. */
-class SlicedWalkTest {
+class StepwiseWalkTest {
   @Test
   void heavyItemsFillASliceAndWalksDoNotOverlap() {
     Queue<Runnable> turns = new ArrayDeque<>();
     List<String> seen = new ArrayList<>();
-    SlicedWalk<String> walk =
-        new SlicedWalk<>(() -> List.of("a", "b", "c"), _ -> SlicedWalk.SLICE_ITEMS / 2, turns::add);
+    StepwiseWalk<String> walk =
+        new StepwiseWalk<>(() -> List.of("a", "b", "c"), _ -> StepwiseWalk.SLICE_ITEMS / 2, turns::add);
     walk.start(seen::add, () -> seen.add("done"));
     walk.start(seen::add);
     assertEquals(List.of("a", "b"), seen);

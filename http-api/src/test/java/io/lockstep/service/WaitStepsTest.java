@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Counts the work that one task of the service loop does for many waits. */
-class WaitSlicesTest {
+class WaitStepsTest {
   private static final int SLICE = GrantWaits.SLICE_WAITS;
   private static final long SHORT_MILLIS = 200;
   private static final long LONG_MILLIS = 10_000;

@@ -13,7 +13,7 @@ import java.util.function.ToIntFunction;
  *
  * @param <T> the type of an item
  */
-public final class SlicedWalk<T> {
+public final class StepwiseWalk<T> {
   /** The size of a slice. It is a count, so that the simulator can reproduce it. */
   public static final int SLICE_ITEMS = 512;
 
@@ -23,12 +23,12 @@ public final class SlicedWalk<T> {
   private boolean sliceScheduled;
 
   /** Creates a walk in which each item counts once. */
-  public SlicedWalk(Supplier<Collection<T>> items, Consumer<Runnable> nextTurn) {
+  public StepwiseWalk(Supplier<Collection<T>> items, Consumer<Runnable> nextTurn) {
     this(items, _ -> 1, nextTurn);
   }
 
   /** Creates a walk in which an item counts as {@code weight} items. */
-  public SlicedWalk(
+  public StepwiseWalk(
       Supplier<Collection<T>> items, ToIntFunction<T> weight, Consumer<Runnable> nextTurn) {
     this.items = items;
     this.weight = weight;
