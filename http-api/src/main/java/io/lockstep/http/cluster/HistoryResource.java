@@ -1,6 +1,6 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.PastTimes;
+import io.lockstep.http.request.TimeParameters;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.AllowedMethods;
@@ -43,7 +43,7 @@ public final class HistoryResource implements Resource {
     }
     Query query = exchange.query();
     long revision = query.revision("before_revision");
-    long millis = PastTimes.of(query, "before_time", coordinator.wallMillis());
+    long millis = TimeParameters.of(query, "before_time", coordinator.wallMillis());
     query.finish();
     exchange.refuseBody();
     if ((revision == 0) == (millis == 0)) {

@@ -1,6 +1,6 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.PastTimes;
+import io.lockstep.http.request.TimeParameters;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
@@ -25,9 +25,9 @@ record PastRevision(long revision, long timeMillis) {
     return new PastRevision(revision, timeMillis);
   }
 
-  /** Reads a time from the query, as {@link PastTimes#of} does with this node's clock. */
+  /** Reads a time from the query, as {@link TimeParameters#of} does with this node's clock. */
   static long time(Exchange exchange, String parameter) {
-    return PastTimes.of(exchange.query(), parameter, nowMillis(exchange));
+    return TimeParameters.of(exchange.query(), parameter, nowMillis(exchange));
   }
 
   static long nowMillis(Exchange exchange) {

@@ -1,6 +1,6 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.PastTimes;
+import io.lockstep.http.request.TimeParameters;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
@@ -52,7 +52,7 @@ record RevertTarget(long revision, long timeMillis, @Nullable String digits) {
     if (REVISION.matcher(text).matches()) {
       return new RevertTarget(Long.parseLong(text), 0, text);
     }
-    Instant time = PastTimes.parse(text, zone, now);
+    Instant time = TimeParameters.parse(text, zone, now);
     if (time.isAfter(now.plus(SKEW_MAX))) {
       throw new IllegalArgumentException(
           time + " is in the future: check the date and the time zone");

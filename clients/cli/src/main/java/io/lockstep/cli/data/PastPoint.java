@@ -7,6 +7,7 @@ import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.HttpApi;
 import io.lockstep.client.Json;
+import io.lockstep.time.TimeLikeNumbers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,11 +1,11 @@
-package io.lockstep.cli.data;
+package io.lockstep.time;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Recognizes a number that was meant as a time, where a revision is expected. */
-final class TimeLikeNumbers {
+public final class TimeLikeNumbers {
   private static final String HOUR = "([01]\\d|2[0-3])([0-5]\\d)([0-5]\\d)?";
   private static final Pattern TIME_OF_DAY = Pattern.compile(HOUR);
   private static final Pattern DATE =
@@ -23,7 +23,7 @@ final class TimeLikeNumbers {
    * @param oldest the oldest revision of the history
    * @param newest the latest revision
    */
-  static @Nullable String advice(String digits, long oldest, long newest) {
+  public static @Nullable String advice(String digits, long oldest, long newest) {
     long number = Long.parseLong(digits);
     Matcher time = TIME_OF_DAY.matcher(digits);
     if (time.matches() && (digits.startsWith("0") || number > newest)) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a time in the past as people type it. The command line reads the same forms, and the tests
  * of both use the table {@code past-points.txt}.
  */
-public final class PastTimes {
+public final class TimeParameters {
   private static final int TEXT_CHARACTERS_MAX = 80;
 
   private static final Pattern TIME =
@@ -38,7 +38,7 @@ public final class PastTimes {
           "(?<=\\d) *(?:(d)ays?|(h)(?:ou)?rs?|(m)in(?:ute)?s?|(s)ec(?:ond)?s?"
               + "|([a-z]+))(?![a-z]) *");
 
-  private PastTimes() {}
+  private TimeParameters() {}
 
   /**
    * Reads a parameter in the zone of the parameter {@code time_zone}. Returns at least 1, or 0 if
