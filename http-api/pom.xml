@@ -19,6 +19,17 @@
       <groupId>io.lockstep</groupId>
       <artifactId>statemachine-kv</artifactId>
     </dependency>
+    <!-- A node uses only its parser of times, and the simulator also its checker. -->
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-cli</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
@@ -61,18 +72,6 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
-    </dependency>
-    <!-- The simulator uses the checker of `lockstep check`, and nothing else of the clients. -->
-    <dependency>
-      <groupId>io.lockstep</groupId>
-      <artifactId>lockstep-cli</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>

@@ -53,7 +53,7 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- The packages contain the command line. A node uses only its reader of settings. -->
+    <!-- The packages contain the command line. A node uses only its readers of settings and times. -->
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-cli</artifactId>

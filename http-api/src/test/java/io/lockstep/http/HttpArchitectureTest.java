@@ -58,6 +58,16 @@ class HttpArchitectureTest {
   }
 
   @Test
+  void usesOnlyTheParserOfTimesFromTheCommandLine() {
+    Architecture.never(
+            "io.lockstep.cli..",
+            "io.lockstep.client..",
+            "io.lockstep.linearizability..",
+            "io.lockstep.settings..")
+        .check(MAIN);
+  }
+
+  @Test
   void noClassReadsConfigurationCreatesThreadsOrWaitsForAFuture() {
     Architecture.readsNoConfiguration().check(MAIN);
     Architecture.makesNoThreads().check(MAIN);

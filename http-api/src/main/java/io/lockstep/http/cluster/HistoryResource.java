@@ -1,7 +1,7 @@
 package io.lockstep.http.cluster;
 
-import io.lockstep.http.request.TimeParameters;
 import io.lockstep.http.request.Query;
+import io.lockstep.http.request.TimeParameters;
 import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Mutations;

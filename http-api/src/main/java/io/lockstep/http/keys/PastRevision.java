@@ -1,10 +1,10 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.TimeParameters;
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Query;
+import io.lockstep.http.request.TimeParameters;
 import io.lockstep.http.request.Times;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;

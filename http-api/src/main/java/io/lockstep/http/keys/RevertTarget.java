@@ -1,12 +1,12 @@
 package io.lockstep.http.keys;
 
-import io.lockstep.http.request.TimeParameters;
 import io.lockstep.http.request.Query;
+import io.lockstep.http.request.TimeParameters;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
-import java.time.Duration;
+import io.lockstep.time.PastPointParser;
+import io.lockstep.time.TimeLikeNumbers;
 import java.time.Instant;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param digits the revision as a person has typed it; null if it cannot be a time
  */
 record RevertTarget(long revision, long timeMillis, @Nullable String digits) {
-  /** The user's clock may be ahead of this node's. */
-  private static final Duration SKEW_MAX = Duration.ofMinutes(5);
-
-  private static final Pattern REVISION = Pattern.compile("0{0,5}[1-9]\\d{0,15}");
-
   /** Reads one of the parameters {@code to}, {@code to_revision} and {@code to_time}. */
   static RevertTarget of(Exchange exchange) {
     Query query = exchange.query();
@@ -49,11 +44,11 @@ record RevertTarget(long revision, long timeMillis, @Nullable String digits) {
   /** Parses the parameter {@code to}. Throws {@link IllegalArgumentException} if it is wrong. */
   static RevertTarget parse(String typed, @Nullable String zone, Instant now) {
     String text = typed.strip();
-    if (REVISION.matcher(text).matches()) {
+    if (PastPointParser.isRevision(text)) {
       return new RevertTarget(Long.parseLong(text), 0, text);
     }
     Instant time = TimeParameters.parse(text, zone, now);
-    if (time.isAfter(now.plus(SKEW_MAX))) {
+    if (PastPointParser.isInFuture(time, now)) {
       throw new IllegalArgumentException(
           time + " is in the future: check the date and the time zone");
     }

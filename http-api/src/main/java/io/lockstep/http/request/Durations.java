@@ -1,9 +1,8 @@
 package io.lockstep.http.request;
 
+import io.lockstep.time.DurationText;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -11,11 +10,6 @@ import java.util.regex.Pattern;
  * {@code 1d}. Fractions of a millisecond are truncated.
  */
 public final class Durations {
-  /** The units from largest to smallest. A duration must list its units in this order. */
-  private static final List<String> UNITS = List.of("d", "h", "m", "s", "ms");
-
-  private static final long[] UNIT_MILLIS = {86_400_000, 3_600_000, 60_000, 1_000, 1};
-  private static final Pattern PART = Pattern.compile("([0-9]{1,18}(?:\\.[0-9]{1,18})?)([a-z]+)");
   private static final Pattern NUMBER = Pattern.compile("[0-9]+(\\.[0-9]+)?");
   private static final BigDecimal MILLIS_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
 
@@ -27,20 +21,8 @@ public final class Durations {
    * @param name the field or parameter, for the error message
    */
   public static long millis(String name, String text) {
-    BigDecimal sum = BigDecimal.ZERO;
-    Matcher part = PART.matcher(text);
-    int end = 0;
-    int previousUnit = -1;
-    while (end < text.length()) {
-      int unit = part.region(end, text.length()).lookingAt() ? UNITS.indexOf(part.group(2)) : -1;
-      if (unit <= previousUnit) {
-        throw bad(name, text);
-      }
-      sum = sum.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(UNIT_MILLIS[unit])));
-      previousUnit = unit;
-      end = part.end();
-    }
-    if (previousUnit < 0 || sum.compareTo(MILLIS_MAX) > 0) {
+    BigDecimal sum = DurationText.millis(text);
+    if (sum == null || sum.compareTo(MILLIS_MAX) > 0) {
       throw bad(name, text);
     }
     return sum.setScale(0, RoundingMode.DOWN).longValueExact();

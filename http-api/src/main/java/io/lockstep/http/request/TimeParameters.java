@@ -1,42 +1,19 @@
 package io.lockstep.http.request;
 
-import java.time.DateTimeException;
+import io.lockstep.time.PastPointParser;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.util.List;
-import java.util.Locale;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a time in the past as people type it. The command line reads the same forms, and the tests
- * of both use the table {@code past-points.txt}.
- */
+/** Reads the query parameters that name a time in the past, with {@link PastPointParser}. */
 public final class TimeParameters {
   private static final int TEXT_CHARACTERS_MAX = 80;
-
-  private static final Pattern TIME =
-      Pattern.compile(
-          "(?:(?<date>\\d{4}-\\d\\d-\\d\\d)(?:T|\\s+|$))?"
-              + "(?:(?<hour>\\d{1,2})(?<rest>:\\d\\d(?::\\d\\d(?:[.,]\\d{1,9})?)?)"
-              + "\\s*(?<zone>[-+]\\d\\d(?::?\\d\\d){0,2}|[a-z][a-z_/-]*)?)?",
-          Pattern.CASE_INSENSITIVE);
-
-  private static final Pattern UNIX_TIME = Pattern.compile("@\\d{1,10}");
 
   /** A query decodes the plus sign of an offset as a space, unless the client has escaped it. */
   private static final Pattern DECODED_PLUS =
       Pattern.compile("(:\\d\\d[.,\\d]*) +(?=\\d\\d:\\d\\d$)");
-
-  private static final Pattern UNIT =
-      Pattern.compile(
-          "(?<=\\d) *(?:(d)ays?|(h)(?:ou)?rs?|(m)in(?:ute)?s?|(s)ec(?:ond)?s?"
-              + "|([a-z]+))(?![a-z]) *");
 
   private TimeParameters() {}
 
@@ -67,60 +44,20 @@ public final class TimeParameters {
       throw notAPoint();
     }
     String text = DECODED_PLUS.matcher(given.strip()).replaceFirst("$1+");
-    if (UNIX_TIME.matcher(text).matches()) {
-      return Instant.ofEpochSecond(Long.parseLong(text.substring(1)));
+    Instant time = PastPointParser.time(text, () -> defaultZone(zone), now);
+    if (time != null) {
+      return time;
     }
-    Matcher parts = TIME.matcher(text);
-    if (!parts.matches()) {
-      return now.minusMillis(ageMillis(text));
-    }
-    try {
-      String named = parts.group("zone");
-      return instant(parts, named == null ? defaultZone(zone) : zoneOf(named), now);
-    } catch (DateTimeException e) {
-      throw new IllegalArgumentException(
-          "this is not a valid time: check the day, the hour and the offset", e);
-    }
-  }
-
-  private static long ageMillis(String text) {
-    String words = text.toLowerCase(Locale.ROOT).replaceFirst(" *ago$", "");
-    try {
-      return Durations.millis("age", UNIT.matcher(words).replaceAll("$1$2$3$4$5"));
-    } catch (ProblemException e) {
+    Duration age = PastPointParser.age(text);
+    if (age == null) {
       throw notAPoint();
     }
+    return now.minus(age);
   }
 
   private static IllegalArgumentException notAPoint() {
     return new IllegalArgumentException(
-        "this is not a point in the past: give a duration such as 15m, or a time such as 03:00 or"
-            + " 2026-12-26 03:00, which may end with Z or an offset");
-  }
-
-  private static Instant instant(Matcher parts, ZoneId zone, Instant now) {
-    String hour = parts.group("hour");
-    LocalTime time =
-        hour == null
-            ? LocalTime.MIDNIGHT
-            : LocalTime.parse(
-                (hour.length() == 1 ? "0" : "") + hour + parts.group("rest").replace(',', '.'));
-    LocalDateTime present = LocalDateTime.ofInstant(now, zone);
-    LocalDate date =
-        parts.group("date") == null
-            ? present.toLocalDate().minusDays(time.isAfter(present.toLocalTime()) ? 1 : 0)
-            : LocalDate.parse(parts.group("date"));
-    LocalDateTime local = date.atTime(time);
-    List<ZoneOffset> offsets = zone.getRules().getValidOffsets(local);
-    if (offsets.size() != 1) {
-      throw new IllegalArgumentException(
-          "this time %s in %s, because the clocks change: add an offset such as %s"
-              .formatted(
-                  offsets.isEmpty() ? "does not exist" : "occurs twice",
-                  zone,
-                  zone.getRules().getOffset(local)));
-    }
-    return local.toInstant(offsets.getFirst());
+        "this is not a point in the past: give " + PastPointParser.TIME_FORMS);
   }
 
   private static ZoneId defaultZone(@Nullable String name) {
@@ -128,22 +65,11 @@ public final class TimeParameters {
       throw new IllegalArgumentException(
           "the time has no zone: end it with Z or an offset, or send time_zone");
     }
-    return zoneOf(name.replace(' ', '+'));
-  }
-
-  private static ZoneId zoneOf(String name) {
-    if (name.equalsIgnoreCase("Z") || name.startsWith("+") || name.startsWith("-")) {
-      return ZoneOffset.of(name.toUpperCase(Locale.ROOT));
+    ZoneId zone = PastPointParser.zone(name.replace(' ', '+'));
+    if (zone == null) {
+      throw new IllegalArgumentException(
+          "time_zone is not a time zone: give " + PastPointParser.ZONE_FORMS);
     }
-    // Abbreviations are ambiguous, and Java gives some of them a summer time.
-    boolean isClear = name.contains("/") || name.matches("(?i)UTC|GMT");
-    return ZoneId.getAvailableZoneIds().stream()
-        .filter(id -> isClear && id.equalsIgnoreCase(name))
-        .findFirst()
-        .map(ZoneId::of)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "this is not a time zone: give Z, an offset such as +01:00, or Europe/Berlin"));
+    return zone;
   }
 }

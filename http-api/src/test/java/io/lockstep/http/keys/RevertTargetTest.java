@@ -40,6 +40,15 @@ class RevertTargetTest {
   }
 
   @Test
+  void queryMayHaveASpaceForAPlusAndAnyAgeAndAnUnusedZone() {
+    assertEquals("2026-12-28T03:46:00Z", read("2026-12-28T05:46 02:00"));
+    assertEquals(NOW.toString(), read("0s"));
+    assertEquals(1, RevertTarget.parse("40000d", null, NOW).timeMillis());
+    assertEquals(NOW.toEpochMilli(), RevertTarget.parse("06:00Z", "no zone", NOW).timeMillis());
+    assertEquals(NOW.toEpochMilli(), RevertTarget.parse("07:00", " 01:00", NOW).timeMillis());
+  }
+
+  @Test
   void numberInTheHistoryIsARevisionWhateverItLooksLike() {
     assertNull(RevertTarget.parse("20261228", null, NOW).advice(20_000_000, 21_000_000));
   }

@@ -7,32 +7,22 @@ import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.HttpApi;
 import io.lockstep.client.Json;
+import io.lockstep.time.PastPointParser;
 import io.lockstep.time.TimeLikeNumbers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A point in the history that a user has named. The server reads the same forms, and the tests of
- * both use the table {@code past-points.txt}.
+ * A point in the history that a user has named in an option.
  *
  * @param value a revision, an instant, or a duration that the node subtracts from its own clock
  * @param text the point for people; an instant has its time zone
  */
 record PastPoint(Object value, String text) {
   /** The accepted forms, for help texts and errors. */
-  static final String FORMS =
-      "a revision, a duration such as 15m, or a time such as 03:00 or '2026-12-26 03:00', which"
-          + " may end with Z or an offset";
-
-  /** The cluster's clock may be ahead of this machine's. */
-  private static final Duration SKEW_MAX = Duration.ofMinutes(5);
-
-  private static final Pattern UNIT_WORD =
-      Pattern.compile(
-          "(?i)(?<=\\d) *(?:(d)ays?|(h)(?:ou)?rs?|(m)in(?:ute)?s?|(s)ec(?:ond)?s?)(?![a-z])");
+  static final String FORMS = "a revision, " + PastPointParser.TIME_FORMS;
 
   /** Parses the value of an option. Throws a usage error if it is wrong. */
   static PastPoint parse(String option, String given, Times times) {
@@ -41,7 +31,7 @@ record PastPoint(Object value, String text) {
 
   static PastPoint parse(String option, String given, Times times, Instant now) {
     String text = given.strip();
-    if (text.matches("0*[1-9]\\d{0,17}")) {
+    if (PastPointParser.isRevision(text)) {
       // With all revisions in the history, only a leading zero marks a time.
       refuseTime(option + ": ", TimeLikeNumbers.advice(text, 1, Long.MAX_VALUE));
       long revision = Long.parseLong(text);
@@ -55,10 +45,10 @@ record PastPoint(Object value, String text) {
     }
     if (time == null) {
       Duration age = age(option, text);
-      return new PastPoint(age, text.replaceFirst("(?i)\\s*ago$", "") + " ago");
+      return new PastPoint(age, PastPointParser.withoutAgo(text) + " ago");
     }
     String shown = times.format(time) + " (time zone " + times.zone() + ")";
-    if (time.isAfter(now.plus(SKEW_MAX))) {
+    if (PastPointParser.isInFuture(time, now)) {
       throw CommandException.usage(
           option + ": " + shown + " is in the future: check the date and the time zone");
     }
@@ -66,17 +56,10 @@ record PastPoint(Object value, String text) {
   }
 
   private static Duration age(String option, String text) {
-    String wrong = option + ": '" + text + "' is not a point in the past: give " + FORMS;
-    Duration age;
-    try {
-      age =
-          Durations.parse(
-              UNIT_WORD.matcher(text.replaceFirst("(?i)\\s*ago$", "")).replaceAll("$1$2$3$4"));
-    } catch (IllegalArgumentException e) {
-      throw CommandException.usage(wrong);
-    }
-    if (age.isZero()) {
-      throw CommandException.usage(wrong);
+    Duration age = PastPointParser.age(text);
+    if (age == null || age.isZero() || age.compareTo(Durations.MAX) > 0) {
+      throw CommandException.usage(
+          option + ": '" + text + "' is not a point in the past: give " + FORMS);
     }
     return age;
   }

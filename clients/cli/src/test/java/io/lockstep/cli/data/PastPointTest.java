@@ -38,6 +38,13 @@ class PastPointTest {
     }
   }
 
+  @Test
+  void optionRefusesTheFormsThatOnlyAQueryMayHave() {
+    for (String input : List.of("2026-12-28T05:46 02:00", "0s", "40000d")) {
+      assertTrue(read(input).contains("not a point in the past"), input);
+    }
+  }
+
   private static String read(String input) {
     try {
       PastPoint point = PastPoint.parse("--to", input, BERLIN, NOW);
