@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrantWaits<W> {
   /** The most waits that one task of the service loop checks, or that one sweep acts on. */
-  static final int SLICE_WAITS = StepwiseWalk.SLICE_ITEMS;
+  static final int STEP_WAITS = StepwiseWalk.STEP_ITEMS;
 
   private final CoordinatorParts parts;
   private final int waitsMax;
@@ -41,10 +41,10 @@ final class GrantWaits<W> {
   private final TreeMap<LeaseId, List<W>> waits = new TreeMap<>();
   private final LeaseEvents events = new LeaseEvents();
 
-  /** The waits that the next slices check. */
+  /** The waits that the next steps check. */
   private final SequencedSet<W> unchecked = new LinkedHashSet<>();
 
-  private boolean sliceScheduled;
+  private boolean stepScheduled;
 
   /** The applied index of the state that was checked last. */
   private long checkedIndex;
@@ -108,32 +108,32 @@ final class GrantWaits<W> {
     } else if (events.forEachLease(view, changed::add)) {
       view.waiters().unconfirmedSince(checkedIndex, changed::add);
       changed.forEach(lease -> unchecked.addAll(all(lease)));
-      checkSlice();
+      checkStep();
     } else {
       checkAll();
     }
     checkedIndex = view.appliedIndex();
   }
 
-  /** Checks all waits: a slice at once, and the others in later tasks. */
+  /** Checks all waits: a step at once, and the others in later tasks. */
   void checkAll() {
     waits.values().forEach(unchecked::addAll);
-    checkSlice();
+    checkStep();
   }
 
-  private void checkSlice() {
+  private void checkStep() {
     KvView view = parts.views().get();
-    for (int i = 0; i < SLICE_WAITS && !unchecked.isEmpty(); i++) {
+    for (int i = 0; i < STEP_WAITS && !unchecked.isEmpty(); i++) {
       check.accept(unchecked.removeFirst(), view);
     }
-    if (!unchecked.isEmpty() && !sliceScheduled) {
-      sliceScheduled = true;
+    if (!unchecked.isEmpty() && !stepScheduled) {
+      stepScheduled = true;
       parts
           .service()
           .execute(
               () -> {
-                sliceScheduled = false;
-                checkSlice();
+                stepScheduled = false;
+                checkStep();
               });
     }
   }

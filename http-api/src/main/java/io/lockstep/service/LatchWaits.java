@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Clients that wait until a latch is open in this node's published state. Each new state causes one
  * check per latch, however many clients wait for it. The apply thread checks a few latches, and
- * leaves further ones to slices on the service loop. Thread-safe.
+ * leaves further ones to steps on the service loop. Thread-safe.
  */
 final class LatchWaits {
-  static final int SLICE_LATCHES = 64;
+  static final int STEP_LATCHES = 64;
 
   private final Loop service;
   private final Supplier<KvView> views;
@@ -45,7 +45,7 @@ final class LatchWaits {
 
   /** The state machine has published a new state. */
   void published() {
-    if (checkSlice(waits.first()) != null && unchecked.getAndIncrement() == 0) {
+    if (checkStep(waits.first()) != null && unchecked.getAndIncrement() == 0) {
       service.execute(this::beginPass);
     }
   }
@@ -56,7 +56,7 @@ final class LatchWaits {
   }
 
   private void continuePass(@Nullable Bytes from, long publishes) {
-    Bytes next = checkSlice(from);
+    Bytes next = checkStep(from);
     if (next != null) {
       service.execute(() -> continuePass(next, publishes));
     } else if (unchecked.addAndGet(-publishes) > 0) {
@@ -64,10 +64,10 @@ final class LatchWaits {
     }
   }
 
-  /** Returns the first latch after the slice; null if there is none. */
-  private @Nullable Bytes checkSlice(@Nullable Bytes from) {
+  /** Returns the first latch after the step; null if there is none. */
+  private @Nullable Bytes checkStep(@Nullable Bytes from) {
     Bytes latch = from;
-    for (int i = 0; i < SLICE_LATCHES && latch != null; i++) {
+    for (int i = 0; i < STEP_LATCHES && latch != null; i++) {
       if (isOpen(latch)) {
         waits.complete(latch);
       }

@@ -423,7 +423,7 @@ final class LockWaits implements Sweeper.Task {
     if (wait.phase != LockWait.Phase.WAITING) {
       return;
     }
-    if (nowNanos - wait.waitDeadlineNanos >= 0 && timeouts < GrantWaits.SLICE_WAITS) {
+    if (nowNanos - wait.waitDeadlineNanos >= 0 && timeouts < GrantWaits.STEP_WAITS) {
       timeouts++;
       timeOut(wait);
     } else if (wait.takeDueCheck(nowNanos)) {
@@ -443,7 +443,7 @@ final class LockWaits implements Sweeper.Task {
       answerCancelled(wait, parts.views().get());
     } else if (!wait.cancelInFlight
         && nowNanos - wait.cancelAgainNanos >= 0
-        && retries < GrantWaits.SLICE_WAITS) {
+        && retries < GrantWaits.STEP_WAITS) {
       retries++;
       cancel(wait, ticket);
     }

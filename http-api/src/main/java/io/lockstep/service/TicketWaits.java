@@ -237,7 +237,7 @@ final class TicketWaits implements Sweeper.Task {
       if (!wait.pollInFlight && nowNanos - wait.pollAgainNanos >= 0) {
         pollAgain(wait, nowNanos);
       }
-    } else if (!wait.confirming && timeouts < GrantWaits.SLICE_WAITS) {
+    } else if (!wait.confirming && timeouts < GrantWaits.STEP_WAITS) {
       timeouts++;
       timeOut(wait, parts.views().get());
     }

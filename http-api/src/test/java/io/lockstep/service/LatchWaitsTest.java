@@ -12,7 +12,7 @@ class LatchWaitsTest {
   @Test
   void manyLatchesAreCheckedOnTheServiceLoop() {
     CoordinatorFixture.ReadAnswers answers = new CoordinatorFixture.ReadAnswers();
-    int last = 1_000 + 3 * LatchWaits.SLICE_LATCHES;
+    int last = 1_000 + 3 * LatchWaits.STEP_LATCHES;
     for (int i = 1_000; i <= last; i++) {
       node.coordinator.awaitLatch(Bytes.utf8("l" + i), node.time.in(1_000), answers);
     }

@@ -108,9 +108,9 @@ class LockWaitsTest {
     assertFinished();
   }
 
-  private List<Client> enqueueMoreThanASlice() {
+  private List<Client> enqueueMoreThanAStep() {
     List<Client> clients = new ArrayList<>();
-    for (int i = 0; i < GrantWaits.SLICE_WAITS + 100; i++) {
+    for (int i = 0; i < GrantWaits.STEP_WAITS + 100; i++) {
       clients.add(submit(node.acquire("l", 200, false), 200, false));
       node.commit();
     }
@@ -118,10 +118,10 @@ class LockWaitsTest {
   }
 
   @Test
-  void waitsThatTimeOutTogetherAreCancelledInSlices() {
-    List<Client> clients = enqueueMoreThanASlice();
+  void waitsThatTimeOutTogetherAreCancelledInSteps() {
+    List<Client> clients = enqueueMoreThanAStep();
     node.time.advance(200);
-    assertEquals(GrantWaits.SLICE_WAITS, node.proposed.size());
+    assertEquals(GrantWaits.STEP_WAITS, node.proposed.size());
     node.commit();
     node.time.advance(20);
     node.commit();
@@ -132,7 +132,7 @@ class LockWaitsTest {
 
   @Test
   void grantAmongTooManyEventsIsFoundAfterOtherTasksHaveRun() {
-    enqueueMoreThanASlice();
+    enqueueMoreThanAStep();
     Result.LockGranted other =
         (Result.LockGranted) node.applyElsewhere(node.acquire("m", 0, false)).result();
     Client last = submit(node.acquire("m", 200, false), 200, false);

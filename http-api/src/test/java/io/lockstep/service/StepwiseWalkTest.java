@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** The slices of a periodic walk. */
+/** The steps of a periodic walk. */
 class StepwiseWalkTest {
   @Test
-  void heavyItemsFillASliceAndWalksDoNotOverlap() {
+  void heavyItemsFillAStepAndWalksDoNotOverlap() {
     Queue<Runnable> turns = new ArrayDeque<>();
     List<String> seen = new ArrayList<>();
     StepwiseWalk<String> walk =
-        new StepwiseWalk<>(() -> List.of("a", "b", "c"), _ -> StepwiseWalk.SLICE_ITEMS / 2, turns::add);
+        new StepwiseWalk<>(
+            () -> List.of("a", "b", "c"), _ -> StepwiseWalk.STEP_ITEMS / 2, turns::add);
     walk.start(seen::add, () -> seen.add("done"));
     walk.start(seen::add);
     assertEquals(List.of("a", "b"), seen);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Counts the work that one task of the service loop does for many waits. */
 class WaitStepsTest {
-  private static final int SLICE = GrantWaits.SLICE_WAITS;
+  private static final int STEP = GrantWaits.STEP_WAITS;
   private static final long SHORT_MILLIS = 200;
   private static final long LONG_MILLIS = 10_000;
   private final CoordinatorFixture node = new CoordinatorFixture();
@@ -61,26 +61,26 @@ class WaitStepsTest {
   }
 
   @Test
-  void sweepVisitsOneSliceOfLockWaitsInATask() {
-    for (int i = 0; i < SLICE + 100; i++) {
+  void sweepVisitsOneStepOfLockWaitsInATask() {
+    for (int i = 0; i < STEP + 100; i++) {
       waitForLock(i % 2 == 0 ? SHORT_MILLIS : LONG_MILLIS);
     }
     assertEquals(
-        List.of(SLICE / 2, SLICE / 2 + 50), countsDuringSweep(SHORT_MILLIS, node.proposed::size));
+        List.of(STEP / 2, STEP / 2 + 50), countsDuringSweep(SHORT_MILLIS, node.proposed::size));
   }
 
   @Test
-  void sweepVisitsOneSliceOfCancellationsInATask() {
-    for (int i = 0; i < SLICE + 100; i++) {
+  void sweepVisitsOneStepOfCancellationsInATask() {
+    for (int i = 0; i < STEP + 100; i++) {
       waitForLock(SHORT_MILLIS);
     }
     assertEquals(
-        List.of(SLICE, SLICE + 100), countsDuringSweep(SHORT_MILLIS + 1_000, answers.all::size));
+        List.of(STEP, STEP + 100), countsDuringSweep(SHORT_MILLIS + 1_000, answers.all::size));
   }
 
   @Test
-  void sweepVisitsOneSliceOfTicketWaitsInATask() {
-    for (int i = 0; i < SLICE; i++) {
+  void sweepVisitsOneStepOfTicketWaitsInATask() {
+    for (int i = 0; i < STEP; i++) {
       waitForTicket(LONG_MILLIS);
     }
     waitForTicket(SHORT_MILLIS);
@@ -88,16 +88,16 @@ class WaitStepsTest {
   }
 
   @Test
-  void ticketsThatTimeOutTogetherAreAnsweredInSlices() {
-    for (int i = 0; i < SLICE + 100; i++) {
+  void ticketsThatTimeOutTogetherAreAnsweredInSteps() {
+    for (int i = 0; i < STEP + 100; i++) {
       waitForTicket(SHORT_MILLIS);
     }
     node.time.advance(SHORT_MILLIS);
     confirmReads();
-    assertEquals(SLICE, answers.all.size());
+    assertEquals(STEP, answers.all.size());
     node.time.advance(CoordinatorOptions.DEFAULT.sweepMillis());
     confirmReads();
-    assertEquals(SLICE + 100, answers.all.size());
+    assertEquals(STEP + 100, answers.all.size());
   }
 
   private void confirmReads() {

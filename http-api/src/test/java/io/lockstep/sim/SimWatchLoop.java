@@ -43,7 +43,7 @@ final class SimWatchLoop implements WatchLoop {
 
   /** In the simulator, each such failure is an error that ends the run. */
   @Override
-  public BooleanSupplier beginSlice() {
+  public BooleanSupplier beginStep() {
     return () -> false;
   }
 

@@ -142,7 +142,7 @@ final class WatchCall implements RequestStream {
     anyRefused |=
         !forbidden.isEmpty() || batch.stream().anyMatch(Request.Invalid.class::isInstance);
     if (!out.hasBegun()) {
-      call.onEnd(() -> call.hub().inSlices(this::removeFirst));
+      call.onEnd(() -> call.hub().inSteps(this::removeFirst));
       out.begin(view.revision());
     }
     for (Request request : batch) {

@@ -25,11 +25,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the preview of a revert or an undo in slices, and sends it. Owned by the exchange's
- * loop.
+ * Computes the preview of a revert or an undo in steps, and sends it. Owned by the exchange's loop.
  */
 final class RevertPreview {
-  private static final int KEYS_OF_SLICE = 1_000;
+  private static final int KEYS_OF_STEP = 1_000;
   private static final int LIMIT_DEFAULT = 100;
   private static final int LIMIT_MAX = 10_000;
 
@@ -92,7 +91,7 @@ final class RevertPreview {
   }
 
   void advance() {
-    if (!plan.advance(KEYS_OF_SLICE)) {
+    if (!plan.advance(KEYS_OF_STEP)) {
       exchange.later(this::advance);
       return;
     }

@@ -196,7 +196,7 @@ public final class HttpLoop {
   public void sweep(long nowNanos) {
     sweptNanos = nowNanos;
     fairSteps.sweep();
-    // A walk can outlast this sweep, so its slices use the time of the latest one.
+    // A walk can outlast this sweep, so its steps use the time of the latest one.
     bodyWalk.start(body -> removeIfFinished(bodies, body, one -> one.expireAt(sweptNanos)));
     streamWalk.start(stream -> removeIfFinished(streams, stream, ResponseStream::sweep));
     sweeps.forEach(each -> attempt("a periodic check", () -> each.accept(nowNanos)));

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The permission checks of the watches that a client has added to a stream. A stream may have
  * 100,000 watches, so the checks are repeated only when the client's readable keys change, and in
- * slices. Until the last slice, each write checks the watch that sends. Owned by the stream's loop.
+ * steps. Until the last step, each write checks the watch that sends. Owned by the stream's loop.
  */
 final class WatchChecks {
-  static final int SLICE_CHECKS = 256;
+  static final int STEP_CHECKS = 256;
 
   private final Consumer<Runnable> nextTurn;
 
@@ -35,7 +35,7 @@ final class WatchChecks {
   private int unchecked;
 
   private @Nullable AccessCheck sending;
-  private boolean sliceScheduled;
+  private boolean stepScheduled;
 
   /**
    * Creates an instance without watches.
@@ -82,12 +82,12 @@ final class WatchChecks {
    * @param checker uses the state of the last {@link #setReadable}
    */
   @Nullable Problem refusal(Function<AccessCheck, @Nullable Problem> checker) {
-    Problem refusal = unchecked > 0 && !sliceScheduled ? checkSlice(checker) : null;
+    Problem refusal = unchecked > 0 && !stepScheduled ? checkStep(checker) : null;
     return refusal == null && unchecked > 0 && sending != null ? checker.apply(sending) : refusal;
   }
 
-  private @Nullable Problem checkSlice(Function<AccessCheck, @Nullable Problem> checker) {
-    int size = Math.min(unchecked, SLICE_CHECKS);
+  private @Nullable Problem checkStep(Function<AccessCheck, @Nullable Problem> checker) {
+    int size = Math.min(unchecked, STEP_CHECKS);
     for (AccessCheck check : all().stream().limit(size).toList()) {
       Problem refusal = checker.apply(check);
       if (refusal != null) {
@@ -100,8 +100,8 @@ final class WatchChecks {
     }
     unchecked -= size;
     if (unchecked > 0) {
-      sliceScheduled = true;
-      nextTurn.accept(() -> sliceScheduled = false);
+      stepScheduled = true;
+      nextTurn.accept(() -> stepScheduled = false);
     }
     return null;
   }

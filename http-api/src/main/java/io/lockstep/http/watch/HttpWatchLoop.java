@@ -8,7 +8,7 @@ import java.util.function.LongConsumer;
 
 /** Runs a watch hub on an event loop of the HTTP server. */
 public final class HttpWatchLoop implements WatchLoop {
-  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final HttpLoop loop;
   private Runnable hubTurn = () -> {};
@@ -45,9 +45,9 @@ public final class HttpWatchLoop implements WatchLoop {
   }
 
   @Override
-  public BooleanSupplier beginSlice() {
+  public BooleanSupplier beginStep() {
     long started = System.nanoTime();
-    return () -> System.nanoTime() - started >= SLICE_NANOS;
+    return () -> System.nanoTime() - started >= STEP_NANOS;
   }
 
   @Override

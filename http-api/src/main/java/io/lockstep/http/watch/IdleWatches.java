@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The watches that have sent all their changes. This class reads the new events once for all of
- * them, in slices, and wakes each watch at its first match. Use it only on one event loop.
+ * them, in steps, and wakes each watch at its first match. Use it only on one event loop.
  */
 final class IdleWatches {
-  /** The work of one slice, as a number of searches in the index. */
-  static final int SLICE_SEARCHES = 4_096;
+  /** The work of one step, as a number of searches in the index. */
+  static final int STEP_SEARCHES = 4_096;
 
   /** Moving a watch into or out of the index counts as this many searches. */
   static final int MOVE_SEARCHES = 8;
@@ -59,11 +59,11 @@ final class IdleWatches {
     }
   }
 
-  /** Runs one slice. Returns whether all events of {@code log} are dispatched. */
+  /** Runs one step. Returns whether all events of {@code log} are dispatched. */
   boolean dispatch(EventLog log) {
     long head = log.latest().number();
     int work = 0;
-    while (work < SLICE_SEARCHES && position < head) {
+    while (work < STEP_SEARCHES && position < head) {
       work += step(log, head) ? MOVE_SEARCHES : 1;
     }
     return position >= head;

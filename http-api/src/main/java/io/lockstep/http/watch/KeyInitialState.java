@@ -15,7 +15,7 @@ final class KeyInitialState implements WatchInitialState {
   private final boolean prefix;
   private final BiConsumer<JsonWriter, KeyRecord> writer;
 
-  /** The last key that was written; null before the first part. */
+  /** The last key that was written; null before the first step. */
   private @Nullable Bytes after;
 
   KeyInitialState(
@@ -46,7 +46,7 @@ final class KeyInitialState implements WatchInitialState {
   }
 
   private boolean writePage(JsonWriter out, WatchFormat format) {
-    RangePage page = view.range(key, after, PART_ITEMS, PART_BYTES, view.revision());
+    RangePage page = view.range(key, after, STEP_ITEMS, STEP_BYTES, view.revision());
     if (!page.items().isEmpty()) {
       WatchFrameWriter.beginItems(out, format, view.revision());
       for (KeyRecord record : page.items()) {

@@ -10,10 +10,10 @@ import io.lockstep.kv.watch.InitialStateItem;
  */
 final class TopicInitialState implements WatchInitialState {
   /**
-   * The maximum number of objects to visit for one part. The selection may contain only a few of
+   * The maximum number of objects to visit in one step. The selection may contain only a few of
    * very many objects, and the search for them must not block the event loop.
    */
-  private static final int PART_VISITS = 4_096;
+  private static final int STEP_VISITS = 4_096;
 
   /** Visiting one object counts as writing this many bytes against the hub's budget for a turn. */
   private static final int VISIT_COST_BYTES = 8;
@@ -33,7 +33,7 @@ final class TopicInitialState implements WatchInitialState {
     visited = 0;
     items = 0;
     boolean more = true;
-    while (more && visited < PART_VISITS && items < PART_ITEMS && out.size() < PART_BYTES) {
+    while (more && visited < STEP_VISITS && items < STEP_ITEMS && out.size() < STEP_BYTES) {
       more = cursor.step(item -> write(out, format, item));
       visited++;
     }

@@ -26,14 +26,15 @@ import org.jspecify.annotations.Nullable;
  * finds the watches that match one of the changes, and lets each of them send in turn. The other
  * watches cost nothing: they have no unsent changes up to the hub's {@link #position}.
  *
- * <p>The hub works in <em>turns</em>. A turn is one task on the event loop, and does a limited
- * amount of work, whatever the number of watches and events.
+ * <p>The hub works in steps. In one turn of the event loop it runs a step of its tasks, a step of
+ * the search for matches and a step of sending. Each step does a limited amount of work, whatever
+ * the number of watches and events.
  */
 public final class WatchHub {
-  private static final int TURN_BYTES = 128 << 10;
+  private static final int STEP_BYTES = 128 << 10;
 
-  /** The most watches that one turn serves or ends, and the most steps of a slice. */
-  private static final int TURN_WATCHES = 256;
+  /** The most watches that one step serves, ends or visits. */
+  private static final int STEP_WATCHES = 256;
 
   private static final long RETRY_MILLIS_MIN = 500;
   private static final long RETRY_MILLIS_SPREAD = 1_000;
@@ -52,7 +53,7 @@ public final class WatchHub {
 
   private final SequencedSet<WatchQueue> ready = new LinkedHashSet<>();
 
-  /** The unfinished tasks of {@link #inSlices}. */
+  /** The unfinished tasks of {@link #inSteps}. */
   private final Queue<BooleanSupplier> tasks = new ArrayDeque<>();
 
   private final AtomicInteger count;
@@ -216,11 +217,11 @@ public final class WatchHub {
   }
 
   /**
-   * Runs {@code step} in later turns until it returns false. One step handles one watch. The steps
+   * Calls {@code task} in later steps until it returns false. One call handles one watch. The calls
    * continue after the end of the request that the watches belong to.
    */
-  public void inSlices(BooleanSupplier step) {
-    tasks.add(step);
+  public void inSteps(BooleanSupplier task) {
+    tasks.add(task);
     wake();
   }
 
@@ -259,14 +260,14 @@ public final class WatchHub {
     }
   }
 
-  /** The first step always runs, so that each turn makes progress. */
-  private static boolean fitsSlice(int step, BooleanSupplier timeIsUp) {
-    return step == 0 || step < TURN_WATCHES && !timeIsUp.getAsBoolean();
+  /** The first watch always fits, so that each step makes progress. */
+  private static boolean fitsStep(int done, BooleanSupplier timeIsUp) {
+    return done == 0 || done < STEP_WATCHES && !timeIsUp.getAsBoolean();
   }
 
   private void runTasks() {
-    BooleanSupplier timeIsUp = loop.beginSlice();
-    for (int i = 0; fitsSlice(i, timeIsUp) && !tasks.isEmpty(); i++) {
+    BooleanSupplier timeIsUp = loop.beginStep();
+    for (int i = 0; fitsStep(i, timeIsUp) && !tasks.isEmpty(); i++) {
       BooleanSupplier task = tasks.remove();
       try {
         if (task.getAsBoolean()) {
@@ -284,9 +285,9 @@ public final class WatchHub {
   private void sendChanges(KvView view) {
     inTurn = true;
     boolean dispatched = idle.dispatch(view.events());
-    long budget = TURN_BYTES;
-    BooleanSupplier timeIsUp = loop.beginSlice();
-    for (int i = 0; fitsSlice(i, timeIsUp) && budget > 0 && !ready.isEmpty(); i++) {
+    long budget = STEP_BYTES;
+    BooleanSupplier timeIsUp = loop.beginStep();
+    for (int i = 0; fitsStep(i, timeIsUp) && budget > 0 && !ready.isEmpty(); i++) {
       Watcher watcher = ready.removeFirst().poll();
       budget -= watcher == null ? 0 : serve(watcher, view);
     }
@@ -370,8 +371,8 @@ public final class WatchHub {
 
   /** Ends some watchers, and schedules a turn for the others. */
   private void endWatchers(Consumer<Watcher> ending) {
-    BooleanSupplier timeIsUp = loop.beginSlice();
-    for (int i = 0; fitsSlice(i, timeIsUp) && !watchers.isEmpty(); i++) {
+    BooleanSupplier timeIsUp = loop.beginStep();
+    for (int i = 0; fitsStep(i, timeIsUp) && !watchers.isEmpty(); i++) {
       Watcher watcher = watchers.getFirst();
       remove(watcher);
       try {

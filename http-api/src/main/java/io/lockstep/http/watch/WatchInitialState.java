@@ -8,13 +8,13 @@ import io.lockstep.raft.NodeId;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** The state that a watch begins with. It is written in parts, all from the same view. */
+/** The state that a watch begins with. It is written in steps, all from the same view. */
 public sealed interface WatchInitialState permits KeyInitialState, TopicInitialState {
-  /** A soft limit on the size of a part, in bytes. */
-  int PART_BYTES = 64 << 10;
+  /** A soft limit on the bytes that a step writes. */
+  int STEP_BYTES = 64 << 10;
 
-  /** The maximum number of items in a part. */
-  int PART_ITEMS = 256;
+  /** The maximum number of items in a step. */
+  int STEP_ITEMS = 256;
 
   /**
    * Returns the initial state that consists of the objects in {@code view} that match {@code
@@ -44,13 +44,12 @@ public sealed interface WatchInitialState permits KeyInitialState, TopicInitialS
     };
   }
 
-  /** Writes the next part, which may be empty. Returns whether it was the last. */
+  /** Runs the next step, which may write no item. Returns whether it was the last. */
   boolean writeSome(JsonWriter out, WatchFormat format);
 
   /**
-   * The cost of finding the items of the part that was written last, expressed as an equivalent
-   * number of written bytes. It can exceed the size of the part if only a few of many objects match
-   * the selection.
+   * The cost of finding the items of the last step, expressed as an equivalent number of written
+   * bytes. It can exceed the bytes of the step if only a few of many objects match the selection.
    */
   int costBytes();
 }

@@ -21,11 +21,11 @@ public interface WatchLoop {
   void wake();
 
   /**
-   * Begins a slice of work. The result says whether the slice has used up its time. Counting
-   * watches is not enough: after a change of a role, each one may have to compute its client's
-   * rights again.
+   * Begins a step of work. The result says whether the step has used up its time. Counting watches
+   * is not enough: after a change of a role, each one may have to compute its client's rights
+   * again.
    */
-  BooleanSupplier beginSlice();
+  BooleanSupplier beginStep();
 
   /** Logs that serving one watch threw {@code cause}. Only that watch is ended. */
   void failed(RuntimeException cause);

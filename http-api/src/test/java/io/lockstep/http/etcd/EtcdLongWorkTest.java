@@ -89,7 +89,7 @@ class EtcdLongWorkTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 1_000})
-  void revokedWatchGetsNoEventBeforeItsSliceIsChecked(int events) {
+  void revokedWatchGetsNoEventBeforeItsStepIsChecked(int events) {
     GrpcClient.Call call = watchManyKeysAndThenPrefixB();
     CompletableFuture<Boolean> paused = new CompletableFuture<>();
     CompletableFuture<Boolean> resumed = new CompletableFuture<>();

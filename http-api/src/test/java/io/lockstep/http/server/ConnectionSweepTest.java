@@ -69,9 +69,9 @@ class ConnectionSweepTest {
   }
 
   @Test
-  void sweepClosesOneSliceOfIdleConnectionsInATurn() throws IOException {
+  void sweepClosesOneStepOfIdleConnectionsInATurn() throws IOException {
     int port = listen(_ -> {});
-    for (int i = 0; i < StepwiseWalk.SLICE_ITEMS + 10; i++) {
+    for (int i = 0; i < StepwiseWalk.STEP_ITEMS + 10; i++) {
       clients.add(new Socket(InetAddress.getLoopbackAddress(), port));
     }
     Waiting.until("all are accepted", () -> channels.size() == clients.size());

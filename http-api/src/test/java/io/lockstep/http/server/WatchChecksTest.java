@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /** Counts the permission checks of a stream with many watches. */
 class WatchChecksTest {
-  private static final int SLICE = WatchChecks.SLICE_CHECKS;
-  private static final int WATCHES = 2 * SLICE + 10;
+  private static final int STEP = WatchChecks.STEP_CHECKS;
+  private static final int WATCHES = 2 * STEP + 10;
   private static final Problem REFUSAL = Problem.of(ProblemCode.FORBIDDEN, "revoked");
   private final Queue<Runnable> turns = new ArrayDeque<>();
   private final WatchChecks watches = new WatchChecks(turns::add);
@@ -70,17 +70,17 @@ class WatchChecksTest {
   }
 
   @Test
-  void onlyChangedReadableKeysRepeatTheChecksOneSliceInATurn() {
-    assertEquals(List.of(SLICE, SLICE, 10), checksPerTurn());
+  void onlyChangedReadableKeysRepeatTheChecksOneStepInATurn() {
+    assertEquals(List.of(STEP, STEP, 10), checksPerTurn());
     assertEquals(watches.all(), Set.copyOf(checked));
     mayRead("a");
     assertEquals(List.of(0), checksPerTurn());
     mayRead("b");
-    assertEquals(List.of(SLICE, SLICE, 10), checksPerTurn());
+    assertEquals(List.of(STEP, STEP, 10), checksPerTurn());
   }
 
   @Test
-  void sendingWatchIsCheckedBeforeItsSliceUntilItIsRemoved() {
+  void sendingWatchIsCheckedBeforeItsStepUntilItIsRemoved() {
     revoked.add(watch(WATCHES - 1));
     assertNull(refusal());
     watches.setSending(watch(WATCHES - 1));
@@ -101,7 +101,7 @@ class WatchChecksTest {
   }
 
   @Test
-  void watchesThatOpenAndEndBetweenSlicesHideNoOtherWatch() {
+  void watchesThatOpenAndEndBetweenStepsHideNoOtherWatch() {
     assertNull(refusal());
     watches.remove(watch(0));
     watches.add(watch(WATCHES));

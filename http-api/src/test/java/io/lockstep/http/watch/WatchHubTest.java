@@ -56,7 +56,7 @@ class WatchHubTest {
           }
 
           @Override
-          public BooleanSupplier beginSlice() {
+          public BooleanSupplier beginStep() {
             return () -> slow;
           }
 
@@ -169,15 +169,15 @@ class WatchHubTest {
   }
 
   @Test
-  void slowStepsGetATurnEach() {
+  void slowWatchesGetATurnEach() {
     List<Counter> all = IntStream.range(0, 10).mapToObj(i -> watch(queue, i, i + 1)).toList();
     deleteAllUnderIdleWatches();
     slow = true;
     assertTrue(runTurns() >= all.size());
     all.forEach(counter -> assertEquals(1, counter.events));
 
-    AtomicInteger steps = new AtomicInteger();
-    hub.inSlices(() -> steps.incrementAndGet() < 10);
+    AtomicInteger calls = new AtomicInteger();
+    hub.inSteps(() -> calls.incrementAndGet() < 10);
     assertEquals(10, runTurns());
 
     hubClosing.run();
@@ -188,7 +188,7 @@ class WatchHubTest {
   void deleteOutsideManyRangesTakesAFewTurnsAndWakesNoWatch() {
     IntStream.range(0, 30_000).forEach(i -> watch(queue, KEYS + i, 100_000));
     long revision = deleteAllUnderIdleWatches();
-    assertEquals(Math.ceilDiv(KEYS, IdleWatches.SLICE_SEARCHES), runTurns(), 1);
+    assertEquals(Math.ceilDiv(KEYS, IdleWatches.STEP_SEARCHES), runTurns(), 1);
     assertEquals(revision, hub.position());
     assertEquals(0, calls);
   }
@@ -245,7 +245,7 @@ class WatchHubTest {
   }
 
   @Test
-  void stoppingEndsTheWatchesInSlices() {
+  void stoppingEndsTheWatchesInSteps() {
     IntStream.range(0, 1_000).forEach(i -> watch(queue, i, KEYS));
     hubClosing.run();
     assertTrue(open.get() > 0);
