@@ -49,6 +49,12 @@
 
   <build>
     <plugins>
+      <!-- The guard's scripts are links to bin/include. Versions before 3.4.0 copy a link, and not its file. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <version>3.5.0</version>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -70,7 +70,7 @@ final class Guard implements AutoCloseable {
             .redirectError(ProcessBuilder.Redirect.DISCARD);
     Map<String, String> environment = builder.environment();
     environment.keySet().removeIf(name -> !name.equals("PATH"));
-    try (InputStream script = Guard.class.getResourceAsStream("guard.bash")) {
+    try (InputStream script = Guard.class.getResourceAsStream("scripts/guard.bash")) {
       environment.put("GUARD", new String(Objects.requireNonNull(script).readAllBytes(), US_ASCII));
     }
     Guard guard;
