@@ -3,6 +3,7 @@
 #
 # $1 is a random id. "ID.N" is in the environment of a command and its descendants.
 # $2 is a pipe of the launcher. The guard keeps it open, so that the launcher can wait for its end.
+# $SELECT_PROCESSES is the text of select-processes.awk. The guard needs no file of the installation.
 # Times are hundredths of a second in /proc/uptime, which also counts a suspension of the machine.
 #
 # The client writes these lines to stdin, each after an empty line:
@@ -49,60 +50,6 @@ first_id= # the id at which the next scan begins; empty for a scan of all proces
 last_id=  # the newest id at the last scan
 forks=    # the number of processes that the host had created at the last scan
 
-# Reads the ids in the environ files, and the stat files. `commands` has "N SESSION...," for each command.
-# Prints "N:SESSIONS:PROCESSES:TARGETS:" for each, with the processes that have its id, are in one of its
-# sessions, or descend from such a process. A session without processes is dropped, because Linux can
-# reuse its number.
-# shellcheck disable=SC2016 # This is a program for awk.
-select_processes='
-  BEGIN {
-    for (i = split(commands, list, ",") - 1; i > 0; i--) {
-      for (j = split(list[i], words, " "); j > 1; j--) known[words[j]] = ours[words[j]] = words[1]
-      processes[words[1]] = ""
-    }
-  }
-  /^\/proc\/[0-9]+\/environ:/ {
-    split($0, path, "[/.]")
-    if (path[5] in processes) ours[path[3]] = path[5]
-    next
-  }
-  {
-    pid = $1
-    sub(/.*\) /, "")
-    if (NF < 40) next            # a part of a process name with a line end
-    seen = 1
-    if ($1 == "Z" && $18 < 2) next # a zombie without threads
-    if ($36 == -1) next          # a thread
-    parent[pid] = $2
-    group[pid] = $3
-    session[pid] = $4
-  }
-  END {
-    if (!seen) exit
-    do {
-      more = 0
-      for (pid in parent) {
-        if (pid in taken) continue
-        if (session[pid] in known) n = known[session[pid]]
-        else if (pid in ours) n = ours[pid]
-        else if (parent[pid] in taken) n = taken[parent[pid]]
-        else continue
-        taken[pid] = n
-        more = 1
-        processes[n] = processes[n] " " pid
-        if (session[pid] == pid || pid in known) known[pid] = used[pid] = n
-      }
-    } while (more)
-    for (pid in taken) {
-      if (session[pid] in known) used[session[pid]] = aimed["-" group[pid]] = taken[pid]
-      else aimed[pid] = taken[pid]
-    }
-    for (number in used) sessions[used[number]] = sessions[used[number]] " " number
-    for (number in aimed) targets[aimed[number]] = targets[aimed[number]] " " number
-    for (n in processes) printf "%s:%s:%s:%s:", n, sessions[n], processes[n], targets[n]
-    print ""
-  }'
-
 read_clock() {
   read -r now _ < /proc/uptime
   now=$((10#${now/./}))
@@ -137,7 +84,7 @@ scan() {
     exec 4>&-
     list_candidates
     { grep -aoHE "$id\.[0-9]+" "${folders[@]/%//environ}"; cat "${folders[@]/%//stat}"; } |
-      awk -v "commands=$commands" "$select_processes"
+      awk -v "commands=$commands" "$SELECT_PROCESSES"
   ) || { forks=$former_forks; return 1; }
   # Each id is read by two scans, because a process that is just starting can be invisible.
   first_id=$last_id last_id=$!

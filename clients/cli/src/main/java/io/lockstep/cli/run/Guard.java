@@ -20,7 +20,8 @@ import java.util.function.Supplier;
 
 /**
  * The process that ends commands before their lease ends. It has a session of its own, so it acts
- * also if this process is stopped or killed. {@code guard.bash} describes the messages.
+ * also if this process is stopped or killed. {@code bin/include/guard.bash} describes the
+ * messages.
  *
  * <p>After {@link #listen}, only {@link #replace} needs a new thread, process or file.
  */
@@ -39,6 +40,7 @@ final class Guard implements AutoCloseable {
 
   private final String id;
   private final Launcher launcher;
+  private final Map<String, String> scripts;
   private final Process process;
   private final WatchedProcess watched;
   private final BufferedReader reports;
@@ -47,9 +49,11 @@ final class Guard implements AutoCloseable {
   /** The {@link System#nanoTime} at which the grace of each terminated command ends. */
   private final Map<Long, Long> graceEnds = new HashMap<>();
 
-  private Guard(String id, Launcher launcher, Process process) throws IOException {
+  private Guard(String id, Launcher launcher, Map<String, String> scripts, Process process)
+      throws IOException {
     this.id = id;
     this.launcher = launcher;
+    this.scripts = scripts;
     this.process = process;
     this.watched = new WatchedProcess(process.pid());
     this.reports = process.inputReader(US_ASCII);
@@ -62,6 +66,14 @@ final class Guard implements AutoCloseable {
    * @param id a random text that the environment of the command will contain
    */
   static Guard start(String id, Launcher launcher) throws IOException {
+    return start(
+        id,
+        launcher,
+        Map.of("GUARD", script("guard.bash"), "SELECT_PROCESSES", script("select-processes.awk")));
+  }
+
+  private static Guard start(String id, Launcher launcher, Map<String, String> scripts)
+      throws IOException {
     String pipe = launcher.resultPipe().toString();
     // The command line avoids the word "lockstep", so that `pkill -f lockstep` spares the guard.
     ProcessBuilder builder =
@@ -70,12 +82,10 @@ final class Guard implements AutoCloseable {
             .redirectError(ProcessBuilder.Redirect.DISCARD);
     Map<String, String> environment = builder.environment();
     environment.keySet().removeIf(name -> !name.equals("PATH"));
-    try (InputStream script = Guard.class.getResourceAsStream("scripts/guard.bash")) {
-      environment.put("GUARD", new String(Objects.requireNonNull(script).readAllBytes(), US_ASCII));
-    }
+    environment.putAll(scripts);
     Guard guard;
     try {
-      guard = new Guard(id, launcher, builder.start());
+      guard = new Guard(id, launcher, scripts, builder.start());
     } catch (IOException e) {
       throw cannotStart();
     }
@@ -86,15 +96,22 @@ final class Guard implements AutoCloseable {
     return guard;
   }
 
+  /** Reads the jar's copy of a file in {@code bin/include}. */
+  static String script(String name) throws IOException {
+    try (InputStream script = Guard.class.getResourceAsStream("scripts/" + name)) {
+      return new String(Objects.requireNonNull(script, name).readAllBytes(), US_ASCII);
+    }
+  }
+
   private static CommandException cannotStart() {
     return CommandException.refused(
         "cannot start the process that guards the command: it needs Linux with /proc, and setsid,"
             + " bash, awk, grep, cat and sleep on the PATH");
   }
 
-  /** Starts another guard for the same commands. */
+  /** Starts another guard for the same commands, also if an upgrade has removed the jar. */
   Guard replace() throws IOException {
-    return start(id, launcher);
+    return start(id, launcher, scripts);
   }
 
   /** Passes on the reports of the guard, and its death. */

@@ -1,0 +1,1 @@
+../../../../../../../../../../bin/include/select-processes.awk
