@@ -29,9 +29,10 @@ BEGIN {
 }
 
 {
-  pid = $1
+  if (!within_name) pid = $1
   sub(/.*\) /, "") # NAME can have any character. Field K of proc(5) is now $(K - 2)
-  if (NF < 40) next # a part of a name with a line end
+  within_name = NF < 40 # the name has a line end
+  if (within_name) next
   has_input = 1
   if ($1 == "Z" && $18 < 2) next # a zombie without threads
   if ($36 == -1) next # a thread, because its end signals no parent

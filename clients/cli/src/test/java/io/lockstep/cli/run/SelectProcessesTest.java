@@ -60,6 +60,8 @@ class SelectProcessesTest {
           zombie with a live thread  | 0 12,      | 29             | 0:12:29:-12
           thread                     | 0 12,      | 12 33          | 0:12:12:-12
           name that imitates fields  | 0 12,      | 30             | 0:12:30:-12
+          name with a line end       | 0 12,      | 31 15          | 0:12:15 31:-12
+          name with two line ends    | 0 12,      | 32 14          | 0:12:32:-12
           two commands               | 1 12,2 13, | 12 13 15 18    | 1:12:12 15:-12, 2:13:13 18:-13
           one of two has ended       | 1 12,2 13, | 18             | 1:::, 2:13:18:-13
           daemon of the second       | 1 12,2 13, | 23=2 12 23     | 1:12:12:-12, 2:23:23:-23
