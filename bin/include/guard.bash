@@ -1,5 +1,6 @@
 # Ends commands and their descendants before their lease ends, also if the client is stopped or killed.
 # Each command has a number N. All commands share the deadlines and the scans of /proc.
+# README.md shows the other processes. The client is the JVM, which runs the copy of this file in its jar.
 #
 # $1 is a random id. "ID.N" is in the environment of a command and its descendants.
 # $2 is a pipe of the launcher. The guard keeps it open, so that the launcher can wait for its end.
@@ -28,21 +29,40 @@
 
 trap '' HUP INT QUIT TERM PIPE # and it inherits that the JVM ignores the other signals
 id=$1
-term_at='' kill_at='' last_adopted='' closed=''
-scan_at=0 # 0 means at once
+term_at='' kill_at='' # the deadlines
+last_adopted=''       # set if no further command follows
+closed=''             # set after the end of stdin
+scan_at=0             # the time of the next scan; 0 means at once
 
-# The index of these arrays is the number of a command.
-leader=()      # the process id of the command
-sessions=()    # the sessions that the command and its descendants have created
-found=()       # the processes of the last scan
-targets=()     # the same as arguments of kill: whole groups where possible, which includes new children
-empty_scans=() # the number of scans in a row that found no process
-ending_at=()   # the time of the last reason to expect its end
-drain_at=()    # the time of "drain", until "waiting" is reported
-term_due=()    # set if SIGTERM follows the next scan
-cancelled=()   # set if the deadline needs no further SIGTERM
-kill_rounds=() # the number of SIGKILLs so far; set if one follows each scan
-expiry=()      # "due" or "reported", after a deadline
+# The commands are the rows of a table. Bash has no records, so each column is an array with the index N.
+# `adopt` adds a row, and `finish` removes it.
+#
+# Five columns describe the processes of a command. The scans keep them up to date.
+leader_of=()      # the id of its first process, which never changes
+sessions_of=()    # the sessions that it and its descendants have created
+processes_of=()   # its processes at the last scan
+targets_of=()     # the same as arguments of kill: whole groups where possible, which includes new children
+empty_scans_of=() # the number of scans in a row that found no process; the second one finishes it
+
+# Six columns describe its end, and have no entry while it runs undisturbed. A function on the left
+# records a reason to end it. `advance` acts on the entries after the next scan.
+#
+#   set by         column          value                        `advance` then
+#   each below     ending_since    time of the last reason      scans more often
+#   drain          draining_since  time of the message          reports "waiting" after a second, and unsets it
+#   terminate      term_due        1                            sends SIGTERM, and unsets it
+#   cancel         cancelled       1                            (a second `cancel` sends no further SIGTERM)
+#   mark_expired   expiry          "due", later "reported"      reports "expired" once
+#   kill_command   kill_rounds     number of SIGKILLs so far    sends SIGKILL, after each scan
+ending_since=() draining_since=() term_due=() cancelled=() expiry=() kill_rounds=()
+
+# The length of a column is the number of commands that have an entry, so these need no loop.
+has_commands() { ((${#leader_of[@]} > 0)); }
+has_several_commands() { ((${#leader_of[@]} > 1)); }
+any_ending() { ((${#ending_since[@]} > 0)); }
+any_term_due() { ((${#term_due[@]} > 0)); }
+all_expired() { ((${#expiry[@]} == ${#leader_of[@]})); }
+all_killed() { ((${#kill_rounds[@]} == ${#leader_of[@]})); }
 
 # Linux gives out process ids in a cycle. So a scan reads only the processes that the last scan found,
 # and the ids that were given out since then, however many processes the host has.
@@ -65,21 +85,21 @@ list_candidates() {
   local pid last=$BASHPID
   [[ $first_id ]] || { folders=(/proc/[0-9]*); return; }
   ((last > first_id)) || last=$((last + pid_max))
-  # shellcheck disable=SC2048 # An element of `found` is a list of process ids.
-  for pid in $$ ${leader[*]} ${found[*]}; do folders[pid]=/proc/$pid; done
+  # shellcheck disable=SC2048 # An element of `processes_of` is a list of process ids.
+  for pid in $$ ${leader_of[*]} ${processes_of[*]}; do folders[pid]=/proc/$pid; done
   for ((pid = first_id; pid < last; pid++)); do
     [[ ! -e /proc/$((pid % pid_max)) ]] || folders[pid % pid_max]=/proc/$((pid % pid_max))
   done
 }
 
-# scan TIME: sets `sessions`, `found` and `targets`, or fails after TIME. A process that hangs in the kernel
-# can block the readers of its environ file.
+# scan TIME: sets `sessions_of`, `processes_of` and `targets_of`, or fails after TIME. A process that hangs
+# in the kernel can block the readers of its environ file.
 scan() {
   local time=$(($1 > 0 ? $1 : 1)) seconds result commands='' n i former_forks=$forks
   printf -v seconds '%d.%02d' $((time / 100)) $((time % 100))
   count_forks
   ((forks - former_forks < pid_max / 4)) || first_id= # the ids may have gone through a whole cycle
-  for n in "${!leader[@]}"; do commands+="$n ${sessions[n]},"; done
+  for n in "${!leader_of[@]}"; do commands+="$n ${sessions_of[n]},"; done
   IFS=: read -r -t "$seconds" -a result < <(
     exec 4>&-
     list_candidates
@@ -92,8 +112,8 @@ scan() {
     kill_if_due
     n=${result[i]}
     # A command that still works may be starting a daemon that leaves the guard on purpose.
-    [[ ! ${ending_at[n]} ]] || sessions[n]=${result[i + 1]}
-    found[n]=${result[i + 2]} targets[n]=${result[i + 3]}
+    [[ ! ${ending_since[n]} ]] || sessions_of[n]=${result[i + 1]}
+    processes_of[n]=${result[i + 2]} targets_of[n]=${result[i + 3]}
   done
 }
 
@@ -107,17 +127,22 @@ skip_older_processes() {
 
 signal_groups() { # signal_groups N SIGNAL
   local group
-  for group in ${sessions[$1]}; do kill "-$2" -- "-$group"; done
+  for group in ${sessions_of[$1]}; do kill "-$2" -- "-$group"; done
 }
 
 signal_all() { # signal_all N SIGNAL
   signal_groups "$1" "$2"
   # shellcheck disable=SC2086 # Each target is an argument.
-  [[ ! ${found[$1]} ]] || kill "-$2" -- ${targets[$1]}
+  [[ ! ${processes_of[$1]} ]] || kill "-$2" -- ${targets_of[$1]}
 }
 
 expect_end() { # expect_end N
-  ending_at[$1]=$now scan_at=0
+  ending_since[$1]=$now scan_at=0
+}
+
+drain() { # drain N
+  draining_since[$1]=$now
+  expect_end "$1"
 }
 
 # The signal follows a scan, because the death of a parent can hide its children.
@@ -139,17 +164,23 @@ kill_command() { # kill_command N
   expect_end "$1"
 }
 
+adopt() { # adopt N PID
+  has_commands || first_id='' last_id='' scan_at=$((now + 50))
+  leader_of[$1]=$2 sessions_of[$1]=$2
+}
+
 finish() { # finish N
-  unset {leader,sessions,found,targets,empty_scans,ending_at,drain_at,term_due,cancelled,kill_rounds,expiry}"[$1]"
+  unset {leader,sessions,processes,targets,empty_scans}"_of[$1]"
+  unset {ending_since,draining_since,term_due,cancelled,kill_rounds,expiry}"[$1]"
   echo "empty $1"
 }
 
 start() { # start N PIPE TEXT...
-  ((${#leader[@]} > 1)) || skip_older_processes
+  has_several_commands || skip_older_processes
   read_clock
   if ((now < term_at)); then
     echo "${*:3}" > "$2"
-    ((${#leader[@]} > 1 || ${#ending_at[@]} > 0)) || scan_at=$((now + 50))
+    has_several_commands || any_ending || scan_at=$((now + 50))
   else
     expiry[$1]=reported
     echo "expired $1"
@@ -161,25 +192,22 @@ obey() {
   case $1 in
     '') ;;
     deadline) term_at=$2 kill_at=$3 ;;
-    adopt)
-      ((${#leader[@]} > 0)) || first_id='' last_id='' scan_at=$((now + 50))
-      leader[$2]=$3 sessions[$2]=$3
-      ;;
+    adopt) adopt "$2" "$3" ;;
     last) last_adopted=1 ;;
-    *) [[ ! ${leader[$2]} ]] || obey_for_command "$@" ;;
+    *) [[ ! ${leader_of[$2]} ]] || obey_for_command "$@" ;;
   esac
 }
 
 obey_for_command() {
-  local pid=${leader[$2]}
+  local pid=${leader_of[$2]}
   case $1 in
     start) start "${@:2}" ;;
-    forward) [[ " ${sessions[$2]} " != *" $pid "* ]] || kill "-$3" -- "-$pid" || kill "-$3" "$pid" ;;
-    notify) [[ " ${sessions[$2]} " != *" $pid "* ]] || kill "-$3" "$pid" ;;
+    forward) [[ " ${sessions_of[$2]} " != *" $pid "* ]] || kill "-$3" -- "-$pid" || kill "-$3" "$pid" ;;
+    notify) [[ " ${sessions_of[$2]} " != *" $pid "* ]] || kill "-$3" "$pid" ;;
     terminate) terminate "$2" ;;
     cancel) cancel "$2" ;;
     kill) kill_command "$2" ;;
-    drain) drain_at[$2]=$now; expect_end "$2" ;;
+    drain) drain "$2" ;;
   esac
 }
 
@@ -187,13 +215,13 @@ obey_for_command() {
 kill_all() {
   local n
   # shellcheck disable=SC2048,SC2086 # Each target is an argument.
-  kill -STOP -- ${targets[*]}
-  for n in "${!leader[@]}"; do kill_command "$n"; done
+  kill -STOP -- ${targets_of[*]}
+  for n in "${!leader_of[@]}"; do kill_command "$n"; done
 }
 
 mark_expired() {
   local n
-  for n in "${!leader[@]}"; do
+  for n in "${!leader_of[@]}"; do
     cancel "$n"
     expiry[n]=${expiry[n]:-due}
   done
@@ -202,7 +230,7 @@ mark_expired() {
 # Reads the clock, and succeeds if it has begun to kill the commands. Each long loop calls it.
 kill_if_due() {
   read_clock
-  [[ $kill_at ]] && ((now >= kill_at && ${#kill_rounds[@]} < ${#leader[@]})) || return
+  [[ $kill_at ]] && ((now >= kill_at)) && ! all_killed || return
   kill_all
   mark_expired
 }
@@ -227,10 +255,10 @@ tell_deputy() { # tell_deputy LINE
 covered_scan() {
   local time=$((($2 > 0 ? $2 : 0) + 20)) line status
   printf -v line '%d.%02d' $((time / 100)) $((time % 100))
-  local groups="${sessions[*]}"
+  local groups="${sessions_of[*]}"
   # shellcheck disable=SC2086 # Each session is an argument.
   printf -v groups ' -%s' $groups
-  tell_deputy "$line$groups ${targets[*]}"
+  tell_deputy "$line$groups ${targets_of[*]}"
   scan "$1"
   status=$?
   tell_deputy ''
@@ -239,12 +267,17 @@ covered_scan() {
 
 # Scans for no longer than the next signal can wait.
 scan_in_time() {
-  if ((${#kill_rounds[@]} == ${#leader[@]})); then
+  local until_term=$((term_at - now)) until_kill=$((kill_at - now))
+  if all_killed; then
     covered_scan 1000 1000
-  elif ((now >= term_at)); then
-    covered_scan $(((kill_at - now) / (${#term_due[@]} > 0 ? 2 : 1))) $((kill_at - now))
+  elif ((until_term <= 0)) && any_term_due; then
+    covered_scan $((until_kill / 2)) "$until_kill"
+  elif ((until_term <= 0)); then
+    covered_scan "$until_kill" "$until_kill"
+  elif any_ending || ((until_term < 500)); then
+    covered_scan "$until_term" "$until_kill"
   else
-    covered_scan $((${#ending_at[@]} > 0 || term_at - now < 500 ? term_at - now : 500)) $((kill_at - now))
+    covered_scan 500 "$until_kill"
   fi
 }
 
@@ -261,34 +294,34 @@ advance() { # advance N SCANNED
     ((++kill_rounds[n] >= 20)) || scan_at=0
   elif [[ ${term_due[n]} && $2 ]]; then
     # shellcheck disable=SC2086 # Each target is an argument.
-    kill -TERM -- ${targets[n]}
+    kill -TERM -- ${targets_of[n]}
   elif [[ ${term_due[n]} ]]; then
     signal_groups "$n" TERM
   fi
   unset "term_due[n]"
   [[ ${expiry[n]} != due ]] || { expiry[n]=reported; echo "expired $n"; }
-  if [[ ${drain_at[n]} && ${found[n]} ]] && ((now - drain_at[n] >= 100)); then
-    unset "drain_at[n]"
-    echo "waiting $n${found[n]}"
+  if [[ ${draining_since[n]} && ${processes_of[n]} ]] && ((now - draining_since[n] >= 100)); then
+    unset "draining_since[n]"
+    echo "waiting $n${processes_of[n]}"
   fi
-  scan_by $((now - ending_at[n] < 100 ? now + 5 : now + 50))
+  scan_by $((now - ending_since[n] < 100 ? now + 5 : now + 50))
 }
 
-# Also keeps `found` and `targets` fresh, so that little is left to do at a deadline.
+# Also keeps `processes_of` and `targets_of` fresh, so that little is left to do at a deadline.
 check_processes() {
   local n scanned='' killed=${#kill_rounds[@]}
   scan_in_time && scanned=1
   ((${#kill_rounds[@]} == killed)) || return # SIGKILL needs a scan that began after SIGSTOP
   read_clock
   scan_at=$((now + (scanned ? 100 : 1000)))
-  for n in "${!leader[@]}"; do
+  for n in "${!leader_of[@]}"; do
     kill_if_due && return
-    if [[ $scanned && ! ${found[n]} ]]; then
+    if [[ $scanned && ! ${processes_of[n]} ]]; then
       # One scan misses a child whose parent forks and exits during that scan.
-      if ((++empty_scans[n] < 2)); then scan_at=0; else finish "$n"; fi
+      if ((++empty_scans_of[n] < 2)); then scan_at=0; else finish "$n"; fi
     else
-      empty_scans[n]=0
-      [[ ! ${ending_at[n]} ]] || advance "$n" "$scanned"
+      empty_scans_of[n]=0
+      [[ ! ${ending_since[n]} ]] || advance "$n" "$scanned"
     fi
   done
 }
@@ -299,7 +332,7 @@ skip_older_processes
 exec 4> "$2" && hash grep sleep && scan 6000 || exit 1
 echo ready
 
-until [[ $last_adopted ]] && ((${#leader[@]} == 0)); do
+until [[ $last_adopted ]] && ! has_commands; do
   read_clock
   if [[ ! $closed ]] && read -t 0; then
     # shellcheck disable=SC2086 # Each word of the message is an argument.
@@ -307,8 +340,8 @@ until [[ $last_adopted ]] && ((${#leader[@]} == 0)); do
     continue
   fi
   kill_if_due # only now, because an unread message may have a later deadline
-  if [[ $kill_at$closed || ${#ending_at[@]} != 0 ]] && ((${#leader[@]} > 0)); then
-    [[ $closed ]] || ((now < term_at || ${#expiry[@]} == ${#leader[@]})) || mark_expired
+  if has_commands && { [[ $kill_at$closed ]] || any_ending; }; then
+    [[ $closed ]] || ((now < term_at)) || all_expired || mark_expired
     if ((now >= scan_at)); then
       check_processes
       continue
