@@ -11,9 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
- * A copy of {@code bin/lockstep} with a fake JDK that prints its arguments, so that each run takes
+ * A copy of {@code bin} with a fake JDK that prints its arguments, so that each run takes
  * milliseconds.
  */
 final class FakeCheckout {
@@ -52,17 +53,15 @@ final class FakeCheckout {
     makeExecutable(directory);
     checkout = Files.createDirectory(directory.resolve("checkout"));
     Files.createDirectories(checkout.resolve("bin/include"));
-    for (String script :
-        List.of(
-            "bin/lockstep",
-            "bin/lockstep-up",
-            "bin/include/environment.bash",
-            "bin/include/locale.bash")) {
-      // The tests must not depend on the memory of this machine.
-      String text =
-          Files.readString(HOME.resolve(script)).replace("< /proc/", "< " + directory + "/proc/");
-      makeExecutable(Files.writeString(checkout.resolve(script), text));
+    try (Stream<Path> files = Files.walk(HOME.resolve("bin"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        makeExecutable(Files.copy(file, checkout.resolve(HOME.relativize(file))));
+      }
     }
+    // The tests must not depend on the memory of this machine.
+    Path memory = checkout.resolve("bin/include/memory.bash");
+    Files.writeString(
+        memory, Files.readString(memory).replace("< /proc/", "< " + directory + "/proc/"));
     jdk = Files.createDirectories(directory.resolve("jdk/bin")).getParent();
     writeRelease("25.0.1");
     fakeProgram("java", JAVA);
