@@ -1,9 +1,7 @@
-# Keeps the caller's environment from changing how bash runs the launchers, which source this file first.
-#
-# The option -p in their first line makes bash ignore BASH_ENV, SHELLOPTS, BASHOPTS and exported functions.
-# A variable can also replace BASH_SOURCE, so they prefer $0. PATH, HOME and the locale apply on purpose.
+# Keeps the caller's variables from changing how bash runs the scripts, and restores them for the user's command.
+# PATH, HOME and the locale apply on purpose. launcher.bash handles the settings that act before a script begins.
 
-unset BASH_COMPAT CDPATH CHILD_MAX EXECIGNORE FUNCNEST GLOBIGNORE GLOBSORT POSIXLY_CORRECT POSIX_PEDANTIC TMOUT
+unset BASH_COMPAT BASH_ENV CDPATH CHILD_MAX EXECIGNORE FUNCNEST GLOBIGNORE GLOBSORT POSIXLY_CORRECT POSIX_PEDANTIC TMOUT
 shopt -u inherit_errexit 2> /dev/null || true # it outlasts the POSIX mode
 # The first two now have the options of this shell. Unsetting the third would close its descriptor.
 export -n SHELLOPTS BASHOPTS BASH_XTRACEFD

@@ -1,10 +1,49 @@
-# The common start of lockstep, lockstep-cli and lockstep-up. `self` is the real path of the launcher.
-# Sets `home` to the folder of the package or checkout.
+# The common start of lockstep, lockstep-cli and lockstep-up. Sets `home` to the folder of the package or checkout.
+#
+# Unless bash has the option -p, it obeys BASH_ENV, SHELLOPTS, BASHOPTS and exported functions before the
+# first line of a script. "#!/usr/bin/env bash" cannot pass that option. So if the caller has one of these
+# settings, the launcher starts again with -p, and with the environment that the caller gave it.
+#
+# Until then, any command could be an alias or a function, and any option or trap could be set. The
+# launcher's first line makes the way to this file safe:
+#   POSIXLY_CORRECT   lets set, trap, unset and "." win over functions with these names
+#   \                 prevents an alias
+#   &> /dev/null      hides the output of xtrace and of a trap on DEBUG
+# The next lines set `self` to the launcher's real path. They prefer $0, because a variable can replace BASH_SOURCE.
+# shellcheck disable=SC2154 # The launcher sets self and shell_flags.
 
-# shellcheck disable=SC2154 # The launcher sets self.
+# These are all commands that run before the restart.
+unset -f env exec export local read return set shopt source trap true unset
+unset POSIXLY_CORRECT
 home=${self%/*/*}
-source "$home/bin/include/environment.bash"
+source "$home/bin/include/environment.bash" 2> /dev/null # BASH_ENV can make a variable such as TMOUT read-only
+
+# Reads the original environment, because the file of BASH_ENV can unset that variable.
+caller_has_bash_settings() {
+  local LC_ALL=C entries=''
+  read -r -N 99999999 entries < /proc/self/environ
+  [[ $entries == *BASH_ENV=* || $entries == *SHELLOPTS=* || $entries == *BASHOPTS=* || $entries == *BASH_FUNC_* ]]
+} 2> /dev/null
+
+# The flag alone could also come from one of the settings.
+was_started_with_p() {
+  local word
+  [[ $- == *p* ]] || return 1
+  while IFS= read -r -d '' word; do
+    [[ $word != -p ]] || return 0
+  done < /proc/self/cmdline
+  return 1
+}
+
+if caller_has_bash_settings && ! was_started_with_p; then
+  shopt -u localvar_inherit 2> /dev/null
+  # A signal that the file of BASH_ENV ignores would stay ignored. Those that the caller ignores do stay so.
+  for ((signal = 1; signal <= 64; signal++)); do trap - "$signal"; done 2> /dev/null
+  compare_environments self 2> /dev/null
+  exec env "${lockstep_changes[@]}" "$BASH" -p -- "$0" "$@"
+fi
 set -euo pipefail
+[[ $shell_flags != *x* ]] || set -x # for `bash -x bin/lockstep`
 
 fail() { # fail STATUS MESSAGE
   printf 'lockstep: %s\n' "$2" >&2

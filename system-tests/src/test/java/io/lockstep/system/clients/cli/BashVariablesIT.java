@@ -1,7 +1,9 @@
 package io.lockstep.system.clients.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
@@ -19,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launchers obey no variable of bash, and the user's command inherits them all. */
+/**
+ * The launchers obey no variable of bash, and the user's command inherits them all. {@code
+ * LauncherBashSettingsTest} varies the file of BASH_ENV.
+ */
 @ExtendWith(LockstepExtension.class)
 class BashVariablesIT {
   /** The variables of bash's manual for which the value matters, and exported functions. */
@@ -29,7 +34,7 @@ class BashVariablesIT {
       BASH_ENV=../startup
       ENV=../startup
       SHELLOPTS=xtrace:noglob:noclobber:errexit:nounset:allexport:monitor
-      BASHOPTS=failglob:nocasematch:extdebug:localvar_inherit
+      BASHOPTS=failglob:nocasematch:localvar_inherit
       POSIXLY_CORRECT=y
       POSIX_PEDANTIC=y
       FUNCNEST=1
@@ -156,9 +161,60 @@ class BashVariablesIT {
     }
   }
 
+  /** Bash reads the file before the first line of the launcher, except in its POSIX mode. */
+  @Test
+  void startupFileRunsOnceAndItsVariablesDoNotReachTheCommand() throws Exception {
+    variables.keySet().removeIf(name -> name.startsWith("POSIX"));
+    Files.writeString(folder.resolve("startup"), "echo startup file; export ADDED=1 TMOUT=5\n");
+    try (Job job = launch("lock", "bash/startup", "--", "perl", "../probe.pl", "self")) {
+      assertEquals("startup file\nstarted\n", job.ok());
+      assertInherited(job);
+      assertFalse(Files.readString(job.file("environment")).contains("ADDED="));
+    }
+  }
+
+  /** The Debian packages have this option in the first line. */
+  @Test
+  void launcherWithTheOptionPReadsNoStartupFileAndStartsNoDebugger() throws Exception {
+    variables.keySet().removeIf(name -> name.startsWith("POSIX"));
+    variables.merge("BASHOPTS", ":extdebug", String::concat);
+    List<String> bash = List.of("bash", "-p");
+    try (Job job = launch(bash, "lock", "bash/p", "--", "perl", "../probe.pl", "self")) {
+      assertEquals("started\n", job.ok());
+      assertInherited(job);
+    }
+  }
+
+  /** As on NixOS, bash is only on the PATH. The exported function makes the launcher restart. */
+  @Test
+  void launchersNeedNoBinBash() throws Exception {
+    try (Job job = Job.shell(folder, endpoint, "unshare -rm true")) {
+      assumeTrue(job.awaitStatus() == 0, "needs the permission to create namespaces");
+    }
+    String script =
+        """
+        set -e
+        mkdir tools; cp "$BASH" tools/bash; PATH=$PWD/tools:$PATH
+        mount --bind /dev/null /bin/bash
+        /bin/bash -c true 2> /dev/null || echo hidden
+        lockstep-cli lock bash/none -- printenv LOCKSTEP_LOCK_NAME
+        greet() { echo hello; }; export -f greet
+        lockstep lock bash/none -- bash -c greet
+        lockstep up --help > /dev/null
+        """;
+    try (Job job = Job.shell(folder, endpoint, "exec unshare -rm bash -c \"$1\"", script)) {
+      assertEquals("hidden\nbash/none\nhello\n", job.ok());
+    }
+  }
+
   private Job launch(String... arguments) throws Exception {
+    return launch(List.of(), arguments);
+  }
+
+  private Job launch(List<String> interpreter, String... arguments) throws Exception {
     List<String> words = new ArrayList<>();
     variables.forEach((name, value) -> words.add(name + "=" + value));
+    words.addAll(interpreter);
     words.add(Job.HOME.resolve("bin/lockstep").toString());
     words.addAll(List.of(arguments));
     return Job.shell(folder, endpoint, "exec env \"$@\" 3> trace", words.toArray(String[]::new));

@@ -63,6 +63,15 @@ class FirstProcessIT {
     }
   }
 
+  @Test
+  void launcherThatHasRestartedItselfIsStillTheFirstProcess() throws Exception {
+    String script = "BASH_ENV=/dev/null exec " + UNSHARE + "lockstep lock first/env -- sh -c \"$1\"";
+    try (Job job = Job.shell(folder, endpoint, script, ORPHAN).awaitOutput("reaped")) {
+      signalFirstProcess(job, "TERM");
+      job.assertStatus(7);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"lock first/interrupted -- sh -c", WATCH})
   void sigintEndsIt(String command) throws Exception {
