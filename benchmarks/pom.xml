@@ -99,24 +99,13 @@
 
   <build>
     <plugins>
-      <!-- What bin/lockstep-bench runs: every jar that the load clients need, in one directory. -->
+      <!-- bin/lockstep-bench asks for the class path. It must not have the libraries of the tests, such as Logback. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>copy-libraries</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <includeScope>runtime</includeScope>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -22,6 +22,9 @@
     <fileSet>
       <directory>${project.basedir}/../bin/include</directory>
       <outputDirectory>bin/include</outputDirectory>
+      <excludes>
+        <exclude>development.bash</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -139,7 +139,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- For bin/lockstep-faults and bin/lockstep-conformance. -->
+          <!-- For the commands in src/test/resources/released/README.md. -->
           <execution>
             <id>test-classpath</id>
             <phase>package</phase>

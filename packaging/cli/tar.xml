@@ -17,6 +17,9 @@
     <fileSet>
       <directory>${project.basedir}/../../bin/include</directory>
       <outputDirectory>bin/include</outputDirectory>
+      <excludes>
+        <exclude>development.bash</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
