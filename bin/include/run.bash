@@ -1,5 +1,5 @@
 # Runs a command under a grant: run.bash JVM_COMMAND... -- COMMAND...
-# bin/lockstep-cli sources this file. ADR 0028 describes the processes.
+# bin/lockstep-cli sources this file. README.md has a diagram of the processes and pipes.
 #
 # This process, the launcher, only catches signals. Its subshell, the parent, starts two children and
 # waits for them: start.bash, which becomes the command, and the JVM, which holds the grant. One process

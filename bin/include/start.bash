@@ -1,6 +1,7 @@
 # Waits for the guard, and then becomes the user's command: start.bash START EXIT NUMBER COMMAND...
 # START and EXIT are the descriptors of two pipes of run.bash. NUMBER is 0 unless the command is for a shard.
 # The guard writes "TOKEN RUN NAME [VARIABLE=NUMBER...]" to START. NAME has escapes for printf.
+# Keep this path and these arguments: after an upgrade, the workers of the earlier release still call this file.
 
 # shellcheck source=environment.bash
 source "${0%/*}/environment.bash"

@@ -200,7 +200,13 @@ class DefaultsTest {
   @Test
   void theVariablesOfTheScriptsAreKnown() throws IOException {
     Map<String, String> environment = new TreeMap<>();
-    for (String script : List.of("lockstep", "lockstep-up", "include/server.bash", "include/memory.bash", "include/class-cache.bash")) {
+    for (String script :
+        List.of(
+            "lockstep",
+            "lockstep-up",
+            "include/server.bash",
+            "include/memory.bash",
+            "include/class-cache.bash")) {
       Pattern.compile("LOCKSTEP_[A-Z_]+")
           .matcher(Files.readString(Path.of("..", "bin", script)))
           .results()

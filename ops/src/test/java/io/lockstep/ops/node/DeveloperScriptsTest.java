@@ -94,7 +94,8 @@ class DeveloperScriptsTest {
   @Test
   void changeDuringABuildCausesAnotherOne() throws Exception {
     String began = "benchmarks/target/benchmarks.classpath.began";
-    String edit = "until [ $file -nt " + began + " ]; do touch $file; done; touch benchmarks/*/*.new";
+    String edit =
+        "until [ $file -nt " + began + " ]; do touch $file; done; touch benchmarks/*/*.new";
     run("bench", Map.of("DURING_BUILD", edit, "file", source.toString()));
     run("bench", Map.of());
     assertEquals(2, builds().size());

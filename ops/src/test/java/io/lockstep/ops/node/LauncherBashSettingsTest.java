@@ -82,14 +82,16 @@ class LauncherBashSettingsTest {
   @Test
   void startupFileRunsOnce() throws Exception {
     Path file = Files.writeString(directory.resolve("startup"), "echo startup");
-    assertEquals("startup\n" + launch("A=1", "help", "up"), launch("BASH_ENV=" + file, "help", "up"));
+    assertEquals(
+        "startup\n" + launch("A=1", "help", "up"), launch("BASH_ENV=" + file, "help", "up"));
   }
 
   /** Every user can read the arguments of a process. */
   @Test
   void restartPutsNoOtherVariableIntoArgumentsAndHappensOnlyIfNeeded() throws Exception {
     Path calls = Files.createFile(directory.resolve("calls"));
-    checkout.fakeProgram("env", "#!/bin/sh\necho \"$*\" >> " + calls + "\nexec /usr/bin/env \"$@\"");
+    checkout.fakeProgram(
+        "env", "#!/bin/sh\necho \"$*\" >> " + calls + "\nexec /usr/bin/env \"$@\"");
     assertEquals(0, checkout.launch(Map.of("PASSWORD", "secret"), "version").status());
     assertEquals("", Files.readString(calls));
     Map<String, String> environment = Map.of("PASSWORD", "secret", "BASH_ENV", "/dev/null");

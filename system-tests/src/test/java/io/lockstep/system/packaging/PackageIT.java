@@ -149,6 +149,18 @@ class PackageIT {
   }
 
   @Test
+  void bothArchivesHaveEachFileThatTheLaunchersInclude() throws Exception {
+    String script =
+        """
+        diff <(ls ../bin/include | grep -vx development.bash) \\
+          <(tar -tzf "$1" | sed -n 's|^[^/]*/bin/include/\\(.\\)|\\1|p' | sort)
+        """;
+    for (String module : List.of("../ops/target", "../clients/cli/target")) {
+      end(0, bash(script, archive(module).toString()));
+    }
+  }
+
+  @Test
   void eachLibraryHasALicenseWhoseTextIsInThePackage(@TempDir Path directory) throws Exception {
     end(
         0,

@@ -20,8 +20,7 @@ import java.util.function.Supplier;
 
 /**
  * The process that ends commands before their lease ends. It has a session of its own, so it acts
- * also if this process is stopped or killed. {@code bin/include/guard.bash} describes the
- * messages.
+ * also if this process is stopped or killed. {@code bin/include/guard.bash} describes the messages.
  *
  * <p>After {@link #listen}, only {@link #replace} needs a new thread, process or file.
  */

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /**
  * The script that has started this process and the user's command. It reports its signals and the
- * exit status of the command. {@code bin/include/run.bash} describes its processes and pipes.
+ * exit status of the command. {@code bin/include/README.md} shows its processes and pipes.
  */
 final class Launcher {
   private static final long WAKE_MILLIS = 100;

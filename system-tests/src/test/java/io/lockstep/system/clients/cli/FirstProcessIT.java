@@ -65,7 +65,8 @@ class FirstProcessIT {
 
   @Test
   void launcherThatHasRestartedItselfIsStillTheFirstProcess() throws Exception {
-    String script = "BASH_ENV=/dev/null exec " + UNSHARE + "lockstep lock first/env -- sh -c \"$1\"";
+    String script =
+        "BASH_ENV=/dev/null exec " + UNSHARE + "lockstep lock first/env -- sh -c \"$1\"";
     try (Job job = Job.shell(folder, endpoint, script, ORPHAN).awaitOutput("reaped")) {
       signalFirstProcess(job, "TERM");
       job.assertStatus(7);

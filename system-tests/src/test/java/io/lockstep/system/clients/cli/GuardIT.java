@@ -54,6 +54,25 @@ class GuardIT {
     }
   }
 
+  /** After the death of the guard, the JVM must start another one. */
+  @ParameterizedTest
+  @EnumSource(names = {"LAUNCHER", "GUARD"})
+  void commandIsKilledAfterAnUpgradeHasRemovedTheInstallation(Role role) throws Exception {
+    // No class cache can be created in that folder, so each class comes from a removed jar.
+    String script =
+        """
+        mkdir -p home/lib; cp -r "$1/bin" home; cp -r "$1/clients/cli/target/lib" home/lib/cli
+        LOCKSTEP_CACHE=/dev/null/none exec home/bin/lockstep lock "$2" --ttl 1h -- bash -c "$3"
+        """;
+    String lock = "guard/removed-" + role;
+    String command = "exec 8< pipe 9> running; flock 9; rm -r home; " + STUBBORN;
+    try (Job job = Job.shell(folder, endpoint, script, Job.HOME.toString(), lock, command)) {
+      job.awaitOutput("started").signal(role, "KILL");
+      job.assertStatus(role == Role.GUARD ? 76 : 137);
+      assertNextHolderFindsNoProcess(lock, job);
+    }
+  }
+
   @InGroup(Group.CLIENT_FAULTS)
   @Test
   void stoppedGuardStillEndsTheCommandWhenTheNetworkFails() throws Exception {
