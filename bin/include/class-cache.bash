@@ -115,14 +115,15 @@ create_server_cache() { # create_server_cache LOAD_SECONDS TRAIN
 # that makes the JVM write the cache.
 # shellcheck disable=SC2034 # lockstep-cli uses cache_flags.
 use_cli_cache() { # use_cli_cache TRAIN
-  local folder=${LOCKSTEP_CACHE:-$user_cache_folder} name
+  local folder=${LOCKSTEP_CACHE:-$user_cache_folder} sums
   [ -n "${LOCKSTEP_CACHE:-}" ] || is_package || folder=${cli_lib%/*}
   [ -d "$folder" ] || mkdir -p "$folder" 2> /dev/null || return 0
   # The JVM executes what the cache holds. Under sudo, HOME can be that of another user.
   [ -O "$folder" ] || return 0
-  name=$(printf '%s\n' "$cli_lib" "$java_file" | cksum)
-  cache=$folder/cli-${name%% *}.classes
-  cache_made_with=$cli_lib$'\n'$java_release$(cksum "$cli_lib"/*.jar)
+  # The first checksum names the cache, and the others are those of the jars. One call saves a process.
+  sums=$(printf '%s\n' "$cli_lib" "$java_file" | cksum - "$cli_lib"/*.jar)
+  cache=$folder/cli-${sums%% *}.classes
+  cache_made_with=$cli_lib$'\n'$java_release${sums#*$'\n'}
   cache_record_matches || { [ -w "$folder" ] && (create_cli_cache "$1"); } || return 0
   if [ -f "$cache" ] && ((java_version >= 25)); then
     cache_flags=(-XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off)
