@@ -73,7 +73,10 @@ final class DebugArchive {
       if (nodes.isEmpty() && (e.status() == 401 || e.status() == 403)) {
         throw e;
       }
-      String cause = e.status() == 404 ? "its version has none" : e.getMessage();
+      String cause =
+          e.status() == 404 && !e.code().equals("bad-response")
+              ? "its version has none"
+              : e.getMessage();
       problems.add(node + " gave no " + name + ": " + cause);
     }
   }

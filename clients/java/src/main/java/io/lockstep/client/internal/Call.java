@@ -333,7 +333,9 @@ final class Call {
   private Response readSuccess(ResponseStream stream, long sentAt)
       throws IOException, InterruptedException {
     Response response = readAll(stream, sentAt);
-    return request.isOfEtcd() ? response : ForeignResponse.requireSuccess(request, response);
+    return request.isOfEtcd()
+        ? ForeignResponse.requireOfEtcd(request, response)
+        : ForeignResponse.requireSuccess(request, response);
   }
 
   private ResponseStream beginStream(ResponseStream stream, long sentAt) throws ForeignResponse {

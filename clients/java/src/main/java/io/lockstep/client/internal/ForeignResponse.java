@@ -26,6 +26,17 @@ final class ForeignResponse extends ProtocolException {
     return response;
   }
 
+  /** Returns a response of etcd's gateway, unless it is a foreign one to a write. */
+  static Response requireOfEtcd(Request request, Response response) throws ForeignResponse {
+    if (request.isWriteOfEtcd()) {
+      Json body = response.objectOrEmpty();
+      if (!(response.status() == 200 ? body.has("header") : body.get("code").isNumber())) {
+        throw new ForeignResponse(response);
+      }
+    }
+    return response;
+  }
+
   /** Closes a successful response whose body has not been read, if it is foreign. */
   static void requireStream(Request request, ResponseStream stream, long sentAt)
       throws ForeignResponse {

@@ -32,10 +32,11 @@ final class Problems {
   }
 
   /** The caller reads the error of etcd's gateway from the response. */
-  static LockstepException ofEtcd(Request request, Response response) {
+  static LockstepException ofEtcd(Request request, Response response) throws ForeignResponse {
     try {
       return toException(request, response);
     } catch (ForeignResponse e) {
+      ForeignResponse.requireOfEtcd(request, response);
       String message = response.endpoint() + " responded with status " + response.status() + ".";
       Outcome outcome = response.status() >= 500 ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
       return LockstepException.of(response, Json.object(), outcome, message);

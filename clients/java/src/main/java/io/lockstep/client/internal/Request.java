@@ -176,6 +176,11 @@ public final class Request implements ApiRequest {
     return target.lastIndexOf("/v3/", 0) == 0;
   }
 
+  /** The outcome of these matters, so the client checks the body of their responses. */
+  boolean isWriteOfEtcd() {
+    return route().matches("POST /v3/kv/(put|txn|deleterange)");
+  }
+
   /** Returns whether a follower would forward the request to the leader. */
   boolean needsLeader() {
     return logged || (retry != Retry.READ && !method.equals("GET"));

@@ -249,6 +249,19 @@ class RetriesTest {
   }
 
   @Test
+  void proxysResponseToAWriteOfEtcdsGatewayLeavesItsOutcomeUnknown() {
+    for (int status : new int[] {200, 404}) {
+      first.script = _ -> after(100, Reply.foreign(status, "{'message':'no backend'}"));
+      second.script = first.script;
+      assertEquals(Outcome.UNKNOWN, failure(Request.post("/v3/kv/put")).outcome());
+    }
+
+    first.script = _ -> Reply.foreign(429, "{'code':8}");
+    second.script = first.script;
+    assertEquals(Outcome.NOT_APPLIED, failure(Request.post("/v3/kv/txn")).outcome());
+  }
+
+  @Test
   void responsesOfEtcdsGatewayCountWithoutTheHeadersOfANode() {
     first.script = _ -> Reply.foreign(200, "{'header':{}}");
     assertEquals(first.endpoint(), api.call(Request.post("/v3/kv/range")).endpoint());
