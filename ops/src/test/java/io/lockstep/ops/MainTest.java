@@ -43,6 +43,8 @@ class MainTest {
           restore -1st.backup  | If it is a name, put it after --
           node --id n1         | Missing required options: '--data=DIR', '--client=HOST:PORT'
           restore f --id=n --data=d --above=-1 | --above is a revision of at least 0
+          restore f --id=n --data=d --predecessor=prod | --predecessor: a cluster id is 32
+          recover d --id=n --data=e --endpoints=n1 | --endpoints:
           up                   | bin/lockstep
           """)
   void aWrongWordGetsASuggestion(String line, String says) {

@@ -11,6 +11,8 @@ public record EntryId(long term, long index) {
   /** The position before the first entry. */
   public static final EntryId NONE = new EntryId(0, 0);
 
+  private static final int EPOCH_BITS = 40;
+
   public EntryId {
     Invariant.check(term >= 0 && index >= 0, "term and index are not negative", term, index);
   }
@@ -21,5 +23,13 @@ public record EntryId(long term, long index) {
    */
   public boolean atLeastAsUpToDateAs(EntryId other) {
     return term != other.term ? term > other.term : index >= other.index;
+  }
+
+  /**
+   * The epoch of the cluster that created the entry: 0, and greater after each restore, which
+   * continues the log at a higher multiple of 2^40.
+   */
+  public long epoch() {
+    return index >>> EPOCH_BITS;
   }
 }

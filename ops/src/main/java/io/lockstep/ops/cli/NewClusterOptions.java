@@ -45,8 +45,20 @@ final class NewClusterOptions {
 
   /** The values of the options; {@code out} is the output of the command. */
   record Values(Path directory, NodeId id, Journal journal, long above, PrintWriter out) {
-    NewCluster create(RecoveredState origin) throws StartupException {
-      return NewCluster.make(directory, id, journal, origin, above);
+    /**
+     * Writes the directory. Then prints {@code source}, the result and the next steps.
+     *
+     * @param source says where the state comes from
+     * @param survivor the directory that {@code recover} has read; null for a restore
+     */
+    void create(RecoveredState origin, String source, @Nullable Path survivor)
+        throws StartupException {
+      DirectoryOwner owner = new DirectoryOwner(directory, survivor);
+      NewCluster made = NewCluster.make(directory, id, journal, origin, above);
+      out.println(source);
+      made.printResult(out, directory);
+      owner.assign(out);
+      NewCluster.printNextSteps(out, directory, id);
     }
   }
 

@@ -1,12 +1,15 @@
 package io.lockstep.ops.cli;
 
+import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.node.BackupReader;
-import io.lockstep.ops.node.NewCluster;
 import io.lockstep.ops.node.RecoveredState;
+import io.lockstep.raft.identity.ClusterId;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,15 +42,36 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "Drops all user tokens, because some may have been revoked after the backup.")
   private boolean withoutTokens;
 
+  @Option(
+      names = "--predecessor",
+      paramLabel = "CLUSTER",
+      description =
+          "The id of the cluster that the new one replaces, so that clients can recognize its nodes"
+              + " (default: the cluster to which the --data directory belonged, if any).")
+  private String predecessor = "";
+
   @Mixin private final NewClusterOptions options = new NewClusterOptions();
 
   @Override
   public Integer call() throws StartupException {
     NewClusterOptions.Values wanted = options.values();
-    RecoveredState backup = BackupReader.read(Path.of(file));
-    NewCluster made = wanted.create(withoutTokens ? backup.withoutTokens() : backup);
-    wanted.out().println("restored revision " + backup.state().revision() + " from " + file);
-    made.printNextSteps(wanted.out(), wanted.directory(), wanted.id());
+    ClusterId replaced = predecessor();
+    RecoveredState backup = BackupReader.read(Path.of(file)).withPredecessor(replaced);
+    wanted.create(
+        withoutTokens ? backup.withoutTokens() : backup,
+        "restored revision " + backup.state().revision() + " from " + file,
+        null);
     return ExitCode.OK.status();
+  }
+
+  private @Nullable ClusterId predecessor() throws StartupException {
+    try {
+      return predecessor.isBlank()
+          ? null
+          : OptionValues.parse(
+              "--predecessor", predecessor.toLowerCase(Locale.ROOT), ClusterId::new);
+    } catch (IllegalArgumentException wrong) {
+      throw new StartupException(ExitCode.USAGE, ErrorMessage.of(wrong), wrong);
+    }
   }
 }

@@ -4,6 +4,8 @@ package io.lockstep.ops.config;
 public enum ExitCode {
   /** Success. After SIGTERM, the JVM ends a node with status 143 instead. */
   OK(0),
+  /** The operator has answered a question with no. */
+  DECLINED(1),
   /** An option is missing or wrong. */
   USAGE(2),
   /** The node stopped after an error: a failed disk, or a bug. */

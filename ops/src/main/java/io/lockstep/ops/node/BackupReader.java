@@ -41,7 +41,7 @@ public final class BackupReader {
         throw UnreadableSnapshotException.damaged(
             file + " holds a state that does not match entry " + meta.last().index());
       }
-      return new RecoveredState(state, meta.last().term(), state.revision());
+      return new RecoveredState(state, meta.last().term(), state.revision(), null);
     } catch (IOException unreadable) {
       throw new StartupException(
           ExitCode.DATA_REFUSED,

@@ -89,6 +89,15 @@ final class ClusterMarkerFile {
     }
   }
 
+  /** The cluster to which the directory belonged; null if the file is missing or names none. */
+  @Nullable ClusterId markedCluster() {
+    try {
+      return Files.isRegularFile(file) ? new ClusterId(cluster()) : null;
+    } catch (StartupException | IllegalArgumentException unusable) {
+      return null;
+    }
+  }
+
   private String cluster() throws StartupException {
     try {
       return Files.readString(file).lines().findFirst().orElse("");

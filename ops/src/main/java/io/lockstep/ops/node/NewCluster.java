@@ -30,6 +30,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A new cluster with one member, whose state comes from a backup or a survivor of another cluster.
@@ -48,7 +49,8 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
    * Writes the data directory.
    *
    * @param directory missing or empty
-   * @param origin the state to begin with
+   * @param origin the state to begin with. If it names no predecessor, the new cluster replaces the
+   *     cluster to which {@code directory} belonged before, if any.
    * @param above the value of {@code --above}; the first revision of the new cluster is greater
    */
   public static NewCluster make(
@@ -62,7 +64,11 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
     State state = NewEpoch.begin(before, above, origin.committedRevision());
     try {
       requireEmpty(directory);
-      return write(directory, id, journal, state, termAfter(origin.term()));
+      ClusterId replaced =
+          origin.predecessor() != null
+              ? origin.predecessor()
+              : ClusterMarkerFile.of(directory).markedCluster();
+      return write(directory, id, journal, state, termAfter(origin.term()), replaced);
     } catch (IOException failed) {
       throw new StartupException(
           ExitCode.DATA_REFUSED,
@@ -71,10 +77,14 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
     }
   }
 
-  /** Prints the result, and the command that starts the node. */
-  public void printNextSteps(PrintWriter out, Path directory, NodeId id) {
+  /** Prints the id and the first revision of the cluster. */
+  public void printResult(PrintWriter out, Path directory) {
     out.println(
         "created cluster " + cluster + " in " + directory + ", beginning at revision " + revision);
+  }
+
+  /** Prints the command that starts the node, and what to do with the old members. */
+  public static void printNextSteps(PrintWriter out, Path directory, NodeId id) {
     out.println(
         "start it: lockstep node --id "
             + id
@@ -83,6 +93,10 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
             + " --client HOST:PORT --peer HOST:PORT --cluster "
             + id
             + "=HOST:PORT");
+    out.println(
+        "keep the other members of the old cluster from starting again: on each of their hosts, run"
+            + " 'sudo systemctl disable --now lockstep@ID' and move the data directory away. Then"
+            + " they can join with empty directories");
     out.flush();
   }
 
@@ -104,7 +118,13 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
   }
 
   private static NewCluster write(
-      Path root, NodeId id, NodeConfig.Journal journal, State state, long term) throws IOException {
+      Path root,
+      NodeId id,
+      NodeConfig.Journal journal,
+      State state,
+      long term,
+      @Nullable ClusterId predecessor)
+      throws IOException {
     SecureRandom random = new SecureRandom();
     EntryId last = new EntryId(term, state.appliedIndex());
     SnapshotMeta meta =
@@ -118,7 +138,8 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
         snapshots.save(meta, new KvSnapshot(state));
       }
       Identity own = directory.identity();
-      ClusterId cluster = ClusterId.formedBy(List.of(own.storage()));
+      ClusterId formed = ClusterId.formedBy(List.of(own.storage()));
+      ClusterId cluster = predecessor == null ? formed : formed.asSuccessorOf(predecessor);
       TreeMap<NodeId, StorageId> members = new TreeMap<>();
       members.put(id, own.storage());
       directory.join(own.join(cluster, members));

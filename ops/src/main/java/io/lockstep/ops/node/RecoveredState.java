@@ -2,18 +2,30 @@ package io.lockstep.ops.node;
 
 import io.lockstep.kv.access.AccessState;
 import io.lockstep.kv.apply.State;
+import io.lockstep.raft.identity.ClusterId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The initial state of a new cluster.
  *
  * @param term the highest known term of the old cluster
  * @param committedRevision the last revision that the old cluster certainly committed
+ * @param predecessor the id of the old cluster; null if it is unknown, as in a backup
  */
-public record RecoveredState(State state, long term, long committedRevision) {
+public record RecoveredState(
+    State state, long term, long committedRevision, @Nullable ClusterId predecessor) {
+  /** Returns this state with the id of the cluster that the new one replaces. */
+  public RecoveredState withPredecessor(@Nullable ClusterId replaced) {
+    return new RecoveredState(state, term, committedRevision, replaced);
+  }
+
   /** Returns this state without user tokens, because some may have been revoked since. */
   public RecoveredState withoutTokens() {
     AccessState access = state.access();
     return new RecoveredState(
-        state.with(access.with(access.table().withoutTokens())), term, committedRevision);
+        state.with(access.with(access.table().withoutTokens())),
+        term,
+        committedRevision,
+        predecessor);
   }
 }

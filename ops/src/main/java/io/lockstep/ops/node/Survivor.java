@@ -3,27 +3,21 @@ package io.lockstep.ops.node;
 import io.lockstep.kv.KvStateMachine;
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.snapshot.KvSnapshot;
+import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
-import io.lockstep.ops.config.NodeConfig.Journal;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
 import io.lockstep.raft.NodeId;
-import io.lockstep.raft.SnapshotMeta;
-import io.lockstep.raft.identity.StorageId;
-import io.lockstep.raft.journal.JournalOptions;
-import io.lockstep.raft.journal.SegmentStore;
-import io.lockstep.raft.journal.SegmentedJournal;
+import io.lockstep.raft.identity.Identity;
+import io.lockstep.raft.journal.ReadOnlyJournal;
 import io.lockstep.raft.spi.SnapshotSource;
-import io.lockstep.raft.storage.CommitFile;
-import io.lockstep.raft.storage.DataDirectory;
-import io.lockstep.raft.storage.Disk;
-import io.lockstep.raft.storage.LocalSnapshotDirectory;
-import io.lockstep.raft.storage.SnapshotFiles;
+import io.lockstep.raft.storage.DataDirectoryException;
+import io.lockstep.raft.storage.ReadOnlyDirectory;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 
 /**
  * The state of a surviving member of a cluster that has lost its majority: its newest snapshot, and
@@ -35,39 +29,59 @@ import java.security.SecureRandom;
  * @param snapshot the last entry in the snapshot; {@link EntryId#NONE} without a snapshot
  * @param last the last entry of the log. If there are several survivors, recover from the one with
  *     the most up-to-date last entry.
+ * @param members the members of the old cluster, as this one knew them
  */
-public record Survivor(RecoveredState origin, EntryId snapshot, EntryId last) {
+public record Survivor(RecoveredState origin, EntryId snapshot, EntryId last, OldMembers members) {
+  /** The option that accepts a log without the last change of users or permissions. */
+  public static final String OLDER_PERMISSIONS = "--accept-older-permissions";
+
   private static final int READ_BYTES = 1 << 20;
 
   /**
-   * Reads the data directory of a stopped node. The stored state does not change, but opening the
-   * directory increases the start number, begins a new log segment, and deletes old snapshots and
-   * empty segments.
+   * Reads the data directory of a stopped node. Changes nothing in it, and copies no file.
+   *
+   * @param olderPermissions whether {@link #OLDER_PERMISSIONS} is set
    */
-  public static Survivor read(Path root, NodeId id, Journal journal) throws StartupException {
-    if (!Files.isRegularFile(root.resolve("format"))) {
+  public static Survivor read(Path root, NodeId id, boolean olderPermissions)
+      throws StartupException {
+    Path format = root.resolve("format");
+    // Both tests fail if this user may not look into the directory.
+    if (Files.notExists(format) || Files.exists(root) && !Files.isDirectory(root)) {
       throw new StartupException(ExitCode.USAGE, root + " is not a data directory");
     }
-    try (DataDirectory directory =
-        DataDirectory.open(root, id, () -> StorageId.generate(new SecureRandom()), Disk.LOCAL)) {
+    try (ReadOnlyDirectory directory = ReadOnlyDirectory.open(root, id)) {
       requireValidState(root, directory);
-      return read(directory, journal);
+      Survivor found = read(directory);
+      if (!olderPermissions) {
+        requireAccessRules(directory, found.last());
+      }
+      return found;
     } catch (IOException refused) {
       throw new StartupException(
           ExitCode.DATA_REFUSED,
-          "cannot recover from " + root + ": " + refused.getMessage(),
+          "cannot recover from " + root + ": " + ErrorMessage.of(refused) + remedy(refused),
           refused);
     }
   }
 
-  private static void requireValidState(Path root, DataDirectory directory)
-      throws IOException, StartupException {
+  private static String remedy(IOException refused) {
+    if (refused instanceof DataDirectoryException used
+        && used.reason() == DataDirectoryException.Reason.IN_USE) {
+      return ". Stop its node first";
+    }
+    return refused instanceof AccessDeniedException
+        ? ". Run the command as root, or as the owner of the directory"
+        : "";
+  }
+
+  private static void requireValidState(Path root, ReadOnlyDirectory directory)
+      throws StartupException {
     String reason = null;
     if (!directory.identity().hasCluster()) {
       reason = "belongs to no cluster";
-    } else if (directory.divergence().load() != null) {
+    } else if (directory.hasDiverged()) {
       reason = "has a state that differs from that of the other members";
-    } else if (directory.repair().load() != null) {
+    } else if (directory.awaitsRepair()) {
       reason = "has lost log entries that it had acknowledged";
     }
     if (reason != null) {
@@ -76,53 +90,51 @@ public record Survivor(RecoveredState origin, EntryId snapshot, EntryId last) {
     }
   }
 
-  private static Survivor read(DataDirectory directory, Journal journal) throws IOException {
+  private static Survivor read(ReadOnlyDirectory directory) throws IOException {
     KvStateMachine machine = new KvStateMachine(() -> {});
-    SegmentStore store = journal.open(directory.log());
-    try (SnapshotFiles snapshots =
-            SnapshotFiles.open(
-                new LocalSnapshotDirectory(directory.snapshots(), Disk.LOCAL), damaged -> {});
-        SegmentedJournal log =
-            SegmentedJournal.open(
-                store, JournalOptions.of(directory), Runnable::run, System::nanoTime)) {
-      EntryId snapshot = restore(machine, snapshots);
+    try (ReadOnlyJournal log = ReadOnlyJournal.open(directory)) {
+      EntryId snapshot = restore(machine, directory);
       long committed = state(machine).revision();
       EntryId last = replay(machine, log, snapshot);
-      requireAccessRules(directory, last);
-      long term = Math.max(directory.hardState().load().term(), last.term());
-      return new Survivor(new RecoveredState(state(machine), term, committed), snapshot, last);
+      long term = Math.max(directory.hardState().term(), last.term());
+      State state = state(machine);
+      Identity identity = directory.identity();
+      return new Survivor(
+          new RecoveredState(state, term, committed, identity.cluster()),
+          snapshot,
+          last,
+          OldMembers.of(identity, directory.joined(), state.members()));
     }
   }
 
   /** A node can apply entries that never reach its own log, for example while its disk is full. */
-  private static void requireAccessRules(DataDirectory directory, EntryId last) throws IOException {
-    long enforced = directory.commit().load().accessIndex();
+  private static void requireAccessRules(ReadOnlyDirectory directory, EntryId last)
+      throws IOException {
+    long enforced = directory.commitMark().accessIndex();
     if (last.index() < enforced) {
       throw new IOException(
           "the log ends at entry "
               + last.index()
               + ", but this member has enforced the users and permissions of entry "
               + enforced
-              + ": use the directory of another member, or delete the file '"
-              + CommitFile.NAME
-              + "' to accept the older ones");
+              + ": use the directory of another member, or add "
+              + OLDER_PERMISSIONS);
     }
   }
 
-  private static EntryId restore(KvStateMachine machine, SnapshotFiles snapshots)
+  private static EntryId restore(KvStateMachine machine, ReadOnlyDirectory directory)
       throws IOException {
-    SnapshotMeta newest = snapshots.newest();
-    if (newest == null) {
-      return EntryId.NONE;
-    }
-    try (SnapshotSource source = snapshots.open()) {
+    try (SnapshotSource source = directory.newestSnapshot()) {
+      if (source == null) {
+        return EntryId.NONE;
+      }
       machine.restore(source);
+      return source.meta().last();
     }
-    return newest.last();
   }
 
   /** Applies the entries after the snapshot. Returns the last one. */
-  private static EntryId replay(KvStateMachine machine, SegmentedJournal log, EntryId snapshot)
+  private static EntryId replay(KvStateMachine machine, ReadOnlyJournal log, EntryId snapshot)
       throws IOException {
     if (log.last().index() <= snapshot.index() || conflicts(log, snapshot)) {
       return snapshot;
@@ -146,7 +158,7 @@ public record Survivor(RecoveredState origin, EntryId snapshot, EntryId last) {
   }
 
   /** Whether the log conflicts with the snapshot. A node would discard such a log at startup. */
-  private static boolean conflicts(SegmentedJournal log, EntryId snapshot) throws IOException {
+  private static boolean conflicts(ReadOnlyJournal log, EntryId snapshot) throws IOException {
     if (log.firstIndex() > snapshot.index()) {
       return false;
     }

@@ -1,6 +1,7 @@
 package io.lockstep.ops.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,10 +13,12 @@ import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.NodeConfig.Journal;
 import io.lockstep.ops.config.StartupException;
+import io.lockstep.raft.EntryId;
 import io.lockstep.raft.HardState;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.SnapshotMeta;
+import io.lockstep.raft.identity.ClusterId;
 import io.lockstep.raft.identity.FirstStart;
 import io.lockstep.raft.identity.Identity;
 import io.lockstep.raft.identity.Introduction;
@@ -45,7 +48,7 @@ class NewClusterTest {
 
   private NewCluster make(Path directory, long above) throws StartupException {
     return NewCluster.make(
-        directory, N1, Journal.FILE, new RecoveredState(State.EMPTY, 7, 1), above);
+        directory, N1, Journal.FILE, new RecoveredState(State.EMPTY, 7, 1, null), above);
   }
 
   @Test
@@ -54,6 +57,7 @@ class NewClusterTest {
     NewCluster made = make(data, 0);
     assertEquals(1L << 41, made.revision());
     assertEquals(1L << 41, made.index());
+    assertEquals(2, new EntryId(1, made.index()).epoch(), "peers compare epochs by the index");
     try (DataDirectory directory = reopened(data);
         SnapshotFiles snapshots =
             SnapshotFiles.open(
@@ -95,6 +99,15 @@ class NewClusterTest {
         assertThrows(StartupException.class, () -> make(place.resolve("c"), 1L << 53));
     assertEquals(ExitCode.USAGE, late.exitCode());
     assertTrue(Files.notExists(place.resolve("c")));
+  }
+
+  @Test
+  void restoredClusterSucceedsTheOneToWhichTheDirectoryBelonged() throws Exception {
+    ClusterId old = new ClusterId("0123456789abcdef".repeat(2));
+    Files.writeString(place.resolve(".n1.cluster"), old + "\n");
+    assertTrue(make(place.resolve("n1"), 0).cluster().succeeds(old));
+    Files.writeString(place.resolve(".n2.cluster"), "damaged\n");
+    assertFalse(make(place.resolve("n2"), 0).cluster().succeeds(old));
   }
 
   /** A directory has a term but no cluster only after a crash during a restore. */

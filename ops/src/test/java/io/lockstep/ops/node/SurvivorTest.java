@@ -6,25 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.KvStateMachine;
 import io.lockstep.kv.apply.State;
-import io.lockstep.kv.command.Command;
-import io.lockstep.kv.command.KeyCondition;
-import io.lockstep.kv.command.LeaseBinding;
-import io.lockstep.kv.command.Request;
-import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig.Journal;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryId;
-import io.lockstep.raft.EntryKind;
-import io.lockstep.raft.HardState;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.StateDigest;
 import io.lockstep.raft.bytes.Bytes;
-import io.lockstep.raft.identity.ClusterId;
 import io.lockstep.raft.identity.StorageId;
 import io.lockstep.raft.journal.FileSegmentStore;
 import io.lockstep.raft.journal.JournalOptions;
@@ -34,14 +26,12 @@ import io.lockstep.raft.spi.PendingRepair;
 import io.lockstep.raft.storage.DataDirectory;
 import io.lockstep.raft.storage.Disk;
 import io.lockstep.raft.storage.DivergenceFile.Found;
-import io.lockstep.raft.storage.LocalSnapshotDirectory;
 import io.lockstep.raft.storage.SnapshotFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,48 +50,12 @@ class SurvivorTest {
   void write() {
     data = place.resolve("n2");
     for (int i = 1; i <= 6; i++) {
-      Command put =
-          new Command.Put(
-              Bytes.utf8("k" + i % 2),
-              Bytes.utf8("v" + i),
-              "text/plain",
-              new LeaseBinding.Detach(),
-              new KeyCondition.Always(),
-              List.of(),
-              false);
-      Bytes payload = RequestCodec.encode(new Request("me", null, put));
-      entries.add(new Entry(i, i < 4 ? 1 : 3, 100L * i, EntryKind.COMMAND, payload));
+      entries.add(StoppedMember.entry(i, i < 4 ? 1 : 3, StoppedMember.put("k" + i % 2, "v" + i)));
     }
   }
 
-  private interface Filling {
-    void fill(DataDirectory directory, SegmentedJournal log, SnapshotFiles snapshots)
-        throws Exception;
-  }
-
-  /** Creates the data directory of a member, with the content that {@code filling} writes. */
-  private void member(Filling filling) throws Exception {
-    try (DataDirectory directory =
-        DataDirectory.open(data, N2, () -> StorageId.generate(RANDOM), Disk.LOCAL)) {
-      TreeMap<NodeId, StorageId> members = new TreeMap<>();
-      members.put(new NodeId("n1"), StorageId.generate(RANDOM));
-      members.put(N2, directory.identity().storage());
-      members.put(new NodeId("n3"), StorageId.generate(RANDOM));
-      directory.join(directory.identity().join(ClusterId.formedBy(members.values()), members));
-      try (SegmentedJournal log =
-              SegmentedJournal.open(
-                  new FileSegmentStore(directory.log(), Disk.LOCAL),
-                  JournalOptions.of(directory),
-                  Runnable::run,
-                  System::nanoTime);
-          SnapshotFiles snapshots =
-              SnapshotFiles.open(
-                  new LocalSnapshotDirectory(directory.snapshots(), Disk.LOCAL), damaged -> {})) {
-        directory.hardState().save(new HardState(5, null));
-        filling.fill(directory, log, snapshots);
-        log.force();
-      }
-    }
+  private void member(StoppedMember.Filling filling) throws Exception {
+    StoppedMember.write(data, Journal.FILE, filling);
   }
 
   private State after(int count) {
@@ -117,7 +71,7 @@ class SurvivorTest {
   }
 
   private Survivor read() throws StartupException {
-    return Survivor.read(data, N2, Journal.FILE);
+    return Survivor.read(data, N2, false);
   }
 
   @Test
@@ -148,7 +102,7 @@ class SurvivorTest {
     assertEquals(all.digest(), found.origin().state().digest());
     Path next = place.resolve("next");
     NewCluster made = NewCluster.make(next, N2, Journal.FILE, found.origin(), 0);
-    Survivor again = Survivor.read(next, N2, Journal.FILE);
+    Survivor again = Survivor.read(next, N2, false);
     assertEquals(0, again.uncertainEntries(), "a new cluster's directory is one, too");
     State begun = again.origin().state();
     assertEquals(made.revision(), begun.revision());
@@ -202,7 +156,7 @@ class SurvivorTest {
     member((directory, log, snapshots) -> log.append(entries));
     NodeId n3 = new NodeId("n3");
     StartupException refused =
-        assertThrows(StartupException.class, () -> Survivor.read(data, n3, Journal.FILE));
+        assertThrows(StartupException.class, () -> Survivor.read(data, n3, false));
     assertEquals(ExitCode.DATA_REFUSED, refused.exitCode());
     assertTrue(refused.getMessage().contains("n2"), refused.getMessage());
     assertEquals(6, read().uncertainEntries(), "and it is left as it was");
@@ -216,13 +170,14 @@ class SurvivorTest {
   }
 
   @Test
-  void logWithoutTheEnforcedPermissionsIsRefusedUntilTheMarkIsDeleted() throws Exception {
+  void logWithoutTheEnforcedPermissionsIsRefusedUnlessTheOlderOnesAreAccepted() throws Exception {
     member(
         (directory, log, snapshots) -> {
           log.append(entries);
           directory.commit().saveForced(CommitMark.UNKNOWN.withAccessAtLeast(7));
         });
     refused("has enforced the users and permissions of entry 7");
+    assertEquals(6, Survivor.read(data, N2, true).last().index());
     Files.delete(data.resolve("commit"));
     assertEquals(6, read().last().index());
   }

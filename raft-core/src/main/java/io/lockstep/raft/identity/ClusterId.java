@@ -39,6 +39,24 @@ public record ClusterId(String text) implements Comparable<ClusterId> {
     return new ClusterId(HexFormat.of().formatHex(digest.digest(), 0, BYTES));
   }
 
+  /**
+   * Returns the id of a cluster that replaces {@code predecessor}: the first half of this id, and
+   * then the first half of that one. So every member and client that knows both ids can compare
+   * them, and no file or message needs another field.
+   */
+  public ClusterId asSuccessorOf(ClusterId predecessor) {
+    return new ClusterId(firstHalf() + predecessor.firstHalf());
+  }
+
+  /** Whether {@link #asSuccessorOf} has created this id from {@code other}. */
+  public boolean succeeds(ClusterId other) {
+    return !equals(other) && text.endsWith(other.firstHalf());
+  }
+
+  private String firstHalf() {
+    return text.substring(0, BYTES);
+  }
+
   private static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");

@@ -6,12 +6,11 @@ import io.lockstep.raft.storage.Disk;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.regex.Pattern;
 
 /**
  * Keeps each segment in its own directory, whose name is the ten-digit segment number. While a
@@ -19,11 +18,7 @@ import java.util.regex.Pattern;
  * next start deletes such directories.
  */
 public abstract class DirectorySegmentStore implements SegmentStore {
-  private static final Pattern NAME = Pattern.compile("\\d{10}");
   private static final String UNFINISHED = ".new";
-
-  /** A glob for the record file of a segment. It matches the file names of all subclasses. */
-  private static final String RECORDS = "{records,*.cq4}";
 
   /**
    * On a copy-on-write file system, nothing is appended if less space than this is free. The node
@@ -33,6 +28,7 @@ public abstract class DirectorySegmentStore implements SegmentStore {
 
   private final Path root;
   private final Disk disk;
+  private final SegmentDirectories directories;
   private final boolean copyOnWrite;
 
   /** Creates the files of a segment in {@code directory} and forces them. */
@@ -43,27 +39,22 @@ public abstract class DirectorySegmentStore implements SegmentStore {
   protected DirectorySegmentStore(Path root, Disk disk) {
     this.root = root;
     this.disk = disk;
+    this.directories =
+        new SegmentDirectories(
+            root, disk, EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
     this.copyOnWrite = disk.isCopyOnWrite(root);
   }
 
   @Override
   public final long[] list() throws IOException {
     List<Path> unfinished = new ArrayList<>();
-    List<Long> numbers = new ArrayList<>();
-    try (DirectoryStream<Path> children = Files.newDirectoryStream(root)) {
-      for (Path child : children) {
-        String name = child.getFileName().toString();
-        if (name.endsWith(UNFINISHED)) {
-          unfinished.add(child);
-        } else if (NAME.matcher(name).matches()) {
-          numbers.add(Long.parseLong(name));
-        }
-      }
+    try (DirectoryStream<Path> children = Files.newDirectoryStream(root, "*" + UNFINISHED)) {
+      children.forEach(unfinished::add);
     }
     for (Path directory : unfinished) {
       deleteWithContents(directory);
     }
-    return numbers.stream().mapToLong(Long::longValue).sorted().toArray();
+    return directories.list();
   }
 
   @Override
@@ -91,7 +82,7 @@ public abstract class DirectorySegmentStore implements SegmentStore {
   protected final <S extends Segment> S create(long number, long bytes, Maker<S> maker)
       throws IOException {
     disk.checkRoom(root, bytes);
-    Path directory = path(number);
+    Path directory = directories.path(number);
     Path unfinished = root.resolve(directory.getFileName() + UNFINISHED);
     try {
       Files.createDirectory(unfinished);
@@ -116,21 +107,12 @@ public abstract class DirectorySegmentStore implements SegmentStore {
 
   @Override
   public final Segment open(long number) throws IOException {
-    Path directory = path(number);
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, RECORDS)) {
-      for (Path file : files) {
-        return SegmentFile.open(number, file, disk);
-      }
-    } catch (NoSuchFileException e) {
-      throw new DamagedJournalException(directory.toString(), 0, "the segment is missing");
-    }
-    throw new DamagedJournalException(
-        directory.toString(), 0, "the file with the records is missing");
+    return directories.open(number);
   }
 
   @Override
   public final void delete(long number) throws IOException {
-    Path directory = path(number);
+    Path directory = directories.path(number);
     Path unfinished = root.resolve(directory.getFileName() + UNFINISHED);
     disk.rename(directory, unfinished);
     disk.forceDirectory(root);
@@ -139,15 +121,11 @@ public abstract class DirectorySegmentStore implements SegmentStore {
 
   @Override
   public final String describe(long number) {
-    return path(number).toString();
+    return directories.describe(number);
   }
 
   @Override
   public final void close() {}
-
-  private Path path(long number) {
-    return root.resolve(String.format(Locale.ROOT, "%010d", number));
-  }
 
   private static void deleteWithContents(Path directory) throws IOException {
     if (!Files.exists(directory)) {

@@ -59,8 +59,11 @@ public record JournalOptions(
    * saved, because a node opens its journal before it votes or appends.
    */
   public static JournalOptions of(DataDirectory directory) throws IOException {
-    Identity identity = directory.identity();
-    boolean mayBeNew = directory.hardState().load().equals(HardState.INITIAL);
+    return of(directory.identity(), directory.hardState().load());
+  }
+
+  static JournalOptions of(Identity identity, HardState hardState) {
+    boolean mayBeNew = hardState.equals(HardState.INITIAL);
     return standard(owner(identity.node(), identity.storage()), mayBeNew);
   }
 

@@ -18,7 +18,7 @@ import java.util.Objects;
 final class JournalReader implements LogReader {
   private static final int WINDOW_BYTES = 128 << 10;
 
-  private final SegmentStore store;
+  private final SegmentSource store;
   private final RecordCodec codec;
   private final Map<Long, Segment> segments;
   private final EntryTable entries;
@@ -28,7 +28,7 @@ final class JournalReader implements LogReader {
   private int windowBytes;
 
   JournalReader(
-      SegmentStore store, RecordCodec codec, Map<Long, Segment> segments, EntryTable entries) {
+      SegmentSource store, RecordCodec codec, Map<Long, Segment> segments, EntryTable entries) {
     this.store = store;
     this.codec = codec;
     this.segments = segments;

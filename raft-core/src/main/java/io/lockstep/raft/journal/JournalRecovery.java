@@ -48,10 +48,10 @@ import org.jspecify.annotations.Nullable;
  * is dropped entirely, because it must not be written to.
  */
 final class JournalRecovery {
-  private final SegmentStore store;
+  private final SegmentSource store;
   private final RecordCodec codec;
   private final JournalOptions options;
-  private final boolean repairs;
+  private final Mode mode;
 
   /** Segments that are missing or too short. */
   private final NavigableMap<Long, DamagedJournalException> broken = new TreeMap<>();
@@ -61,12 +61,21 @@ final class JournalRecovery {
 
   private @Nullable DamagedJournalException damage;
 
-  /** If {@code repairs} is true, damage is returned in {@link Recovered} instead of thrown. */
-  JournalRecovery(SegmentStore store, RecordCodec codec, JournalOptions options, boolean repairs) {
+  /** The purpose for which the log is read. */
+  enum Mode {
+    /** To append to it. Damage is thrown. */
+    OPEN,
+    /** To append to it. Damage is returned in {@link Recovered}. */
+    REPAIR,
+    /** Only to read it: no segment is written. Damage is thrown. */
+    INSPECT
+  }
+
+  JournalRecovery(SegmentSource store, RecordCodec codec, JournalOptions options, Mode mode) {
     this.store = store;
     this.codec = codec;
     this.options = options;
-    this.repairs = repairs;
+    this.mode = mode;
   }
 
   /**
@@ -95,9 +104,10 @@ final class JournalRecovery {
       long seenUpTo) {}
 
   /**
-   * Reads the log. All returned entries are durable.
+   * Reads the log. All returned entries are durable, unless the mode is {@link Mode#INSPECT}.
    *
-   * @throws DamagedJournalException if forced entries are missing, and {@code repairs} is false
+   * @throws DamagedJournalException if forced entries are missing, and the mode is not {@link
+   *     Mode#REPAIR}
    * @throws ForeignJournalException if another member or a later version wrote the log
    */
   Recovered recover() throws IOException {
@@ -157,7 +167,9 @@ final class JournalRecovery {
     if (damage == null) {
       checkComplete(replay);
     }
-    replay.rewriteTail();
+    if (mode != Mode.INSPECT) {
+      replay.rewriteTail();
+    }
 
     unused.addAll(trailingEmpty);
     List<Long> withoutEntries = close(unused, segments);
@@ -175,7 +187,7 @@ final class JournalRecovery {
   }
 
   private void noteDamage(DamagedJournalException found) throws DamagedJournalException {
-    if (!repairs) {
+    if (mode != Mode.REPAIR) {
       throw found;
     }
     damage = found;

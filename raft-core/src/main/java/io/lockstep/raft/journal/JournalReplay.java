@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * JournalRecovery}.
  */
 final class JournalReplay {
-  private final SegmentStore store;
+  private final SegmentSource store;
   private final RecordCodec codec;
   private final EntryTable entries = new EntryTable();
   private final NavigableMap<Long, Long> entriesBefore = new TreeMap<>();
@@ -34,7 +34,7 @@ final class JournalReplay {
   /** The sequence number of the last record, and the chain hash of all records so far. */
   record ChainEnd(long lastSequence, long chain) {}
 
-  JournalReplay(SegmentStore store, RecordCodec codec) {
+  JournalReplay(SegmentSource store, RecordCodec codec) {
     this.store = store;
     this.codec = codec;
   }

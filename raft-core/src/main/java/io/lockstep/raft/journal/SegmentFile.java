@@ -4,9 +4,6 @@ import io.lockstep.raft.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.EnumSet;
 
 /**
  * A segment in a file. Reads also see bytes that were written through a memory mapping of the file.
@@ -21,11 +18,6 @@ public class SegmentFile implements Segment {
   public SegmentFile(long number, FileChannel channel) {
     this.number = number;
     this.channel = channel;
-  }
-
-  static SegmentFile open(long number, Path file, Disk disk) throws IOException {
-    return new SegmentFile(
-        number, disk.open(file, EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE)));
   }
 
   @Override

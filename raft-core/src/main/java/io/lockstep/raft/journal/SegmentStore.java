@@ -11,8 +11,9 @@ import java.io.IOException;
  * <p>Only the log thread calls methods other than {@link #create}. After an {@link IOException}
  * other than {@link NoSpaceException} the store must not be used again.
  */
-public interface SegmentStore extends AutoCloseable {
-  /** The numbers of all segments, ascending. Deletes segments that a crash left unfinished. */
+public interface SegmentStore extends SegmentSource, AutoCloseable {
+  /** {@inheritDoc} Deletes segments that a crash left unfinished. */
+  @Override
   long[] list() throws IOException;
 
   /**
@@ -44,14 +45,8 @@ public interface SegmentStore extends AutoCloseable {
     return Room.AMPLE;
   }
 
-  /** Opens a segment that an earlier process created. */
-  Segment open(long number) throws IOException;
-
   /** Deletes a closed segment durably. */
   void delete(long number) throws IOException;
-
-  /** The path of a segment, for messages. */
-  String describe(long number);
 
   @Override
   void close() throws IOException;

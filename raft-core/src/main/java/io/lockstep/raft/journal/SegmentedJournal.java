@@ -129,8 +129,10 @@ public final class SegmentedJournal implements LogStore {
       @Nullable Repair repair)
       throws IOException {
     RecordCodec codec = new RecordCodec(options.owner());
+    JournalRecovery.Mode mode =
+        repair == null ? JournalRecovery.Mode.OPEN : JournalRecovery.Mode.REPAIR;
     JournalRecovery.Recovered recovered =
-        new JournalRecovery(store, codec, options, repair != null).recover();
+        new JournalRecovery(store, codec, options, mode).recover();
     if (repair != null && recovered.damage() != null) {
       beginRepair(repair, recovered.damage(), recovered, store, codec);
     }

@@ -43,7 +43,10 @@ public final class CommitFile implements CommitStore {
   private @Nullable FileChannel channel;
   private boolean nameForced;
 
-  /** Reads the file. {@code identity} has the number of this start, which must be durable. */
+  /**
+   * Reads the file. {@code identity} has the number of this start. It must be durable before any
+   * write.
+   */
   CommitFile(Path directory, Disk disk, Identity identity) throws IOException {
     this.directory = directory;
     this.file = directory.resolve(NAME);
@@ -51,6 +54,10 @@ public final class CommitFile implements CommitStore {
     this.startNumber = identity.startNumber();
     this.storage = identity.storage().text().getBytes(StandardCharsets.US_ASCII);
     this.found = read();
+  }
+
+  /** Writes the mark of the previous start again, with the number of this start. */
+  void carryOver() throws IOException {
     if (found.complete()) {
       // A start that fails early, for example at a port in use, must not leave a gap.
       save(found);

@@ -75,7 +75,7 @@ public final class DataDirectory implements AutoCloseable {
     ReserveFile reserve = new ReserveFile(root, disk);
     this.identityFile = identityFile(root, disk, reserve);
     this.hardState = hardStateFile(root, disk, reserve);
-    this.joined = new JoinedFile(new CheckedFile(root, "joined", "joined", disk, reserve));
+    this.joined = joinedFile(root, disk, reserve);
     this.repair = new RepairFile(new CheckedFile(root, "repair", "repair", disk, reserve));
     this.divergence =
         new DivergenceFile(new CheckedFile(root, "diverged", "divergence", disk, reserve));
@@ -85,6 +85,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     this.identity = start(node);
     this.commit = new CommitFile(root, disk, identity);
+    commit.carryOver();
   }
 
   /**
@@ -108,6 +109,10 @@ public final class DataDirectory implements AutoCloseable {
 
   static IdentityFile identityFile(Path root, Disk disk, ReserveFile reserve) {
     return new IdentityFile(new CheckedFile(root, "identity", "identity", disk, reserve));
+  }
+
+  static JoinedFile joinedFile(Path root, Disk disk, ReserveFile reserve) {
+    return new JoinedFile(new CheckedFile(root, "joined", "joined", disk, reserve));
   }
 
   static HardStateFile hardStateFile(Path root, Disk disk, ReserveFile reserve) {

@@ -3,6 +3,7 @@ package io.lockstep.raft.storage;
 import io.lockstep.raft.storage.DataDirectoryException.Reason;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
@@ -34,17 +35,31 @@ final class DataDirectoryLock implements AutoCloseable {
    * @throws DataDirectoryException if it is in use
    */
   static DataDirectoryLock acquire(Path root, Disk disk) throws IOException {
+    return acquire(root, disk, EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+  }
+
+  /**
+   * Keeps nodes out of a directory, and writes nothing. Other processes may read it meanwhile.
+   *
+   * @return null if the directory has no lock file, as a copy may not; then no node runs on it
+   * @throws DataDirectoryException if a node uses the directory
+   */
+  static @Nullable DataDirectoryLock acquireShared(Path root) throws IOException {
+    return Files.notExists(root.resolve("lock"))
+        ? null
+        : acquire(root, Disk.LOCAL, EnumSet.of(StandardOpenOption.READ));
+  }
+
+  private static DataDirectoryLock acquire(Path root, Disk disk, Set<StandardOpenOption> access)
+      throws IOException {
     DataDirectoryLock lock = new DataDirectoryLock(root.toRealPath());
     if (!LOCKED.add(lock.directory)) {
       throw lock.inUse();
     }
     try {
-      FileChannel channel =
-          disk.open(
-              lock.directory.resolve("lock"),
-              EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+      FileChannel channel = disk.open(lock.directory.resolve("lock"), access);
       lock.channel = channel;
-      if (channel.tryLock() == null) {
+      if (channel.tryLock(0, Long.MAX_VALUE, !access.contains(StandardOpenOption.WRITE)) == null) {
         throw lock.inUse();
       }
       return lock;

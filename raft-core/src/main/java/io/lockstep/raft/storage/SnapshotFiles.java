@@ -13,7 +13,6 @@ import io.lockstep.raft.spi.UnreadableSnapshotException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -64,26 +63,45 @@ public final class SnapshotFiles implements SnapshotStore {
   public static SnapshotFiles open(SnapshotDirectory directory, Consumer<String> damaged)
       throws IOException {
     SnapshotFiles files = new SnapshotFiles(directory);
-    List<String> whole = new ArrayList<>();
     for (String name : directory.names()) {
       if (name.endsWith(UNFINISHED)) {
         directory.delete(name);
-      } else if (WHOLE.matcher(name).matches()) {
-        whole.add(name);
       }
     }
+    List<String> whole = files.wholeNames();
     if (!whole.isEmpty()) {
       // The previous run may have ended between the rename and the force.
       directory.forceNames();
     }
-    for (String name : whole.reversed()) {
-      SnapshotMeta meta = files.metaIfIntact(name, damaged);
-      if (meta != null) {
-        files.advance(meta);
-        return files;
-      }
+    SnapshotMeta meta = files.newestIntact(whole, damaged);
+    if (meta != null) {
+      files.advance(meta);
     }
     return files;
+  }
+
+  /**
+   * Opens the snapshot that {@link #open} would find, and changes no file; null if there is none.
+   */
+  static @Nullable SnapshotSource readNewest(SnapshotDirectory directory) throws IOException {
+    SnapshotFiles files = new SnapshotFiles(directory);
+    SnapshotMeta meta = files.newestIntact(files.wholeNames(), damaged -> {});
+    return meta == null ? null : read(directory, name(meta.last()));
+  }
+
+  private List<String> wholeNames() throws IOException {
+    return directory.names().stream().filter(WHOLE.asMatchPredicate()).toList();
+  }
+
+  private @Nullable SnapshotMeta newestIntact(List<String> whole, Consumer<String> damaged)
+      throws IOException {
+    for (String name : whole.reversed()) {
+      SnapshotMeta meta = metaIfIntact(name, damaged);
+      if (meta != null) {
+        return meta;
+      }
+    }
+    return null;
   }
 
   /** Reads the whole file; returns null if it is damaged. */

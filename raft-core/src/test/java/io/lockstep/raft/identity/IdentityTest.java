@@ -78,4 +78,16 @@ class IdentityTest {
     assertThrows(
         IllegalArgumentException.class, () -> new Identity(N1, S1, null, empty.members(), -1));
   }
+
+  /** Clients compare ids in the same way, so the form must not change. */
+  @Test
+  void idOfASuccessorEndsAsThatOfItsPredecessorBegins() {
+    ClusterId old = new ClusterId("0123456789abcdef" + "e".repeat(16));
+    ClusterId formed = new ClusterId("a".repeat(16) + "b".repeat(16));
+    ClusterId next = formed.asSuccessorOf(old);
+    assertEquals("aaaaaaaaaaaaaaaa0123456789abcdef", next.text());
+    assertTrue(next.succeeds(old));
+    assertFalse(old.succeeds(next));
+    assertFalse(formed.succeeds(old));
+  }
 }

@@ -79,7 +79,7 @@ final class JournalFixture {
     try (SegmentStore opened = disk.open()) {
       RecordCodec codec = new RecordCodec(OWNER);
       JournalRecovery.Recovered recovered =
-          new JournalRecovery(opened, codec, options(true), false).recover();
+          new JournalRecovery(opened, codec, options(true), JournalRecovery.Mode.OPEN).recover();
       try {
         EntryTable entries = recovered.entries();
         JournalReader reader = new JournalReader(opened, codec, recovered.segments(), entries);
