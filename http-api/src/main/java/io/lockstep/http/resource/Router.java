@@ -2,6 +2,7 @@ package io.lockstep.http.resource;
 
 import io.lockstep.http.request.Problem;
 import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.server.ClusterCheck;
 import io.lockstep.http.server.Exchange;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class Router {
         return;
       }
     }
+    ClusterCheck.requireCluster(exchange);
     String path = exchange.target().path();
     for (Route route : routes) {
       if (route.matches(path)) {

@@ -7,6 +7,7 @@ import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
+import io.lockstep.http.request.Target;
 import java.util.regex.Pattern;
 
 /**
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
  */
 public final class ClusterCheck {
   private static final Pattern CLUSTER_ID = Pattern.compile("[0-9a-fA-F]{32}");
+  private static final String CLUSTER = "cluster";
   private static final long ANY_EPOCH = -1;
 
   private ClusterCheck() {}
@@ -31,18 +33,38 @@ public final class ClusterCheck {
     }
   }
 
+  /**
+   * Refuses a request of the HTTP API whose parameter {@code cluster} names another cluster. Then
+   * removes the parameter, so that a retry without it counts as the same request.
+   */
+  public static void requireCluster(Exchange exchange) {
+    Target target = exchange.target();
+    String query = target.rawQuery();
+    if (query != null
+        && query.contains(CLUSTER)
+        && target.path().startsWith("/v1/")
+        && exchange.query().has(CLUSTER)) {
+      compareCluster(exchange);
+      exchange.retarget(target.without(CLUSTER));
+    }
+  }
+
   /** Reads the parameters {@code cluster} and {@code epoch}, and throws if one does not match. */
   public static void require(Exchange exchange) {
-    NodeInfo node = exchange.serverContext().nodeInfo();
-    String cluster = exchange.query().text("cluster");
+    compareCluster(exchange);
     long epoch = exchange.query().number("epoch", 0, Integer.MAX_VALUE, ANY_EPOCH);
-    if (cluster != null && !cluster.strip().equalsIgnoreCase(node.cluster())) {
-      throw CLUSTER_ID.matcher(cluster.strip()).matches()
-          ? mismatch("this node belongs to cluster " + node.cluster() + ", not " + cluster.strip())
-          : Query.bad("cluster", "must be the 32 hexadecimal digits of Lockstep-Cluster");
-    }
     if (epoch != ANY_EPOCH) {
-      requireEpoch(epoch, node.epoch());
+      requireEpoch(epoch, exchange.serverContext().nodeInfo().epoch());
+    }
+  }
+
+  private static void compareCluster(Exchange exchange) {
+    String own = exchange.serverContext().nodeInfo().cluster();
+    String cluster = exchange.query().text(CLUSTER);
+    if (cluster != null && !cluster.strip().equalsIgnoreCase(own)) {
+      throw CLUSTER_ID.matcher(cluster.strip()).matches()
+          ? mismatch("this node belongs to cluster " + own + ", not " + cluster.strip())
+          : Query.bad(CLUSTER, "must be the 32 hexadecimal digits of Lockstep-Cluster");
     }
   }
 

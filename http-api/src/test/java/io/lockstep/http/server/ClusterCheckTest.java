@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that responses name the cluster and its epoch, and that watches can demand them. */
+/** Tests that responses name the cluster and its epoch, and that requests can demand them. */
 class ClusterCheckTest {
   @RegisterExtension static final LoneNode NODE = LoneNode.standard();
 
@@ -55,6 +55,29 @@ class ClusterCheckTest {
         assertEquals("cluster-mismatch", response.json().path("code").asText());
       }
     }
+  }
+
+  @Test
+  void writeForAnotherClusterIsNotApplied() throws IOException {
+    RawHttpClient http = NODE.http();
+    for (Response response :
+        List.of(
+            http.put("/v1/kv/elsewhere?cluster=" + OTHER, "1"),
+            http.post("/v1/locks/elsewhere:acquire?cluster=" + OTHER, "{}"),
+            http.get("/v1/cluster?cluster=" + OTHER))) {
+      assertEquals(410, response.status());
+      assertEquals("cluster-mismatch", response.json().path("code").asText());
+    }
+    assertEquals(404, http.get("/v1/kv/elsewhere?cluster=c-test").status());
+  }
+
+  @Test
+  void retryWithoutTheClusterIsTheSameRequest() throws IOException {
+    RawHttpClient http = NODE.http();
+    Response first = head(http, "PUT", "/v1/kv/once?cluster=c-test", "1", "Idempotency-Key: k");
+    Response retry = head(http, "PUT", "/v1/kv/once", "1", "Idempotency-Key: k");
+    assertEquals(List.of(201, 201), List.of(first.status(), retry.status()));
+    assertEquals(first.json().get("revision"), retry.json().get("revision"));
   }
 
   @Test
