@@ -18,6 +18,16 @@ groups:
           summary: "No Lockstep node{{ with $labels.job }} of {{ . }}{{ end }} knows a leader: writes and linearizable reads fail"
           runbook: docs/how-to/respond-to-alerts.md#lockstepnoleader
 
+      - alert: LockstepPredecessorRuns
+        expr: max by (job) (lockstep_predecessor_members) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} nodes of the cluster that {{ $labels.job }} has replaced seem to run: a lock can have two holders"
+          description: "'lockstep status' names them. On the host of each, run 'sudo systemctl disable --now lockstep@ID'."
+          runbook: docs/how-to/respond-to-alerts.md#locksteppredecessorruns
+
       - alert: LockstepMemberDown
         expr: max by (job) (lockstep_peer_links - lockstep_peer_links_up) > 0
         for: 2m

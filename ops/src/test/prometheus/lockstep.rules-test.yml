@@ -143,3 +143,17 @@ tests:
         exp_samples:
           - { labels: '{alertname="LockstepShardsUnowned", job="a"}', value: 1 }
           - { labels: '{alertname="LockstepShardsOverdue", job="a"}', value: 1 }
+
+  - name: members of a replaced cluster cause one alert while they run
+    interval: 1m
+    input_series:
+      - { series: 'lockstep_predecessor_members{job="a", instance="n1"}', values: '0 1 0 2x4 0x3' }
+      - { series: 'lockstep_predecessor_members{job="a", instance="n2"}', values: '0 0 0 2x4 0x3' }
+    alert_rule_test:
+      - { alertname: LockstepPredecessorRuns, eval_time: 2m, exp_alerts: [] }
+      - { alertname: LockstepPredecessorRuns, eval_time: 9m, exp_alerts: [] }
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing", severity="critical", job="a"})'
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="LockstepPredecessorRuns", job="a"}', value: 1 }

@@ -1,6 +1,8 @@
 package io.lockstep.service;
 
 import io.lockstep.kv.command.Level;
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.PredecessorMember;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteWriter;
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificate null without TLS, and if its version of Lockstep does not report this
  * @param zone empty if it has none, and if its version of Lockstep does not report this
  * @param commit the commit of its program; empty if it is unknown or not reported
+ * @param predecessorMembers the members of a replaced cluster that try to connect to it
  */
 public record MemberReport(
     int levelMax,
@@ -46,7 +49,8 @@ public record MemberReport(
     List<String> authorities,
     @Nullable Certificate certificate,
     String zone,
-    String commit) {
+    String commit,
+    List<PredecessorMember> predecessorMembers) {
   private static final int INITIAL_BYTES = 256;
   private static final int AUTHORITIES_MAX = 16;
 
@@ -130,7 +134,8 @@ public record MemberReport(
         tls == null ? List.of() : namesOf(tls),
         tls == null ? null : Certificate.of(tls),
         host.zone(),
-        host.commit());
+        host.commit(),
+        parts.transport().predecessorMembers());
   }
 
   private static List<String> namesOf(TlsIdentity tls) {
@@ -162,7 +167,12 @@ public record MemberReport(
     if (certificate != null) {
       certificate.write(out);
     }
-    return out.text(zone).text(commit).toBytes();
+    out.text(zone).text(commit).varint(predecessorMembers.size());
+    for (PredecessorMember member : predecessorMembers) {
+      NodeId node = member.node();
+      out.text(member.host()).text(node == null ? "" : node.text()).text(member.cluster());
+    }
+    return out.toBytes();
   }
 
   static MemberReport decode(Bytes bytes) {
@@ -180,7 +190,23 @@ public record MemberReport(
         texts(in),
         in.remaining() > 0 && in.bool() ? Certificate.read(in) : null,
         in.remaining() > 0 ? in.text() : "",
-        in.remaining() > 0 ? in.text() : "");
+        in.remaining() > 0 ? in.text() : "",
+        in.remaining() > 0 ? predecessorMembers(in) : List.of());
+  }
+
+  private static List<PredecessorMember> predecessorMembers(ByteReader in) {
+    List<PredecessorMember> members = new ArrayList<>();
+    for (int left = in.count(); left > 0; left--) {
+      String host = in.text();
+      String node = in.text();
+      try {
+        members.add(
+            new PredecessorMember(host, node.isEmpty() ? null : new NodeId(node), in.text()));
+      } catch (IllegalArgumentException invalid) {
+        throw new ByteReader.Malformed(String.valueOf(invalid.getMessage()));
+      }
+    }
+    return List.copyOf(members);
   }
 
   private static List<String> texts(ByteReader in) {

@@ -2,9 +2,11 @@ package io.lockstep.service;
 
 import io.lockstep.kv.command.Level;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.PredecessorMember;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -134,6 +136,28 @@ public final class MemberReports {
         last.report(),
         Math.max(0, TimeUnit.NANOSECONDS.toMillis(now - last.atNanos())),
         Math.max(0, commitIndex - last.report().appliedIndex()));
+  }
+
+  /**
+   * The members of a replaced cluster that try to connect to any member of this one, the identified
+   * ones first. The report of a member that has stopped does not count.
+   */
+  public List<PredecessorMember> predecessorMembers() {
+    long now = parts.clock().nanoTime();
+    List<PredecessorMember> all = new ArrayList<>(parts.transport().predecessorMembers());
+    for (Received last : received.values()) {
+      for (PredecessorMember member : last.report().predecessorMembers()) {
+        if (last.isCurrent(now) && all.stream().noneMatch(member::isSameAs)) {
+          all.add(member);
+        }
+      }
+    }
+    return all.stream()
+        .sorted(
+            Comparator.comparing(PredecessorMember::node, Comparator.nullsLast(NodeId::compareTo))
+                .thenComparing(PredecessorMember::host))
+        .limit(PredecessorMember.COUNT_MAX)
+        .toList();
   }
 
   /** The newest level that all members support, according to their reports. */

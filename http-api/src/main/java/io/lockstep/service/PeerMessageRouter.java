@@ -37,6 +37,11 @@ public final class PeerMessageRouter implements Transport.Receiver {
   }
 
   @Override
+  public long epoch() {
+    return raft.status().lastLog().epoch();
+  }
+
+  @Override
   public @Nullable SnapshotSink onSnapshot(NodeId from, long term, SnapshotMeta meta)
       throws IOException {
     return raft.acceptSnapshot(term, meta);

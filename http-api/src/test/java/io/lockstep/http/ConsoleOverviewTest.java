@@ -8,6 +8,7 @@ import io.lockstep.http.fixture.TestCertificates;
 import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.PredecessorMember;
 import io.lockstep.raft.spi.LogStore.Room;
 import io.lockstep.raft.tls.CertificateAuthority;
 import io.lockstep.raft.tls.TlsIdentity;
@@ -56,6 +57,26 @@ class ConsoleOverviewTest extends ConsoleTestBase {
     page.awaitText("dialog", "stops leading", "lockstep transfer " + target + endpoints());
     page.confirm("Transfer leadership");
     page.awaitText("#health", target + " leads");
+  }
+
+  @Test
+  void overviewReportsTheReplacedClusterThatAnotherMemberHasNoticed() throws IOException {
+    trio.network.dialFromPredecessor(
+        trio.leader.id,
+        new PredecessorMember("10.0.0.7", new NodeId("n7"), "a".repeat(32)),
+        PredecessorMember.unidentified("10.0.0.8"));
+    try {
+      open("");
+      page.awaitText("#health", "has replaced still runs on n7: a lock can have two holders");
+      page.awaitText(
+          "[aria-label=Members]",
+          "n7 at 10.0.0.7",
+          "sudo systemctl disable --now lockstep@n7",
+          "A process at 10.0.0.8");
+    } finally {
+      trio.network.dialFromPredecessor(trio.leader.id);
+    }
+    page.awaitText("#health strong", "All 3 members are up");
   }
 
   @Test
@@ -165,6 +186,7 @@ class ConsoleOverviewTest extends ConsoleTestBase {
       page.awaitMatch(
           "#health",
           "2 of 3 members are down: writes are refused, and this data is \\d+ (s|min).* old");
+      page.awaitMatch("#health", "Start them, .* lost for good, .*lockstep recover --help");
 
       open("keys/known/?key=known/a");
       page.awaitText("main", "Changed by anonymous", "created", "kv history known/a --stale");

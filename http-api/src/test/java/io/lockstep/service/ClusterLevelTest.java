@@ -78,6 +78,6 @@ class ClusterLevelTest {
 
   private static MemberReport reportOf(int levelMax) {
     return new MemberReport(
-        levelMax, 1, 1, 1, "1.0", 1 << 30, false, 5, -1, List.of(), null, "", "");
+        levelMax, 1, 1, 1, "1.0", 1 << 30, false, 5, -1, List.of(), null, "", "", List.of());
   }
 }

@@ -34,7 +34,8 @@ class LeaderPlacementTest {
 
   private static Known report(String zone, long age, long staleness, boolean diskShort) {
     return new Known(
-        new MemberReport(3, 1, 1, 1, "", -1, diskShort, staleness, -1, List.of(), null, zone, ""),
+        new MemberReport(
+            3, 1, 1, 1, "", -1, diskShort, staleness, -1, List.of(), null, zone, "", List.of()),
         age,
         0);
   }

@@ -16,6 +16,7 @@ import io.lockstep.http.fixture.TestNetwork;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.raft.Membership;
+import io.lockstep.raft.PredecessorMember;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
@@ -54,7 +55,10 @@ class MemberReportsTest {
   }
 
   private static MemberReport report(
-      long stalenessMillis, MemberReport.@Nullable Certificate own, String commit) {
+      long stalenessMillis,
+      MemberReport.@Nullable Certificate own,
+      String commit,
+      PredecessorMember... replaced) {
     return new MemberReport(
         2,
         1,
@@ -68,7 +72,8 @@ class MemberReportsTest {
         List.of("CN=prod CA 1"),
         own,
         "",
-        commit);
+        commit,
+        List.of(replaced));
   }
 
   private void arrive(MemberReport report) {
@@ -103,6 +108,19 @@ class MemberReportsTest {
       }
       assertEquals(report, MemberReport.decode(later.text("a new field").toBytes()));
     }
+  }
+
+  @Test
+  void predecessorMembersOfAnotherMemberCountWhileItReportsThem() {
+    PredecessorMember known = new PredecessorMember("10.0.0.7", THIRD, "a".repeat(32));
+    PredecessorMember unknown = PredecessorMember.unidentified("10.0.0.1");
+    arrive(report(44, null, "", unknown, known));
+    node.arrive(THIRD, new ServiceMessage.Report(7, 0, report(44, null, "", known)));
+    assertEquals(List.of(known, unknown), node.coordinator.reports().predecessorMembers());
+    arrive(report(44, null));
+    assertEquals(List.of(known), node.coordinator.reports().predecessorMembers());
+    node.time.advance(6_000);
+    assertEquals(List.of(), node.coordinator.reports().predecessorMembers());
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.PredecessorMember;
 import io.lockstep.raft.RaftStatus;
 import io.lockstep.raft.StateAgreement;
 import io.lockstep.raft.StateDigest;
@@ -189,7 +190,10 @@ public final class ClusterResource implements Resource {
       }
     }
     Instant now = Instant.ofEpochMilli(coordinator.wallMillis());
+    List<PredecessorMember> replaced = coordinator.reports().predecessorMembers();
+    PredecessorWarnings.write(json, replaced);
     json.name("warnings").beginArray();
+    replaced.forEach(member -> json.value(PredecessorWarnings.of(member)));
     warnings.forEach(json::value);
     CertificateWarnings.of(reports, now).forEach(json::value);
     ZoneWarnings.of(status.membership().voters(), zones, leaderZone).forEach(json::value);

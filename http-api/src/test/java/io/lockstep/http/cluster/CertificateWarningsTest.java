@@ -39,7 +39,20 @@ class CertificateWarningsTest {
   private static MemberReport report(
       Instant expires, MemberReport.@Nullable Certificate certificate) {
     return new MemberReport(
-        3, 1, 1, 1, "", -1, false, 0, expires.getEpochSecond(), List.of(), certificate, "", "");
+        3,
+        1,
+        1,
+        1,
+        "",
+        -1,
+        false,
+        0,
+        expires.getEpochSecond(),
+        List.of(),
+        certificate,
+        "",
+        "",
+        List.of());
   }
 
   /** The warnings if n1 and n2 have the first certificate, and n3 has the second. */

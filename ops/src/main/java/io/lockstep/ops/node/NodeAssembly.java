@@ -39,6 +39,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -199,6 +200,11 @@ final class NodeAssembly {
       NodeMetrics metrics, Coordinator coordinator, PeerTransport transport) {
     ServiceMeters.bind(
         metrics, () -> coordinator.local().view(), transport::stats, coordinator::openRequests);
+    metrics.gauge(
+        "lockstep.predecessor.members",
+        "Nodes of a replaced cluster that still try to connect to this cluster",
+        coordinator.reports()::predecessorMembers,
+        List::size);
   }
 
   private void bindNodeMeters(

@@ -108,12 +108,39 @@ final class Acceptor {
   private void failed(NetSocket socket, Throwable why) {
     open--;
     switch (TlsFailure.of(why)) {
-      case TlsFailure.Own(Rejection rejection) -> local.rejected(rejection, socket.remoteAddress());
-      case TlsFailure.ByPeer(Rejection rejection) ->
-          local.rejectedByPeer(rejection, socket.remoteAddress());
+      case TlsFailure.Own(Rejection rejection) -> {
+        local.rejected(rejection, socket.remoteAddress());
+        onTlsMismatch(socket, rejection.reason());
+      }
+      case TlsFailure.ByPeer(Rejection rejection) -> {
+        local.rejectedByPeer(rejection, socket.remoteAddress());
+        onTlsMismatch(socket, rejection.reason());
+      }
       case TlsFailure.Closed _ -> {}
     }
     socket.close();
+  }
+
+  /**
+   * Called if TLS has ended a connection before its hello. If this cluster has replaced another
+   * one, the dialer may be an old member with other certificates. It is not recorded if it may be a
+   * member of this cluster, for example one whose certificate has expired.
+   */
+  void onTlsMismatch(NetSocket socket, RejectionReason reason) {
+    String host = socket.remoteAddress().hostAddress();
+    if (host == null || local.epoch() == 0) {
+      return;
+    }
+    // Members without TLS dial only loopback addresses.
+    boolean likeANode =
+        reason == RejectionReason.UNTRUSTED_CERTIFICATE
+            || reason == RejectionReason.PLAIN_TEXT && new PeerAddress(host, 0).isLoopback();
+    boolean mayBeMember =
+        local.roster().peers(local.identity().node()).stream()
+            .anyMatch(peer -> !isConnected(peer) && local.addresses.mayConnectFrom(peer, host));
+    if (likeANode && !mayBeMember) {
+      local.predecessors.recordFailedHandshake(host);
+    }
   }
 
   /** Records that {@code peer} passed the handshake, and closes its older connection. */

@@ -6,6 +6,7 @@ import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.codec.MessageCodec;
+import io.lockstep.raft.identity.Introduction;
 import io.lockstep.raft.peer.FrameReader.BadFrame;
 import io.lockstep.raft.peer.FrameReader.Frame;
 import io.lockstep.raft.peer.Hello.Purpose;
@@ -136,6 +137,9 @@ final class IncomingConnection {
         onFrame(frame);
       }
     } catch (BadFrame e) {
+      if (e.reason() == RejectionReason.PLAIN_TEXT) {
+        acceptor.onTlsMismatch(socket, e.reason());
+      }
       if (e.reason() == RejectionReason.WRONG_VERSION || e.reason() == RejectionReason.PLAIN_TEXT) {
         reject(e.rejection());
       } else {
@@ -166,6 +170,10 @@ final class IncomingConnection {
   }
 
   private void onHello(Hello hello) {
+    boolean replaced = local.isFromPredecessor(hello);
+    if (replaced) {
+      recordPredecessor(hello.introduction());
+    }
     PeerTls tls = local.tls;
     Rejection wrong = tls == null ? null : tls.check(socket, hello.introduction().node());
     if (wrong == null) {
@@ -188,7 +196,7 @@ final class IncomingConnection {
       case LINK, SNAPSHOT -> {
         Receiver receiver = local.receiver();
         if (rejection != null) {
-          reject(rejection);
+          reject(replaced ? asReplaced(rejection, hello.introduction().node()) : rejection);
         } else if (receiver == null) {
           reject(local.starting());
         } else if (hello.purpose() == Purpose.LINK) {
@@ -198,6 +206,26 @@ final class IncomingConnection {
         }
       }
     }
+  }
+
+  private void recordPredecessor(Introduction peer) {
+    String host = socket.remoteAddress().hostAddress();
+    if (host != null && peer.cluster() != null) {
+      local.predecessors.recordHello(host, peer.node(), peer.cluster());
+    }
+  }
+
+  /** Both nodes log this text. The reason stays, so the peer reacts as to any other cluster. */
+  private Rejection asReplaced(Rejection rejection, NodeId peer) {
+    return new Rejection(
+        rejection.reason(),
+        "a restore or a recovery has replaced the cluster of "
+            + peer
+            + " by cluster "
+            + local.identity().cluster()
+            + ". Unless that was a mistake, stop "
+            + peer
+            + " and disable its service");
   }
 
   private void link(Hello hello, Receiver receiver) {

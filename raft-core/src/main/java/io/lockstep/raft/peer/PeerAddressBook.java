@@ -35,6 +35,11 @@ final class PeerAddressBook {
         .toList();
   }
 
+  /** Whether {@code peer} has last connected from {@code host}, or has not connected yet. */
+  boolean mayConnectFrom(NodeId peer, String host) {
+    return remoteHosts.getOrDefault(peer, host).equals(host);
+  }
+
   /** Records that {@code peer} answered at {@code address} with {@code hello}. */
   void recordAnswer(NodeId peer, PeerAddress address, Hello hello) {
     lastReachedAt.put(peer, address);

@@ -2,6 +2,7 @@ package io.lockstep.raft.peer;
 
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.identity.ClusterId;
 import io.lockstep.raft.identity.FirstStart;
 import io.lockstep.raft.identity.Identity;
 import io.lockstep.raft.identity.Introduction;
@@ -31,6 +32,7 @@ final class PeerContext {
   final PeerOptions options;
   final PeerCounters counters = new PeerCounters();
   final PeerLogger log = new PeerLogger();
+  final PredecessorSightings predecessors = new PredecessorSightings(System::nanoTime);
   final PeerAddressBook addresses;
 
   /** Null without TLS. */
@@ -115,6 +117,25 @@ final class PeerContext {
         : new Rejection(
             RejectionReason.UNCONFIRMED,
             rejection.text() + ". " + identity.node() + " may lack the latest membership");
+  }
+
+  /**
+   * Whether a restore or a recovery has replaced the cluster of the sender by that of this node.
+   * The ids of the clusters show it if the command knew the old id. Otherwise the epochs decide.
+   */
+  boolean isFromPredecessor(Hello hello) {
+    ClusterId own = identity.cluster();
+    ClusterId other = hello.introduction().cluster();
+    if (own == null || other == null || own.equals(other) || other.succeeds(own)) {
+      return false;
+    }
+    return own.succeeds(other) || hello.membershipEntry().epoch() < epoch();
+  }
+
+  /** The epoch of this node's cluster; 0 until the node has read its log. */
+  long epoch() {
+    Receiver installed = receiver;
+    return installed == null ? 0 : installed.epoch();
   }
 
   /** The reason for rejecting peers until this node has read the membership from its log. */

@@ -5,6 +5,7 @@ import io.lockstep.raft.Invariant;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.PredecessorMember;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.identity.Identity;
 import io.lockstep.raft.spi.SnapshotSource;
@@ -171,6 +172,11 @@ public final class PeerTransport implements Transport {
   public boolean connected(NodeId peer) {
     OutgoingLink link = link(peer);
     return link != null && link.stats().connected();
+  }
+
+  @Override
+  public List<PredecessorMember> predecessorMembers() {
+    return local.predecessors.current();
   }
 
   /** The current metrics. */

@@ -4,6 +4,7 @@ import io.lockstep.raft.EntryId;
 import io.lockstep.raft.Membership;
 import io.lockstep.raft.Message;
 import io.lockstep.raft.NodeId;
+import io.lockstep.raft.PredecessorMember;
 import io.lockstep.raft.SnapshotMeta;
 import io.lockstep.raft.bytes.Bytes;
 import java.io.IOException;
@@ -43,6 +44,11 @@ public interface Transport {
   /** Whether this member seems to be connected. */
   boolean connected(NodeId peer);
 
+  /** The members of a replaced cluster that have recently tried to connect to this node. */
+  default List<PredecessorMember> predecessorMembers() {
+    return List.of();
+  }
+
   /**
    * Sends a snapshot on a separate connection, so that it does not delay messages. Returns at once.
    * {@code snapshot} is read and closed on the transport's file thread.
@@ -73,6 +79,11 @@ public interface Transport {
      * address refuses new ones. This is only a hint; it may be wrong, repeated or missing.
      */
     void onGone(NodeId peer);
+
+    /** The {@linkplain EntryId#epoch epoch} of the last entry in this node's log. */
+    default long epoch() {
+      return 0;
+    }
 
     /**
      * Whether this node knew the latest committed membership at some time in the last {@code

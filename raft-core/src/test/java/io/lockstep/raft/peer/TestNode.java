@@ -45,6 +45,9 @@ final class TestNode implements Receiver, AutoCloseable {
   /** Whether it recently confirmed its state. */
   volatile boolean confirmed = true;
 
+  /** The epoch of its log. */
+  volatile long epoch;
+
   /** Receives the snapshots. */
   final TestSnapshots snapshots = new TestSnapshots();
 
@@ -130,6 +133,11 @@ final class TestNode implements Receiver, AutoCloseable {
   @Override
   public void onDisconnected(NodeId peer) {
     disconnected.add(peer);
+  }
+
+  @Override
+  public long epoch() {
+    return epoch;
   }
 
   @Override

@@ -1,12 +1,14 @@
 package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.Color;
+import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Text;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.Json;
+import io.lockstep.client.LockstepException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -16,12 +18,22 @@ import picocli.CommandLine.Command;
 @Command(
     description = {
       "Show the members, the leader and the problems of the cluster.",
-      "The first node that responds gives its view. The exit status is 69 if it knows no leader."
+      "The first node that responds gives its view. The exit status is 69 if it knows no leader, and 1 if the endpoints belong to more than one cluster."
     })
 public final class StatusCommand extends AdminCommand {
   @Override
   protected int run() {
-    Json cluster = get("/v1/cluster");
+    Json cluster;
+    try {
+      cluster = get("/v1/cluster");
+    } catch (LockstepException | CommandException failure) {
+      // A node of the wrong cluster may have no leader, or may not know the user's token.
+      if (!(failure instanceof LockstepException e && e.code().equals("unreachable"))) {
+        requireOneCluster(Json.object());
+      }
+      throw failure;
+    }
+    requireOneCluster(cluster);
     List<String> warnings = ClusterWarnings.of(cluster);
     if (output().isJson()) {
       output().json(cluster.put("warnings", warnings));
@@ -36,6 +48,20 @@ public final class StatusCommand extends AdminCommand {
       }
     }
     return cluster.has("leader") ? ExitStatus.OK : ExitStatus.UNREACHABLE;
+  }
+
+  /** The view of one node would advise to start the members that run in the other cluster. */
+  private void requireOneCluster(Json view) {
+    if (usesSocket()) {
+      return;
+    }
+    EndpointClusters clusters = EndpointClusters.ask(settings());
+    if (clusters.areSeveral()) {
+      String problem = clusters.problem();
+      view.put("warnings", List.of(problem)).put("endpoints", clusters.json());
+      output().result(view, clusters.table());
+      throw CommandException.refused(problem);
+    }
   }
 
   private void printSummary(Json cluster) {

@@ -41,7 +41,8 @@ function withoutLeader(session, down, spare) {
       tone: "bad",
       text: `${down}: writes are refused, and ${age(session)}`,
       detail: `${node} cannot reach ${ids(cluster.members.filter((member) => !member.connected))}. ` +
-        "Start them, or repair the network. If they still run, they may serve clients without this node.",
+        "Start them, or repair the network. If they still run, they may serve clients without this node. " +
+        "Only if a majority is lost for good, create a new cluster from a remaining member: see 'lockstep recover --help'.",
     };
   }
   return {
@@ -84,6 +85,19 @@ function availability(session) {
   }
   const up = members.length === 1 ? "The only member is up" : `All ${members.length} members are up`;
   return { tone: "good", text: cluster ? `${up}, and ${cluster.leader} leads` : `${node} is ready and has a leader` };
+}
+
+/** The overview has a warning with the command for each of these nodes. */
+function predecessors({ predecessor_members: nodes = [] }) {
+  const known = nodes.filter((node) => node.id);
+  if (known.length === 0) {
+    return [];
+  }
+  return [{
+    tone: "bad",
+    text: `The cluster that this one has replaced still runs on ${ids(known)}: a lock can have two holders`,
+    detail: html`<a href=${link("overview")}>Show how to stop it</a>`,
+  }];
 }
 
 function space({ members, state }) {
@@ -133,7 +147,7 @@ export function findings(session, quotas) {
     ...checks
       .filter((check) => !check.ok && !OF_AVAILABILITY.includes(check.name))
       .map((check) => ({ tone: "bad", text: `${node} fails its ${check.name} check`, detail: sentence(check.detail) })),
-    ...(cluster ? space(cluster) : []),
+    ...(cluster ? [...predecessors(cluster), ...space(cluster)] : []),
     ...(quotas ? teams(quotas) : []),
   ];
   return ["bad", "warn", "good"].flatMap((tone) => all.filter((finding) => finding.tone === tone));

@@ -1,0 +1,101 @@
+package io.lockstep.system.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.system.harness.Figures;
+import io.lockstep.system.harness.Http;
+import io.lockstep.system.harness.Kv;
+import io.lockstep.system.harness.Launcher;
+import io.lockstep.system.harness.LocalCluster;
+import io.lockstep.system.harness.TestNodeProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members of release 0.4.0 go on running after their cluster was recovered or restored. */
+class PredecessorIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final String METRIC = "lockstep_predecessor_members";
+  private static final String STOP = "sudo systemctl disable --now lockstep@";
+
+  @TempDir private Path directory;
+
+  @Test
+  void newClusterReportsTheOldMembersAndDoesNotStopThem() throws Exception {
+    Path backup = directory.resolve("backup");
+    try (LocalCluster old = LocalCluster.of(3, Files.createDirectory(directory.resolve("old")));
+        LocalCluster next = LocalCluster.of(1, Files.createDirectory(directory.resolve("new")))) {
+      old.nodes.forEach(node -> node.release(Release.FOURTH));
+      old.startAll();
+      Kv.at(old.leader()).write("color", "blue");
+      Http.download(old.leader().uri("/v1/backup"), backup, PATIENCE);
+      old.awaitEqualHashes();
+      TestNodeProcess survivor = old.nodes.getFirst();
+      TestNodeProcess stays = old.nodes.get(1);
+      TestNodeProcess first = next.nodes.getFirst();
+      survivor.kill9();
+
+      String said =
+          Launcher.run(0, "recover", survivor.data.toString(), "--id=n1", "--data=" + first.data);
+      assertTrue(said.contains("still run: n2, n3. With n1, they are a majority"), said);
+      first.release(Release.FOURTH).start().awaitReady(PATIENCE);
+      assertEquals("blue", Kv.at(first).get("color?raw").body(), "the release reads the result");
+      first.kill9();
+      first.release(null).start().awaitReady(PATIENCE);
+      statusNamesTheSuccessor(first, stays);
+      oldMemberRefusesAWriteForTheSuccessor(first, stays);
+
+      // The old members know no address of the first node. They reach only the one that joins.
+      TestNodeProcess joiner =
+          next.layOut("n4", next.directory, survivor.peerPort)
+              .argument("--join", first.uri("").toString())
+              .argument("--join-as", "observer");
+      awaitReported(joiner.start(), first, 2);
+      String status = Launcher.run(0, "status", "--endpoints", first.uri("").toString());
+      assertTrue(status.contains(STOP + "n2") && status.contains(STOP + "n3"), status);
+      joiner.kill9();
+      awaitReported(first, first, 0);
+      awaitReported(joiner.start(), first, 2);
+      joiner.kill9();
+
+      Path place = Files.createDirectory(directory.resolve("restored"));
+      TestNodeProcess restored = next.layOut("n1", place, survivor.peerPort).alone();
+      Launcher.run(0, "restore", backup.toString(), "--id=n1", "--data=" + restored.data);
+      awaitReported(restored.start(), restored, 2);
+      Awaitility.await("the old member logs the cause")
+          .atMost(PATIENCE)
+          .until(() -> stays.logText().contains("a recovery has replaced the cluster of n2"));
+      Kv.at(old.leader()).write("color", "green");
+    }
+  }
+
+  private static void awaitReported(TestNodeProcess started, TestNodeProcess asked, long count) {
+    started.awaitReady(PATIENCE);
+    Awaitility.await(METRIC).atMost(PATIENCE).until(() -> Figures.of(asked, METRIC) == count);
+  }
+
+  private static String clusterOf(TestNodeProcess node) {
+    return Http.get(node.uri("/v1/cluster"), PATIENCE).text("cluster_id");
+  }
+
+  private static void statusNamesTheSuccessor(TestNodeProcess successor, TestNodeProcess old)
+      throws Exception {
+    String said = Launcher.run(1, "status", "--endpoints", old.uri("") + "," + successor.uri(""));
+    assertTrue(said.contains(clusterOf(successor) + " is the successor"), said);
+    assertTrue(said.contains(STOP + old.id), said);
+    assertFalse(said.contains("Start it"), said);
+  }
+
+  private static void oldMemberRefusesAWriteForTheSuccessor(
+      TestNodeProcess successor, TestNodeProcess old) {
+    String key = "only-new?cluster=" + clusterOf(successor);
+    assertEquals("unknown-parameter", Kv.at(old).put(key, "x").text("code"));
+    assertEquals(404, Kv.at(old).get("only-new").status());
+    assertEquals(201, Kv.at(successor).put(key, "x").status());
+  }
+}
