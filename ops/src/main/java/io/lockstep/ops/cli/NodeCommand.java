@@ -35,6 +35,8 @@ import picocli.CommandLine.Spec;
       "file with lines such as client=127.0.0.1:8400. The command line overrides the",
       "environment, and the environment overrides the file.",
       "",
+      "SIGHUP reloads the certificates. It stops a node that was started from a terminal (129).",
+      "",
       "Exit status: 143 stopped by SIGTERM; 2 wrong options; 70 stopped after an error, such as a",
       "failed disk; 71 unusable data directory; 72 unusable port; 73 not accepted by its peers;",
       "74 invalid certificate. The last line of the log names the cause."

@@ -143,7 +143,7 @@ final class NodeAssembly {
     checks.signingKeys(keys, machine, config);
     stalls.start(http::describeRequestOn);
     return new RunningNode(
-        vertx, directory, transport, threads, raft, http, port.audit(), priority);
+        vertx, directory, transport, threads, raft, http, port.audit(), priority, checks);
   }
 
   private Coordinator coordinator(

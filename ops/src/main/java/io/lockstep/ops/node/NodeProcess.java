@@ -43,6 +43,7 @@ public final class NodeProcess {
     Thread stop = new Thread(process::stopAndWriteLog, "stop");
     Thread.setDefaultUncaughtExceptionHandler(process::printUncaught);
     Runtime.getRuntime().addShutdownHook(stop);
+    HangupSignal.reloadUnlessAtTerminal(process::reload);
     try {
       process.startUp();
     } catch (StartupException | RuntimeException failed) {
@@ -136,6 +137,19 @@ public final class NodeProcess {
               + parts.directory().identity().cluster()
               + ". The peers are in another cluster, list another storage id for this node, or have"
               + " removed it. Use the right data directory, or an empty one and --join");
+    }
+  }
+
+  private void reload() {
+    RunningNode parts = running;
+    if (parts == null) {
+      LOG.info("{} ignores SIGHUP during its start", config.id());
+    } else {
+      LOG.info(
+          "{} has received SIGHUP, and reads its certificates and the issuer's keys again, if it"
+              + " has any. Other options need a restart",
+          config.id());
+      parts.checks().reload();
     }
   }
 

@@ -4,7 +4,10 @@ import io.lockstep.kv.KvStateMachine;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.raft.RaftOptions;
 import io.lockstep.raft.peer.PeerTransport;
+import io.vertx.core.Context;
 import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,20 +18,36 @@ final class PeriodicChecks {
 
   private final Vertx vertx;
 
+  /** Runs the work on files one at a time, from whichever thread it was requested. */
+  private final Context context;
+
+  private final List<Runnable> reloads = new CopyOnWriteArrayList<>();
+
   PeriodicChecks(Vertx vertx) {
     this.vertx = vertx;
+    this.context = vertx.getOrCreateContext();
   }
 
   /** Loads renewed certificates, and warns before one expires. */
   void certificates(NodeCertificates certificates) {
-    vertx.setPeriodic(
+    reloadEvery(
         NodeCertificates.PERIOD_MILLIS,
-        id -> onWorker("cannot check the certificates", certificates::check));
+        () -> onWorker("cannot check the certificates", certificates::check));
   }
 
   /** Reads the public keys of the token issuer again. */
   void tokenIssuer(JwtVerifier tokens) {
-    vertx.setPeriodic(JwtVerifier.PERIOD_MILLIS, id -> tokens.refresh());
+    reloadEvery(JwtVerifier.PERIOD_MILLIS, tokens::refresh);
+  }
+
+  private void reloadEvery(long millis, Runnable reload) {
+    reloads.add(reload);
+    vertx.setPeriodic(millis, id -> reload.run());
+  }
+
+  /** Reads the certificates and the issuer's keys now. Any thread may call this. */
+  void reload() {
+    context.runOnContext(turn -> reloads.forEach(Runnable::run));
   }
 
   /** Creates a new key for signing grants when the current one is old. */
@@ -65,7 +84,7 @@ final class PeriodicChecks {
   }
 
   private void onWorker(String failure, Check check) {
-    vertx
+    context
         .executeBlocking(
             () -> {
               check.run();

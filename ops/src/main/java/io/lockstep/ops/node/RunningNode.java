@@ -17,4 +17,5 @@ record RunningNode(
     RaftNode<AppliedResult> raft,
     HttpService http,
     @Nullable AuditFile audit,
-    StartupPriority priority) {}
+    StartupPriority priority,
+    PeriodicChecks checks) {}
