@@ -54,7 +54,8 @@ final class MemberChangeRequests {
           exchange.problem(
               Problem.of(
                       ProblemCode.NO_LEADER,
-                      "no leader accepted the membership change in time: retry")
+                      "no leader accepted the membership change in time: retry"
+                          + Problems.IF_NO_MAJORITY)
                   .retryAfter(Problems.jittered()));
       case ChangeOutcome.Overloaded _ ->
           exchange.problem(

@@ -59,7 +59,10 @@ public final class MembershipProblems {
                 + " voters respond"
                 + (lost.after() ? " in the new membership, but " : ", but ")
                 + lost.needed()
-                + " are needed: bring the other voters back first")
+                + " are needed: bring the other voters back first"
+                + (lost.after()
+                    ? ""
+                    : ". Only if they are lost for good, see 'lockstep recover --help'"))
         .with("voters", lost.voters())
         .with("heard", lost.heard())
         .with("needed", lost.needed());

@@ -13,6 +13,11 @@ public final class Problems {
   private static final long RETRY_MILLIS_MIN = 200;
   private static final long RETRY_MILLIS_SPREAD = 800;
 
+  /** Ends the detail of a problem that the loss of a majority can cause. */
+  public static final String IF_NO_MAJORITY =
+      ". If this lasts, start the voters that are down. Only if a majority is lost for good, see"
+          + " 'lockstep recover --help'";
+
   private Problems() {}
 
   /** The problem of a request that was refused without being executed. */
@@ -22,7 +27,8 @@ public final class Problems {
           case NO_LEADER ->
               Problem.of(
                   ProblemCode.NO_LEADER,
-                  "no leader accepted the request in time; nothing was done: retry");
+                  "no leader accepted the request in time; nothing was done: retry"
+                      + IF_NO_MAJORITY);
           case OVERLOADED ->
               Problem.of(
                   ProblemCode.OVERLOADED,
@@ -46,7 +52,8 @@ public final class Problems {
           case NOT_CONFIRMED ->
               Problem.of(
                   ProblemCode.NOT_CONFIRMED,
-                  "no majority confirmed in time that the state is current: retry");
+                  "no majority confirmed in time that the state is current: retry"
+                      + IF_NO_MAJORITY);
           case NOT_REACHED ->
               Problem.of(
                   ProblemCode.REVISION_NOT_REACHED,

@@ -13,12 +13,13 @@ public final class RecoveryProblem {
   private RecoveryProblem() {}
 
   public static Problem of(RecoveryStatus status) {
-    return Problem.of(ProblemCode.NO_LEADER, status.reason() + ADVICE)
+    String needsLeader = status == RecoveryStatus.REPLAYING ? "" : Problems.IF_NO_MAJORITY;
+    return Problem.of(ProblemCode.NO_LEADER, status.reason() + ADVICE + needsLeader)
         .retryAfter(Problems.jittered());
   }
 
   /** Whether {@link #of} has created {@code problem}. */
   public static boolean matches(Problem problem) {
-    return problem.detail().endsWith(ADVICE);
+    return problem.detail().contains(ADVICE);
   }
 }

@@ -229,6 +229,13 @@ final class ClusterJoiner {
     if (code.equals("certificate-required") && config.tls() == null) {
       return ". Start this node with --tls";
     }
+    if (code.equals("already-member")) {
+      return ". If the data directory of that member still exists, start this node with it. If it"
+          + " is lost, run 'lockstep member remove "
+          + config.id()
+          + "' and start this node again. For a further member, choose another --id. After a"
+          + " restore or a recovery, --join must name a member of the new cluster";
+    }
     if (!code.equals("unauthenticated") && !code.equals("forbidden")) {
       return "";
     }

@@ -250,6 +250,7 @@ class ClusterJoinerTest {
     StartupException refused = assertThrows(StartupException.class, this::join);
     assertEquals(ExitCode.IDENTITY_REFUSED, refused.exitCode());
     assertTrue(refused.getMessage().contains("already-member"), refused::getMessage);
+    assertTrue(refused.getMessage().contains("'lockstep member remove n4'"), refused::getMessage);
     assertFalse(directory.identity().hasCluster());
   }
 

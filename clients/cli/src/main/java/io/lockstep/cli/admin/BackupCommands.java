@@ -4,6 +4,7 @@ import io.lockstep.cli.common.BaseCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Failures;
 import io.lockstep.cli.common.Output;
 import io.lockstep.cli.common.PrivateFile;
 import io.lockstep.cli.common.Progress;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import picocli.CommandLine.Command;
@@ -116,13 +116,14 @@ public final class BackupCommands {
         return api()
             .open(ApiRequest.get("/v1/backup").query("consistency", stale ? "stale" : null));
       } catch (LockstepException e) {
-        if (stale || !List.of("no-leader", "not-confirmed").contains(e.code())) {
+        if (stale || !Failures.isWithoutLeader(e)) {
           throw e;
         }
         throw new CommandException(
             ExitStatus.UNREACHABLE,
             "no leader has confirmed the state: start a majority of the voters, or"
-                + " save one node's state with --stale");
+                + " save one node's state with --stale. "
+                + Failures.RECOVERY);
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.lockstep.cli.admin;
 
 import io.lockstep.cli.common.Durations;
+import io.lockstep.cli.common.Failures;
 import io.lockstep.client.Json;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ final class ClusterWarnings {
     }
     addVoters(cluster, warnings);
     cluster.list("members").forEach(member -> addMember(cluster, member, warnings));
+    addRecovery(cluster, warnings);
     long quota = state.number("quota_bytes", 0);
     long percent = quota == 0 ? 0 : state.number("used_bytes") * 100 / quota;
     if (percent >= QUOTA_PERCENT_MAX) {
@@ -39,6 +41,22 @@ final class ClusterWarnings {
     cluster.list("warnings").forEach(warning -> warnings.add(warning.asText()));
     addVersions(cluster, warnings);
     return warnings;
+  }
+
+  /** A node names its leader until a timeout passes, also if that leader is gone. */
+  private static void addRecovery(Json cluster, List<String> warnings) {
+    List<Json> voters = cluster.list("members").stream().filter(m -> m.flag("voter")).toList();
+    List<Json> connected = voters.stream().filter(voter -> voter.flag("connected")).toList();
+    boolean followsLeader = connected.stream().anyMatch(m -> m.flag("leader") && !m.flag("self"));
+    if (!followsLeader
+        && connected.size() < voters.size()
+        && connected.size() <= voters.size() / 2) {
+      warnings.add(
+          cluster.text("node")
+              + " reaches no majority of the voters. First try to bring them back. "
+              + Failures.RECOVERY
+              + ": that command creates a new cluster from a remaining member.");
+    }
   }
 
   private static void addVoters(Json cluster, List<String> warnings) {

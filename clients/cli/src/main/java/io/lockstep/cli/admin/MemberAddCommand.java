@@ -3,6 +3,7 @@ package io.lockstep.cli.admin;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.Durations;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.Failures;
 import io.lockstep.cli.common.Progress;
 import io.lockstep.client.Json;
 import java.time.Duration;
@@ -95,7 +96,7 @@ public final class MemberAddCommand extends AdminCommand {
     if (!cluster.has("leader")) {
       throw new CommandException(
           ExitStatus.UNREACHABLE,
-          "the cluster has no leader: start a majority of the voters first");
+          "the cluster has no leader: start a majority of the voters first. " + Failures.RECOVERY);
     }
     if (!member(cluster, required(id)).isNull()) {
       throw CommandException.refused(

@@ -9,13 +9,26 @@ import java.nio.file.NoSuchFileException;
 
 /** Gives each failure of the client or of a file its exit status, its cause and its remedy. */
 public final class Failures {
+  /** Follows the advice to start the missing members. */
+  public static final String RECOVERY =
+      "Only if a majority is lost for good, see 'lockstep recover --help'";
+
   private Failures() {}
+
+  /** Whether the failure is what a cluster without a majority answers. */
+  public static boolean isWithoutLeader(LockstepException failure) {
+    return failure.code().equals("no-leader") || failure.code().equals("not-confirmed");
+  }
 
   public static CommandException of(LockstepException failure) {
     StringBuilder line = new StringBuilder(cause(failure));
     String remedy = remedy(failure.code());
     if (!remedy.isEmpty()) {
       line.append(". ").append(remedy);
+    }
+    // Nodes of earlier versions do not give this advice.
+    if (isWithoutLeader(failure) && line.indexOf("lockstep recover") < 0) {
+      line.append(". Start the voters that are down. ").append(RECOVERY);
     }
     if (failure.outcome() == Outcome.UNKNOWN) {
       line.append(". The change may have been applied: check that before you repeat it");
@@ -80,6 +93,7 @@ public final class Failures {
       case "prefix-quota-exceeded", "user-quota-exceeded", "rate-limited" ->
           "'lockstep usage' shows the quotas";
       case "no-such-route", "unknown-parameter" -> "The node may be older than this command";
+      case "already-member" -> "Choose another id, or first run 'lockstep member remove'";
       case "level-too-low" -> "Raise the level with 'lockstep upgrade'";
       case "no-leader", "not-confirmed", "quorum-would-be-lost", "member-not-found" ->
           "'lockstep status' shows the members";

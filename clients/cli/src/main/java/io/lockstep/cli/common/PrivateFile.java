@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -45,6 +46,8 @@ public final class PrivateFile implements AutoCloseable {
     } catch (AccessDeniedException e) {
       throw CommandException.usage(
           "you may not write to the directory " + directory + ": choose another one");
+    } catch (IOException e) {
+      throw notWritten(target, e);
     }
   }
 
@@ -56,18 +59,53 @@ public final class PrivateFile implements AutoCloseable {
     }
   }
 
-  /** An unbuffered stream to the file. Do not close it. */
+  /** An unbuffered stream to the file. Its failures name the file. Do not close it. */
   public OutputStream stream() {
-    return Channels.newOutputStream(channel);
+    OutputStream plain = Channels.newOutputStream(channel);
+    return new OutputStream() {
+      @Override
+      public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
+      }
+
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        try {
+          plain.write(bytes, offset, length);
+        } catch (IOException e) {
+          throw notWritten(target, e);
+        }
+      }
+    };
   }
 
   /** Writes the file to disk and gives it its name. */
   public void commit() throws IOException {
-    channel.force(true);
-    Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel directory = FileChannel.open(Objects.requireNonNull(target.getParent()))) {
-      directory.force(true);
+    try {
+      channel.force(true);
+      Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+      try (FileChannel directory = FileChannel.open(Objects.requireNonNull(target.getParent()))) {
+        directory.force(true);
+      }
+    } catch (AccessDeniedException e) {
+      throw e;
+    } catch (IOException e) {
+      throw notWritten(target, e);
     }
+  }
+
+  /** The system's message names no file, or only the temporary one. */
+  private static IOException notWritten(Path target, IOException failure) {
+    String cause = failure instanceof FileSystemException e ? e.getReason() : failure.getMessage();
+    return new IOException(
+        "cannot write "
+            + target
+            + ": "
+            + Objects.requireNonNullElse(cause, failure.toString())
+            + ". Check the disk of "
+            + target.getParent()
+            + " and its free space, or choose another directory",
+        failure);
   }
 
   @Override

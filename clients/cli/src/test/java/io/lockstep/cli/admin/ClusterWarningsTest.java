@@ -63,4 +63,19 @@ class ClusterWarningsTest {
         "from the node",
         "All members support level 3");
   }
+
+  @Test
+  void lostMajorityLeadsToRecoverAfterTheAdviceToStartTheMembers() {
+    third.put("connected", false);
+    cluster.list("members").get(1).put("connected", false);
+    cluster.put("leader", Json.NULL);
+    assertWarnings("n1 knows no leader", "n2 is not", "n3 is not", "n1 reaches no majority");
+    assertTrue(ClusterWarnings.of(cluster).get(3).contains("'lockstep recover --help'"));
+  }
+
+  @Test
+  void electionAmongAMajorityDoesNotLeadToRecover() {
+    cluster.put("leader", Json.NULL);
+    assertWarnings("n1 knows no leader");
+  }
 }

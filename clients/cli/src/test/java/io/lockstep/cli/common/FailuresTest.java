@@ -22,4 +22,17 @@ class FailuresTest {
     assertEquals(status, failure.status());
     assertEquals(warns, String.valueOf(failure.getMessage()).contains("may have been applied"));
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "no-leader, retry",
+    "not-confirmed, retry",
+    "no-leader, see 'lockstep recover --help'"
+  })
+  void failureWithoutALeaderNamesRecoverOnce(String code, String detail) {
+    String message =
+        Failures.of(new LockstepException(code, Outcome.NOT_APPLIED, detail)).getMessage();
+
+    assertEquals(2, String.valueOf(message).split("lockstep recover", -1).length, message);
+  }
 }
