@@ -89,6 +89,8 @@ class ThreeMachinesIT {
       assertNoStalls();
       restore(directory, programs);
       assertNoStalls();
+      recover();
+      assertNoStalls();
     }
   }
 
@@ -110,6 +112,16 @@ class ThreeMachinesIT {
     machines.get("n1").run(configure.substring(0, configure.indexOf("sudo systemctl")));
     paste(RESTORE, "## Restore");
     assertEquals("green", own.run(CURL + "https://n3.example:8400/v1/kv/color?raw"));
+  }
+
+  /** Loses n1 and n3, and repairs the cluster from n2. */
+  private void recover() throws IOException {
+    Machine own = machines.get(OWN);
+    own.run(CURL + "-X PUT https://n2.example:8400/v1/kv/color -d red");
+    machines.get("n1").run("systemctl stop lockstep@n1");
+    machines.get("n3").run("systemctl stop lockstep@n3");
+    paste(RESTORE, "## A majority is lost for good, and one member is left");
+    assertEquals("red", own.run(CURL + "https://n3.example:8400/v1/kv/color?raw"));
   }
 
   /** Installs the package on a new machine. */
@@ -154,11 +166,12 @@ class ThreeMachinesIT {
         programs,
         "systemctl",
         """
-        if [ "$1" = stop ]; then
+        if [ "$1" = stop ] || [ "$1" = disable ]; then
           [ -f NODE.pid ] || exit 0
           pid=$(cat NODE.pid)
           kill "$pid"
           while grep -qs '^State:.[^Z]' "/proc/$pid/status"; do sleep 0.1; done
+          rm NODE.pid
           exit 0
         fi
         node=${!#}
