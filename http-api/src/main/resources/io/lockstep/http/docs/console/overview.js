@@ -69,7 +69,7 @@ function Members() {
   return html`
     <${Card} title="Members" aside=${facts}>
       <${Table} rows=${members} id=${(member) => member.id} columns=${columns} />
-      ${cluster.warnings.map((warning) => html`<p class="warning">${sentence(warning)}</p>`)}
+      ${cluster.warnings.map((warning) => html`<p class="warning">${sentence(warning.replace(/\.$/, ""))}</p>`)}
     <//>`;
 }
 
