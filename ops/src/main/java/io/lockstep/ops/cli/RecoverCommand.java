@@ -69,7 +69,8 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = Survivor.OLDER_PERMISSIONS,
       description =
-          "Accepts a log that lacks a change of users or permissions which the member had enforced.")
+          "Accepts a log that lacks a change of users or permissions which the member had"
+              + " enforced.")
   private boolean olderPermissions;
 
   private final Predicate<String> confirmation;

@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
 @Command(
     description = {
       "Show the members, the leader and the problems of the cluster.",
-      "The first node that responds gives its view. The exit status is 69 if it knows no leader, and 1 if the endpoints belong to more than one cluster."
+      "The first node that responds gives its view. The exit status is 69 if it knows no leader,"
+          + " and 1 if the endpoints belong to more than one cluster."
     })
 public final class StatusCommand extends AdminCommand {
   @Override
