@@ -30,7 +30,9 @@ import io.lockstep.kv.lock.GrantView;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.LockView;
 import io.lockstep.kv.lock.SemaphoreView;
+import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.member.MemberTable;
+import io.lockstep.kv.primitive.BackupSchedule;
 import io.lockstep.kv.primitive.Latch;
 import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.primitive.StoredAnswer;
@@ -325,6 +327,11 @@ public final class KvView {
   /** The claimed and finished periods of a name; {@link OncePeriods#EMPTY} for none. */
   public OncePeriods once(Bytes name) {
     return state.latchesAndPeriods().once(name);
+  }
+
+  /** The schedules of backups, by name. */
+  public OrderedMap<String, BackupSchedule> backups() {
+    return state.backups();
   }
 
   /** The groups of shards. */

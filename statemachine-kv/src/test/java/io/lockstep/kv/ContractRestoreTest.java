@@ -96,6 +96,7 @@ class ContractRestoreTest {
         empty.shards(),
         empty.members(),
         empty.access(),
+        empty.backups(),
         0);
   }
 

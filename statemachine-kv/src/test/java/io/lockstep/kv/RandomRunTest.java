@@ -117,6 +117,9 @@ class RandomRunTest {
       if (subtype == Failure.TooManyGroups.class || subtype == Failure.TooManyWorkers.class) {
         continue; // They need a thousand joins or more.
       }
+      if (subtype == Result.BackupPeriod.class || subtype == Failure.TooManySchedules.class) {
+        continue; // ContractBackupsTest has the random runs with schedules.
+      }
       if (subtype.isSealed()) {
         checkCoverage(subtype, resultCounts);
         continue;

@@ -67,6 +67,9 @@ class ReleasedBytesTest {
             "JoinGroup",
             "ReleaseShards",
             "ResizeGroup",
+            "ClaimBackup",
+            "ReportBackup",
+            "RetireBackups",
             "RemoveWorker",
             "DeleteGroup"),
         typesOfLaterReleases("requests.txt", Command.class));
@@ -81,6 +84,8 @@ class ReleasedBytesTest {
     assertEquals(
         Set.of(
             "AccessChanged",
+            "BackupPeriod",
+            "TooManySchedules",
             "AccessHasChanged",
             "AccessNameNotFound",
             "Forbidden",

@@ -47,6 +47,9 @@ final class IdProblems {
                   ProblemCode.GRANT_LOST,
                   "this claim is no longer valid: stop the work, then claim again")
               .with("token", token);
+      case Failure.TooManySchedules(long limit) ->
+          Problems.limited(
+              ProblemCode.TOO_MANY_ITEMS, "schedules of backups can exist: retire one", limit);
       case Failure.NameNotFound none ->
           Problem.of(ProblemCode.NAME_NOT_FOUND, "nothing has this name: check the spelling");
       case Failure.NameInUse(long count, long retryAfter) -> inUse(count, retryAfter);

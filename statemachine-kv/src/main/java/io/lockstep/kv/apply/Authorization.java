@@ -9,6 +9,7 @@ import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
+import io.lockstep.kv.command.Command.ClaimBackup;
 import io.lockstep.kv.command.Command.ClaimOnce;
 import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
@@ -39,8 +40,10 @@ import io.lockstep.kv.command.Command.RemovePool;
 import io.lockstep.kv.command.Command.RemoveWorker;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
+import io.lockstep.kv.command.Command.ReportBackup;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.ResizeGroup;
+import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Command.Revert;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
@@ -141,6 +144,7 @@ public final class Authorization {
       case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _ -> missingNeed(command);
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ ->
           missingNeed(command);
+      case ClaimBackup _, ReportBackup _, RetireBackups _ -> missingNeed(command);
       case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> missingNeed(command);
       case SetLeaderZone _, ChangeAccess _, RaiseRevision _, RaiseLevel _ -> missingNeed(command);
     };

@@ -22,8 +22,10 @@ import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.lock.LockTable;
 import io.lockstep.kv.lock.TicketIndex;
 import io.lockstep.kv.lock.Waiter;
+import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.member.MemberEntry;
 import io.lockstep.kv.member.MemberTable;
+import io.lockstep.kv.primitive.BackupSchedule;
 import io.lockstep.kv.primitive.LatchOnceTable;
 import io.lockstep.kv.primitive.RequestTable;
 import io.lockstep.kv.primitive.SequenceFenceTable;
@@ -85,6 +87,7 @@ final class Draft {
   ShardTable shards;
   MemberTable members;
   AccessState access;
+  OrderedMap<String, BackupSchedule> backups;
 
   /** How long after its deadline the last expired lease was ended. */
   long expiryLagMillis;
@@ -141,6 +144,7 @@ final class Draft {
     shards = state.shards();
     members = state.members();
     access = state.access();
+    backups = state.backups();
     expiryLagMillis = state.expiryLagMillis();
     log = state.log();
     stamp = log.latest().stamp();
@@ -182,6 +186,7 @@ final class Draft {
         shards,
         members,
         access,
+        backups,
         expiryLagMillis);
   }
 

@@ -191,6 +191,7 @@ public final class EntryApplier {
       case ConfirmWaiter answer -> WaiterConfirmation.answer(draft, answer);
       case LockForce force -> LockCommands.force(draft, force);
       case OfIds ids -> SequenceCommands.execute(draft, ids);
+      case Command.OfBackups backups -> BackupCommands.execute(draft, backups);
       case Command.OfShards shards -> ShardCommands.execute(draft, shards);
       case OfLatchesAndPeriods latchesAndPeriods ->
           LatchOnceCommands.execute(draft, latchesAndPeriods);

@@ -7,6 +7,7 @@ import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
+import io.lockstep.kv.command.Command.ClaimBackup;
 import io.lockstep.kv.command.Command.ClaimOnce;
 import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
@@ -35,7 +36,9 @@ import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
+import io.lockstep.kv.command.Command.ReportBackup;
 import io.lockstep.kv.command.Command.ReserveIds;
+import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLeaderZone;
@@ -167,7 +170,9 @@ public final class Needs {
       case OfLatchesAndPeriods latchOrPeriod -> latchOrPeriod(latchOrPeriod);
       case Compact _, EtcdCompact _, SetLimits _, RaiseLevel _, RaiseRevision _, SetLeaderZone _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
-      case Command.SetQuota _ -> out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
+      case ClaimBackup _, ReportBackup _ -> out.accept(Need.on(ObjectKind.BACKUP, Verb.READ));
+      case Command.SetQuota _, RetireBackups _ ->
+          out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
       case ChangeAccess _ -> out.accept(Need.on(ObjectKind.USER, Verb.ADMIN));
       case ConfirmWaiter _, ServerAlive _, ServerGone _ -> out.accept(new Need.OnlyNodes());
       case AnnounceAddress _, PublishKey _, FirstQuota _ -> out.accept(new Need.OnlyNodes());

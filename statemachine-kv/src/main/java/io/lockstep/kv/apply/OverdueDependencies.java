@@ -150,6 +150,9 @@ final class OverdueDependencies {
           Command.EtcdCompact _,
           Command.RaiseRevision _,
           Command.SetQuota _,
+          Command.ClaimBackup _,
+          Command.ReportBackup _,
+          Command.RetireBackups _,
           Command.FirstQuota _,
           Command.ChangeAccess _,
           Command.RaiseLevel _ -> {}

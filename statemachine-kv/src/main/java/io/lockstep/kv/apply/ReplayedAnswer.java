@@ -147,6 +147,7 @@ public final class ReplayedAnswer {
             ? missingLeaseFailure(id)
             : new TtlKeyPut(put.meta(), put.created(), put.ttlMillis(), expiresIn(lease));
       }
+      case Result.BackupPeriod period -> BackupCommands.replayed(state, period);
       case PeriodClaimed claimed -> {
         Lease lease = state.leases().get(claimed.lease());
         yield lease == null

@@ -8,7 +8,9 @@ import io.lockstep.kv.lease.LeaseTable;
 import io.lockstep.kv.lock.LockTable;
 import io.lockstep.kv.lock.TicketIndex;
 import io.lockstep.kv.map.Digest;
+import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.member.MemberTable;
+import io.lockstep.kv.primitive.BackupSchedule;
 import io.lockstep.kv.primitive.LatchOnceTable;
 import io.lockstep.kv.primitive.RequestTable;
 import io.lockstep.kv.primitive.SequenceFenceTable;
@@ -25,6 +27,7 @@ import io.lockstep.kv.watch.Revision;
  * @param appliedIndex the index of that entry; 0 before the first
  * @param clusterTimeMillis the cluster time of that entry
  * @param level the {@link Level} whose rules apply to the next entry
+ * @param backups the schedules of backups, by name; they count against no quota
  * @param expiryLagMillis how long after its deadline the last expired lease was ended; a metric,
  *     not part of the {@link #digest}
  */
@@ -44,6 +47,7 @@ public record State(
     ShardTable shards,
     MemberTable members,
     AccessState access,
+    OrderedMap<String, BackupSchedule> backups,
     long expiryLagMillis) {
   /**
    * The version of the hash function {@link #digest}. A node refuses a snapshot that has a
@@ -84,6 +88,7 @@ public record State(
           ShardTable.EMPTY,
           MemberTable.EMPTY,
           AccessState.EMPTY,
+          BackupSchedule.NONE,
           0);
 
   public long revision() {
@@ -112,6 +117,7 @@ public record State(
         shards,
         members,
         changed,
+        backups,
         expiryLagMillis);
   }
 
@@ -295,6 +301,9 @@ public record State(
     }
     if (!shards.groups().isEmpty()) {
       digest.add(shards.groups().digest());
+    }
+    if (!backups.isEmpty()) {
+      digest.add(backups.digest());
     }
     return (level == Level.FIRST ? digest : digest.add(level))
         .addNullable(limits)

@@ -404,6 +404,18 @@ public sealed interface Command {
    */
   record RemoveOnce(Bytes name) implements OfLatchesAndPeriods {}
 
+  /** Commands for a schedule of backups. Its name must pass {@link BackupLimits#isName}. */
+  sealed interface OfBackups extends Command {}
+
+  /** Claims the backup of the present period. Creates the schedule, or sets its period. */
+  record ClaimBackup(String schedule, long everyMillis, long ttlMillis) implements OfBackups {}
+
+  /** Renews or ends the claim with this token, and records its outcome. */
+  record ReportBackup(String schedule, long token, BackupReport report) implements OfBackups {}
+
+  /** Forgets a schedule. The next claim creates it again. */
+  record RetireBackups(String schedule) implements OfBackups {}
+
   /** Commands for a group of shards. */
   sealed interface OfShards extends Command {
     Bytes group();

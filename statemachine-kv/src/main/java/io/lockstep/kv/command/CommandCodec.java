@@ -126,6 +126,7 @@ final class CommandCodec {
       case RaiseRevision raise -> out.u8(RAISE_REVISION).varint(raise.revision());
       case Add add -> writeAdd(out.u8(add.bounds().isNone() ? 13 : ADD_BOUNDED), add);
       case OfIds ids -> IdCommandCodec.write(out, ids);
+      case Command.OfBackups backups -> BackupCodec.write(out, backups);
       case Command.OfShards shards -> ShardCodec.write(out, shards);
       case OfLatchesAndPeriods latchesAndPeriods -> LatchOnceCodec.write(out, latchesAndPeriods);
       case Txn(Transaction transaction, List<LockGuard> guards) -> {
@@ -183,18 +184,24 @@ final class CommandCodec {
       case RAISE_REVISION -> new RaiseRevision(FieldCodec.number(in, RaiseRevision.MAX));
       case LockCodec.PROCLAIM -> LockCodec.readProclaim(in);
       case LockCodec.TRANSFER -> LockCodec.readTransfer(in);
-      default -> {
-        if (tag < IdCommandCodec.FIRST_TAG) {
-          throw new Malformed("unknown command " + tag);
-        }
-        if (tag >= ShardCodec.FIRST_COMMAND) {
-          yield ShardCodec.readCommand(tag, in);
-        }
-        yield tag < LatchOnceCodec.FIRST_TAG
-            ? IdCommandCodec.read(tag, in)
-            : LatchOnceCodec.read(tag, in);
-      }
+      default -> readOfFamily(tag, in);
     };
+  }
+
+  /** Reads a command whose family has a range of tags and a codec of its own. */
+  private static Command readOfFamily(int tag, ByteReader in) {
+    if (tag < IdCommandCodec.FIRST_TAG) {
+      throw new Malformed("unknown command " + tag);
+    }
+    if (tag >= ShardCodec.FIRST_COMMAND) {
+      return ShardCodec.readCommand(tag, in);
+    }
+    if (tag >= BackupCodec.CLAIM && tag <= BackupCodec.RETIRE) {
+      return BackupCodec.read(tag, in);
+    }
+    return tag < LatchOnceCodec.FIRST_TAG
+        ? IdCommandCodec.read(tag, in)
+        : LatchOnceCodec.read(tag, in);
   }
 
   private static void writeSetLimits(ByteWriter out, SetLimits set) {

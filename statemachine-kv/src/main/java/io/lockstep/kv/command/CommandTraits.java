@@ -25,6 +25,7 @@ import io.lockstep.kv.command.Command.AnnounceAddress;
 import io.lockstep.kv.command.Command.ArriveLatch;
 import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
+import io.lockstep.kv.command.Command.ClaimBackup;
 import io.lockstep.kv.command.Command.ClaimOnce;
 import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
@@ -55,8 +56,10 @@ import io.lockstep.kv.command.Command.RemovePool;
 import io.lockstep.kv.command.Command.RemoveWorker;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
+import io.lockstep.kv.command.Command.ReportBackup;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.ResizeGroup;
+import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Command.Revert;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
@@ -85,7 +88,7 @@ public record CommandTraits(
   public enum Effect {
     /** The command can make the state grow, or it only reads. */
     GROWS,
-    /** The command extends a lease, so a repetition does no harm. */
+    /** The command extends a lease or a claim, so a repetition does no harm. */
     RENEWS,
     /** The command ends a grant, a wait, a claim or a lease, or passes a grant on. */
     RELEASES,
@@ -151,6 +154,8 @@ public record CommandTraits(
       case Command.OfIds c -> ofIds(c);
       case Command.OfLatchesAndPeriods c -> ofLatchesAndPeriods(c);
       case Command.OfShards c -> ofShards(c);
+      case ClaimBackup _, ReportBackup _ -> row(15, FIFTH, RENEW, RENEWS, BY_MODE);
+      case RetireBackups _ -> row(15, FIFTH, SERVICE, ADMINISTERS, BY_MODE);
       case SetLimits c when !c.changesAll() -> row(8, FIRST, SERVICE, ADMINISTERS, BY_MODE);
       case SetLimits _, Compact _, ServerAlive _ -> row(1, FIRST, SERVICE, ADMINISTERS, BY_MODE);
       case EtcdCompact _ -> row(13, THIRD, SERVICE, ADMINISTERS, BY_MODE);

@@ -284,6 +284,9 @@ public sealed interface Failure extends Result {
   /** No valid claim has this token. */
   record ClaimLost(long token) implements OfPrimitives {}
 
+  /** The cluster has the maximum number of schedules of backups. */
+  record TooManySchedules(long limit) implements OfPrimitives {}
+
   /** There is nothing to remove under this name. */
   record NameNotFound() implements OfPrimitives {}
 

@@ -212,7 +212,8 @@ final class FailureCodec {
       case 97 -> new RevisionUnreadable(in.varint(), in.varint(), in.varint());
       case 200 -> new Failure.TooMuchWork();
       case 201 -> new Failure.ExpiryBacklog();
-      case 176, 177, 178, 179, 180, 181, 182, 183, 184, 185 -> IdResultCodec.readFailure(tag, in);
+      case 176, 177, 178, 179, 180, 181, 182, 183, 184, 185, 186 ->
+          IdResultCodec.readFailure(tag, in);
       case 220, 221, 222, 223, 224, 225, 226 -> ShardCodec.readFailure(tag, in);
       default -> throw new Malformed("unknown result " + tag);
     };

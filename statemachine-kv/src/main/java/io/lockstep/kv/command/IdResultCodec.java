@@ -51,6 +51,7 @@ final class IdResultCodec {
         out.varint(claimed.ttlMillis()).varint(claimed.expiresInMillis());
       }
       case PeriodFinished(long token) -> out.u8(166).varint(token);
+      case Result.BackupPeriod period -> BackupCodec.write(out.u8(167), period);
     }
   }
 
@@ -64,6 +65,7 @@ final class IdResultCodec {
       case PeriodRunning(long token, long expiresIn) -> out.u8(181).varint(token).varint(expiresIn);
       case PeriodDone(long token) -> out.u8(182).varint(token);
       case ClaimLost(long token) -> out.u8(183).varint(token);
+      case Failure.TooManySchedules(long limit) -> out.u8(186).varint(limit);
       case NameNotFound() -> out.u8(184);
       case NameInUse(long count, long retry) -> out.u8(185).varint(count).varint(retry);
     }
@@ -84,6 +86,7 @@ final class IdResultCodec {
       case 164 -> new LatchState(in.varint(), in.varint());
       case 165 -> new PeriodClaimed(in.varint(), FieldCodec.leaseId(in), in.varint(), in.varint());
       case 166 -> new PeriodFinished(in.varint());
+      case 167 -> BackupCodec.readPeriod(in);
       default -> throw new Malformed("unknown result " + tag);
     };
   }
@@ -100,6 +103,7 @@ final class IdResultCodec {
       case 183 -> new ClaimLost(in.varint());
       case 184 -> new NameNotFound();
       case 185 -> new NameInUse(in.varint(), in.varint());
+      case 186 -> new Failure.TooManySchedules(in.varint());
       default -> throw new Malformed("unknown result " + tag);
     };
   }

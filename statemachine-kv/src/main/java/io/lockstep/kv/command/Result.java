@@ -275,6 +275,23 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   /** The work that was claimed under this token is done, now or earlier. */
   record PeriodFinished(long token) implements OfPrimitives {}
 
+  /**
+   * The answer to the claim of a backup.
+   *
+   * @param token 0 unless the command has claimed the period
+   * @param timeMillis the leader's wall clock
+   * @param waitMillis the time until the next period, or until another scheduler's claim expires
+   */
+  record BackupPeriod(String schedule, Status status, long token, long timeMillis, long waitMillis)
+      implements OfPrimitives {
+    /** The command has claimed the period, another scheduler has, or the period has its backup. */
+    public enum Status {
+      CLAIMED,
+      RUNNING,
+      DONE
+    }
+  }
+
   /** Results of the commands for a group of shards. */
   sealed interface OfGroup extends Success {}
 

@@ -24,7 +24,9 @@ import io.lockstep.kv.lock.LockTable;
 import io.lockstep.kv.lock.TicketIndex;
 import io.lockstep.kv.lock.WaitQueue;
 import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.member.MemberTable;
+import io.lockstep.kv.primitive.BackupSchedule;
 import io.lockstep.kv.primitive.FirstValues;
 import io.lockstep.kv.primitive.LatchOnceTable;
 import io.lockstep.kv.primitive.SequenceFenceTable;
@@ -68,6 +70,8 @@ import org.jspecify.annotations.Nullable;
  *       state does not contain that revision.
  *   <li>The members, their public keys and the zone of the leader are removed, because they belong
  *       to the old cluster.
+ *   <li>Schedules of backups stay, but lose their claim, their last backup and their last failure.
+ *       So the new cluster gets a backup at once, or reports that one is overdue.
  *   <li>Keys, latches, finished periods, limits, users, roles, the level and stored answers stay.
  *       The stored answers remain valid, because their requests took effect in this state. A
  *       retried acquire request gets the current status of its grant.
@@ -154,7 +158,17 @@ public final class NewEpoch {
         before.shards().withoutWorkers(),
         MemberTable.EMPTY,
         access(leases),
+        backups(),
         0);
+  }
+
+  private OrderedMap<String, BackupSchedule> backups() {
+    OrderedMap<String, BackupSchedule> backups = BackupSchedule.NONE;
+    MapCursor<String, BackupSchedule> cursor = before.backups().cursor();
+    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+      backups = backups.put(entry.key(), entry.value().restored());
+    }
+    return backups;
   }
 
   /** The first revision has the time of the last old one, so that times do not go backwards. */

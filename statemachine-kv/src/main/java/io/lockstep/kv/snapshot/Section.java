@@ -147,7 +147,14 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               1,
               Level.FOURTH,
               (state, out) -> ShardTableCodec.write(out, state.shards(), state.level()),
-              (in, state) -> state.shards = ShardTableCodec.read(in, state.level)));
+              (in, state) -> state.shards = ShardTableCodec.read(in, state.level)),
+          new Section(
+              21,
+              "schedules of backups",
+              1,
+              Level.FIFTH,
+              BackupsSection::write,
+              BackupsSection::read));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {

@@ -7,7 +7,9 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.member.MemberTable;
+import io.lockstep.kv.primitive.BackupSchedule;
 import io.lockstep.kv.primitive.LatchOnceTable;
 import io.lockstep.kv.primitive.RequestTable;
 import io.lockstep.kv.primitive.SequenceFenceTable;
@@ -30,6 +32,7 @@ final class StateBuilder {
   ShardTable shards = ShardTable.EMPTY;
   MemberTable members = MemberTable.EMPTY;
   AccessState access = AccessState.EMPTY;
+  OrderedMap<String, BackupSchedule> backups = BackupSchedule.NONE;
 
   /** The keys at the oldest revision in {@link #log}. */
   KeySpace oldestKeys = KeySpace.EMPTY;
@@ -70,6 +73,7 @@ final class StateBuilder {
         shards,
         members,
         access,
+        backups,
         0);
   }
 

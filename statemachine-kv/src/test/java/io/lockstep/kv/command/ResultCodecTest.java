@@ -199,6 +199,8 @@ class ResultCodecTest {
           new ClaimLost(46),
           new NameNotFound(),
           new NameInUse(3, 5_000),
+          new Result.BackupPeriod("default", Result.BackupPeriod.Status.RUNNING, 0, 9_000, 300),
+          new Failure.TooManySchedules(16),
           new KeyNotFound(),
           new TtlKeyPut(META, true, 30_000, 29_000),
           new KeyWithoutLease(),

@@ -163,6 +163,8 @@ public final class KvModel {
       case LockForce force -> locks.force(force);
       case OfIds ofIds -> ids.execute(ofIds);
       case OfLatchesAndPeriods ofGates -> latchesAndPeriods.execute(ofGates);
+      case Command.OfBackups _ ->
+          throw new IllegalArgumentException("ContractBackupsTest has the model of schedules");
       case Command.OfShards ofShards -> shards.execute(ofShards);
       case AnnounceAddress announce -> members.announce(announce);
       case PublishKey publish -> members.publish(publish);

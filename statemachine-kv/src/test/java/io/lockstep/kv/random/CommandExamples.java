@@ -2,6 +2,7 @@ package io.lockstep.kv.random;
 
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.BackupReport;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.Quota;
@@ -39,6 +40,11 @@ public final class CommandExamples {
     commands.add(new Command.Undo(7, 10_000));
     commands.add(new Command.RaiseLevel(Level.NEWEST));
     commands.add(new Command.RaiseRevision(Command.RaiseRevision.MAX));
+    commands.add(new Command.ClaimBackup("default", 3_600_000, 15_000));
+    commands.add(new Command.ReportBackup("default", 9, new BackupReport.Working()));
+    commands.add(new Command.ReportBackup("default", 9, new BackupReport.Failed("upload", true)));
+    commands.add(new Command.ReportBackup("default", 9, new BackupReport.Saved(7, 1, "a:/b")));
+    commands.add(new Command.RetireBackups("default"));
     return commands;
   }
 }

@@ -142,6 +142,7 @@ class DivergenceIT {
             wrong.shards(),
             wrong.members(),
             wrong.access(),
+            wrong.backups(),
             0);
     files.save(meta, new KvSnapshot(wrongAtOnce));
   }
