@@ -15,7 +15,7 @@ public final class ReadOnlyTransactions {
 
   /**
    * Returns the result of a transaction that only reads. It has the limits of a transaction in the
-   * log, so it can take a second. Any thread may call this.
+   * log, so it can take long. Any thread may call this.
    */
   public static Result run(State state, Transaction transaction) {
     Draft draft = new Draft(state, RULES, state.appliedIndex() + 1, 0, state.clusterTimeMillis());
