@@ -43,7 +43,7 @@ class FailedCallTest(LeasesTestCase):
                 self.proxy.drop_response, self.proxy.refuse = CREATIONS, "^GET"
                 self.assertEqual("unknown", self.time_out(acquire).outcome)
                 self.assertEqual(1, len(self.leases()))
-                # This write must not replace the stored response.
+                # This write must not replace the stored answer.
                 self.client.kv.put(self.name, "")
                 self.proxy.drop_response = self.proxy.refuse = None
                 wait_until(lambda: not self.leases())

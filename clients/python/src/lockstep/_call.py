@@ -25,9 +25,9 @@ from ._transport import Transport
 
 T = TypeVar("T")
 
-# The cluster keeps a stored response for at least this long.
+# The cluster keeps a stored answer for at least this long.
 _KEYED_CALL_MAX = 60.0
-# A retry with a key gets these statuses only as the stored response to the first attempt.
+# A retry with a key gets these statuses only as the stored answer to the first attempt.
 _STORED_REFUSALS = (404, 409, 410, 412, 423)
 # After a 401, a file may be only half written.
 _CREDENTIALS_WAIT = 1.0

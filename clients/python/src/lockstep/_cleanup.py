@@ -80,7 +80,7 @@ class Cleanup:
         if stored["outcome"] == "not_applied":
             return None
         if "lease" not in stored:
-            # The outcome of a claim or worker id lacks the lease. The stored response has it.
+            # The outcome of a claim or worker id lacks the lease. The stored answer has it.
             replay = replace(self.creation, repeatable=True, headers={"Idempotency-Key": key})
             stored = send(replay)
         return lease_id_of(stored)

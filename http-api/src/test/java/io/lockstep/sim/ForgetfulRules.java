@@ -7,7 +7,7 @@ import io.lockstep.kv.primitive.StoredAnswer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wrong rules that lose a stored result as soon as three newer ones exist, regardless of its age.
+ * Wrong rules that lose a stored answer as soon as three newer ones exist, regardless of its age.
  */
 final class ForgetfulRules extends SafetyRules {
   private static final int NEWER_RESULTS_MAX = 3;

@@ -41,7 +41,7 @@ enum SystemBug implements PlantedBug {
   WATCH_RESUME_REPEATS(3, "watches are complete and in order"),
   /** A node reports that its own state is current, however old it is. */
   AGE_FORGOTTEN(17, "histories are linearizable"),
-  /** A restored state has no stored results. */
+  /** A restored state has no stored answers. */
   ANSWERS_MISSING_AFTER_A_RESTORE(
       3, "apply is a function|one entry has one answer|equal state at equal index"),
   /** Leases last longer in a restored state. */
@@ -55,7 +55,7 @@ enum SystemBug implements PlantedBug {
   FULL_STREAM_LOSES_FRAMES(3, "watches are complete and in order"),
   /** A replayed grant reports the whole time to live as the remaining time. */
   REPLAYED_GRANT_IS_WHOLE(481, "a lease lasts as long as its response promises"),
-  /** A stored result is lost to newer ones before a retry can read it. */
+  /** A stored answer is lost to newer ones before a retry can read it. */
   YOUNG_ANSWERS_FORGOTTEN(
       3, "exactly once|a retry gets the first answer|a retry keeps its place in the queue"),
   /** A full queue refuses a command, but proposes it nevertheless. */

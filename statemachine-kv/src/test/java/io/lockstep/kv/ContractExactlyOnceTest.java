@@ -103,7 +103,7 @@ class ContractExactlyOnceTest {
     cluster.after(29_999);
     assertEquals(new AnswersFull(2), cluster.submit("r3", put("c", "1")).result());
     assertNull(cluster.value("c"));
-    assertTrue(cluster.submit("r1", put("a", "1")).replayed(), "a stored result is still returned");
+    assertTrue(cluster.submit("r1", put("a", "1")).replayed(), "a stored answer is still returned");
     cluster.after(1);
     assertInstanceOf(KeyPut.class, cluster.submit("r3", put("c", "1")).result());
     assertNull(cluster.view().request("me", b("r1")), "the oldest result was removed");
@@ -114,7 +114,7 @@ class ContractExactlyOnceTest {
 
   /**
    * Submits requests with idempotency keys until the table is full and refuses one. Returns the
-   * number of stored results.
+   * number of stored answers.
    */
   private int fillTable(String name) {
     for (int i = 0; i < 10_000; i++) {
@@ -133,7 +133,7 @@ class ContractExactlyOnceTest {
     cluster.setLimit(Limit.QUOTA_BYTES, 1 << 20);
     LeaseId lease = cluster.lease(60_000);
     int count = fillTable("a");
-    assertTrue(count > 100, "stored results: " + count);
+    assertTrue(count > 100, "stored answers: " + count);
     assertEquals("1", putAndRead("other"), "writes without a key still fit");
     assertInstanceOf(Renewed.class, cluster.submit("renewal", renew(lease)).result());
     cluster.after(59_999);

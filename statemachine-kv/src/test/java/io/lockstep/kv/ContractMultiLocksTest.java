@@ -339,7 +339,7 @@ class ContractMultiLocksTest {
     assertEquals(new TicketEnded(granted.ticket()), cluster.submit("k", request).result());
   }
 
-  /** The lock names alone exceed the size limit of a stored result. */
+  /** The lock names alone exceed the size limit of a stored answer. */
   @Test
   void retryFindsItsTicketDespiteLongNames() {
     List<LockName> names = new ArrayList<>();

@@ -72,7 +72,7 @@ final class TxnResults {
       if (get.keysOnly()) {
         Keys.writeElement(json, record.key());
       } else {
-        // Forwarded and stored results have no times and authors, so no result shows them.
+        // Forwarded and stored answers have no times and authors, so no result shows them.
         Keys.writeContent(json.begin().key("key", record.key()), record).end();
       }
     }

@@ -179,7 +179,7 @@ class SignedGrantsTest {
   }
 
   /**
-   * Contract: the stored result does not contain the signature, so a replayed response gets a new
+   * Contract: the stored answer does not contain the signature, so a replayed response gets a new
    * one. {@code exp} is never later than the lease can last.
    */
   @Test

@@ -49,7 +49,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Contract (Idempotent requests): the stored results. */
+/** Contract (Idempotent requests): the stored answers. */
 public final class ModelAnswers {
   private static final Pattern SESSION_KEY =
       Pattern.compile("lockstep-session:(.+):(0|[1-9][0-9]{0,17})", Pattern.DOTALL);

@@ -85,7 +85,7 @@ public final class ModelComparison {
     KvMetrics metrics = view.metrics();
     assertEquals(model.keys.records.size(), metrics.keys(), "keys");
     assertEquals(model.leases.running.size(), metrics.leases(), "leases");
-    assertEquals(model.answers.all.size(), metrics.storedAnswers(), "stored results");
+    assertEquals(model.answers.all.size(), metrics.storedAnswers(), "stored answers");
     assertEquals(model.waiters.allWaiters().size(), metrics.waiters(), "waiters");
     assertEquals(model.history.weight(), metrics.historyBytes(), "bytes of history");
     assertEquals(model.usedBytes(), view.usedBytes(), "used bytes");
@@ -320,7 +320,7 @@ public final class ModelComparison {
       assertEquals(answer.key().fingerprint(), actual.fingerprint());
       assertEquals(model.now - answer.time(), actual.ageMillis());
       assertEquals(
-          model.answers.replay(answer, actual.answer().index()), actual.answer(), "stored result");
+          model.answers.replay(answer, actual.answer().index()), actual.answer(), "stored answer");
     }
   }
 

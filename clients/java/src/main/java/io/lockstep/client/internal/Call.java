@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class Call {
   private static final long MILLISECOND = 1_000_000;
 
-  /** The cluster keeps a stored response for at least this long. */
+  /** The cluster keeps a stored answer for at least this long. */
   private static final long KEYED_MAX = Duration.ofMinutes(1).toNanos();
 
-  /** A retry with a key gets these statuses only as the stored response to the first attempt. */
+  /** A retry with a key gets these statuses only as the stored answer to the first attempt. */
   private static final Set<Integer> STORED_REFUSALS = Set.of(404, 409, 410, 412, 423);
 
   private static final Set<Integer> TEMPORARY_STATUSES = Set.of(408, 502, 503, 504);

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
  * A pool of sessions, each with one open request at a time. The next key of a session tells the
- * cluster that it may delete the stored response to the previous one.
+ * cluster that it may delete the stored answer to the previous one.
  */
 final class IdempotencyKeys {
   record Key(String session, long number) {

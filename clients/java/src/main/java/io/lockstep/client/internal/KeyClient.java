@@ -245,7 +245,7 @@ final class KeyClient implements KeyValues {
   }
 
   private Operation<Boolean> touchOperation(Bytes key) {
-    // The replay of a stored response would not restart the time.
+    // The replay of a stored answer would not restart the time.
     Request request =
         KeyJson.request(Request::post, "/v1/touch/", key).retry(ApiRequest.Retry.REPEATABLE);
     return new Operation<>(guarded(request), NOT_FOUND, KeyClient::isSuccess);

@@ -38,7 +38,7 @@ final class UnknownCreation implements Cleanups.Work {
       } else if (outcome.equals("not_applied")) {
         return true;
       }
-      // The retry gets the stored response, which names the lease.
+      // The retry gets the stored answer, which names the lease.
       ending = undo.request().apply(sender.send(creation));
     }
     sender.send(ending);
