@@ -31,7 +31,8 @@ from ._prefix_cache import PrefixCache
 from ._registration import Registration
 from ._shard import Shard
 from ._shard_group import ShardGroup
-from ._shard_status import GroupStatus, ShardStatus, WorkerStatus
+from ._shard_history import GroupChange, GroupHistory
+from ._shard_status import GroupStatus, GroupSummary, ShardStatus, WorkerStatus
 from ._timer import GrantState
 from ._transaction import Compare, Step, TransactionResult
 from ._watch import Change, Changes, Reset, State, Watch
@@ -50,7 +51,10 @@ __all__ = [
     "Grant",
     "GrantLostError",
     "GrantState",
+    "GroupChange",
+    "GroupHistory",
     "GroupStatus",
+    "GroupSummary",
     "History",
     "HistoryEntry",
     "Holder",

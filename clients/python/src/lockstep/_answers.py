@@ -18,6 +18,8 @@ _FIELDS = {
     "POST /v1/once/.+:done": {"state": "done", "token": r"\d+"},
     "GET /v1/shards/.+": {"count": r"\d+", "worker_count": r"\d+"},
     "POST /v1/shards/.+:release": {"released": r"\d+"},
+    "POST /v1/shards/.+:give-back": {"moving": r"\d+"},
+    "POST /v1/shards/.+:drain": {"owned": r"\d+"},
     "POST /v1/shards/.+:remove": {"worker": ".+", "expires_in_ms": r"\d+"},
     "POST /v1/shards/.+:resize": {"count": r"\d+"},
     "POST /v1/shards/.+:sign": {"grant": ".+"},

@@ -4,7 +4,7 @@ import math
 import os
 import threading
 import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
 
 from ._acquire import Acquisition
@@ -24,7 +24,9 @@ from ._prefix_cache import PrefixCache
 from ._registration import Registration, take_registration
 from ._request import Request
 from ._settings import Settings, read_settings
-from ._shard_group import ShardGroup, worker_fields
+from ._shard import Shard, sign
+from ._shard_group import ShardGroup, group_pages, worker_fields
+from ._shard_status import GroupSummary
 from ._watch import Watch
 
 
@@ -137,6 +139,8 @@ class Client:
         weight: int = 1,
         maximum: int | None = None,
         grace: Duration = 0,
+        initial_delay: Duration = 0,
+        rebalance_delay: Duration = 0,
     ) -> ShardGroup:
         """Returns a group, whose shards the cluster divides among the workers that call `run`.
 
@@ -148,9 +152,30 @@ class Client:
             weight: the worker's share, relative to the weights of the others.
             maximum: the most shards that the worker takes.
             grace: the time for which its shards wait for the worker to return under its name.
+            initial_delay: the time for which a group without workers waits for further ones, so
+                that the first does not take all shards.
+            rebalance_delay: the time after its join in which the worker takes only unowned and
+                drained shards.
         """
-        fields = worker_fields(worker, ttl, weight, maximum, grace)
+        fields = worker_fields(worker, ttl, weight, maximum, grace, initial_delay, rebalance_delay)
         return ShardGroup(self._leases, name, count, fields)
+
+    def shard_groups(self, prefix: str = "", *, problems: bool = False) -> Iterator[GroupSummary]:
+        """Yields the groups with a prefix, by name. It reads page by page.
+
+        Args:
+            problems: only groups with shards that are unowned, overdue, failing, given back or
+                long reserved.
+        """
+        for page in group_pages(self._api, prefix, problems):
+            yield from page
+
+    def signed_grant(self, shard: Shard) -> str | None:
+        """Returns a JWS with which another service can verify that this worker owns the shard.
+
+        Returns None if the node cannot sign. Raises GrantLostError unless the shard is HELD.
+        """
+        return sign(self._api, shard)
 
     def once(
         self,
@@ -192,6 +217,7 @@ class Client:
         initial: bool = False,
         from_revision: int | None = None,
         previous: bool = False,
+        lazy: bool = False,
     ) -> Watch:
         """Watches a key, or all keys with a prefix, from now on.
 
@@ -199,8 +225,10 @@ class Client:
             initial: the first event is the present State.
             from_revision: the watch begins with the changes of this revision.
             previous: each change also has the key as it was before.
+            lazy: the first iteration connects, and waits out an outage. It needs `initial` or
+                `from_revision`.
         """
-        return Watch(self._api, key, prefix, initial, from_revision, previous)
+        return Watch(self._api, key, prefix, initial, from_revision, previous, lazy)
 
     def cache(self, prefix: Data) -> PrefixCache:
         """Loads the keys with a prefix into a local copy, which follows their changes."""

@@ -167,12 +167,18 @@ class Grant(Held, Guard):
         super()._abandon()
 
 
-def guard_headers(grant: Guard | None) -> dict[str, str]:
-    """An older node would ignore If-Leader and write, but it refuses an If-Lock with a kind."""
-    if grant is None:
-        return {}
+def as_guard(setting: str, grant: Guard) -> Guard:
     if not isinstance(grant, Guard):
-        raise TypeError(f"if_held is of the type {type(grant).__name__}. Give a Grant or Shard.")
+        raise TypeError(f"{setting} is of the type {type(grant).__name__}. Give a Grant or Shard.")
+    return grant
+
+
+def guard_headers(grants: tuple[Guard, ...]) -> dict[str, str]:
+    """An older node would ignore If-Leader and write, but it refuses an If-Lock with a kind."""
+    return {"If-Lock": ",".join(dict.fromkeys(map(_guard_text, grants)))} if grants else {}
+
+
+def _guard_text(grant: Guard) -> str:
     acquired = grant._acquired
     kind = acquired.target.kind
     parameters = {
@@ -181,10 +187,20 @@ def guard_headers(grant: Guard | None) -> dict[str, str]:
         "kind": None if kind == "lock" else kind,
     }
     suffix = "".join(f";{name}={value}" for name, value in without_none(parameters).items())
-    return {"If-Lock": escape(grant.name) + suffix}
+    return escape(grant.name) + suffix
 
 
-def report_refusal(grant: Guard | None, error: LockstepError) -> None:
-    """Marks a grant as lost. A shard has the timer of its worker, which outlives it."""
-    if grant is not None and error.code == "stale-token" and grant._acquired.target.kind != "shard":
-        grant._acquired.timer.lose("the cluster has refused a write with its token (stale-token).")
+def report_refusal(grants: tuple[Guard, ...], error: LockstepError) -> None:
+    """Marks the refused grant as lost. A shard has the timer of its worker, which outlives it."""
+    if error.code != "stale-token":
+        return
+    suspects = {_guard_text(grant): grant for grant in grants}
+    refused = [g for g in suspects.values() if len(suspects) == 1 or _is_named_in(error, g)]
+    # The refusal does not distinguish shared holders with one token. Their renewals do.
+    if len(refused) == 1 and (acquired := refused[0]._acquired).target.kind != "shard":
+        acquired.timer.lose("the cluster has refused a write with its token (stale-token).")
+
+
+def _is_named_in(refusal: LockstepError, grant: Guard) -> bool:
+    named = refusal.problem.get(grant._acquired.target.kind), refusal.problem.get("given")
+    return named == (grant.name, grant.token)

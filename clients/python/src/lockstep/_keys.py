@@ -3,6 +3,7 @@
 import random
 import re
 from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
 from datetime import datetime
 
 from ._api import Api
@@ -20,8 +21,8 @@ from ._encoding import (
     ttl_text,
 )
 from ._errors import ConditionError, LockstepError
-from ._grant import Guard, guard_headers, report_refusal
-from ._history import History, read_history
+from ._grant import Guard, as_guard, guard_headers, report_refusal
+from ._history import History, history_request, read_entry, read_history
 from ._key_value import KeyValue, read_key_value
 from ._lease import LeaseRef
 from ._request import Request, Response
@@ -39,8 +40,16 @@ class Keys:
     0 demands a missing key.
     """
 
-    def __init__(self, api: Api) -> None:
+    def __init__(self, api: Api, guards: tuple[Guard, ...] = ()) -> None:
         self._api = api
+        self._guards = guards
+
+    def guarded_by(self, grant: Guard) -> "Keys":
+        """Returns a view of the same keys whose writes all have `if_held` for this grant.
+
+        That includes `txn` and `touch`. A write's own `if_held` must hold too. Reads have no guard.
+        """
+        return Keys(self._api, (*self._guards, as_guard("grant", grant)))
 
     def get(
         self, key: Data, *, stale: bool = False, at: int | datetime | None = None
@@ -67,10 +76,8 @@ class Keys:
         stale: bool = False,
     ) -> History:
         """Returns the changes after a revision or time, as far as the cluster still has them."""
-        path, query = key_target("/v1/changes/", key)
-        query.update(prefix=prefix, order="newest" if newest_first else "oldest", **_state(stale))
-        query.update(moment_field("since", since, "since", "since_time"))
-        return read_history(self._api, path, query, limit)
+        request = history_request(key, since, newest_first, {"prefix": prefix, **_state(stale)})
+        return History(*read_history(self._api, request, limit, read_entry))
 
     def put(
         self,
@@ -84,7 +91,7 @@ class Keys:
         if_held: Guard | None = None,
     ) -> int:
         """Returns the revision. The key ends with `lease` or after `ttl`, if you give one."""
-        headers = guard_headers(if_held)
+        headers = {}
         if content_type is not None:
             if not re.fullmatch("[!-~][ -~]*", content_type):
                 raise ValueError("content_type is not printable ASCII. Give one like text/csv.")
@@ -105,7 +112,7 @@ class Keys:
         """
         end, pause = self._api.clock() + self._api.settings.timeout, 0.001
         while True:
-            old, headers = self.get(key), guard_headers(if_held)
+            old, headers = self.get(key), {}
             value = to_bytes(function(old.value if old else None))
             path, query = key_target("/v1/kv/", key)
             query["if_revision"] = old.mod_revision if old else 0
@@ -126,12 +133,12 @@ class Keys:
         self, key: Data, *, if_revision: int | None = None, if_held: Guard | None = None
     ) -> bool:
         """Returns whether the key existed."""
-        request = _request("DELETE", key, {"if_revision": if_revision}, if_held)
+        request = _request("DELETE", key, {"if_revision": if_revision})
         return self._unless_missing(request, if_held) is not None
 
     def delete_prefix(self, prefix: Data, *, if_held: Guard | None = None) -> int:
         """Deletes the keys with a prefix, and returns their number. It refuses over 10,000."""
-        request = _request("DELETE", prefix, {"prefix": True}, if_held)
+        request = _request("DELETE", prefix, {"prefix": True})
         return int(self._call(request, if_held).body["deleted"])
 
     def add(
@@ -148,7 +155,7 @@ class Keys:
         A sum outside the bounds raises ConditionError, and leaves the counter unchanged.
         """
         path, body = f"/v1/counters/{escape(key)}:add", addition_fields(delta, minimum, maximum)
-        request = Request("POST", path, body=body, headers=guard_headers(if_held))
+        request = Request("POST", path, body=body)
         return int(self._call(request, if_held).body["value"])
 
     def touch(self, key: Data) -> bool:
@@ -172,7 +179,7 @@ class Keys:
             # Without "else" the status names the branch, also if only the outcome was stored.
             "else": [step.fields for step in otherwise] or None,
         }
-        request = Request("POST", "/v1/txn", body=body, headers=guard_headers(if_held))
+        request = Request("POST", "/v1/txn", body=body)
         try:
             response = self._call(request, if_held)
         except LockstepError as error:
@@ -198,10 +205,13 @@ class Keys:
             }
 
     def _call(self, request: Request, if_held: Guard | None) -> Response:
+        guards = self._guards if request.method != "GET" else ()
+        if if_held is not None:
+            guards += (as_guard("if_held", if_held),)
         try:
-            return self._api.call(request)
+            return self._api.call(replace(request, headers=request.headers | guard_headers(guards)))
         except LockstepError as error:
-            report_refusal(if_held, error)
+            report_refusal(guards, error)
             raise
 
     def _unless_missing(self, request: Request, if_held: Guard | None = None) -> Json | None:
@@ -213,9 +223,9 @@ class Keys:
             return None
 
 
-def _request(method: str, key: Data, options: Json, guard: Guard | None = None) -> Request:
+def _request(method: str, key: Data, options: Json) -> Request:
     path, query = key_target("/v1/kv/", key)
-    return Request(method, path, {**query, **options}, headers=guard_headers(guard))
+    return Request(method, path, {**query, **options})
 
 
 def _state(stale: bool, at: int | datetime | None = None) -> Json:

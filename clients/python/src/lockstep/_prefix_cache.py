@@ -8,13 +8,14 @@ from collections.abc import Callable
 from ._api import Api
 from ._deadline import Deadline
 from ._encoding import Data, Duration, seconds, to_bytes
-from ._errors import LockstepError, UnavailableError
+from ._errors import LockstepError, UnavailableError, client_closed
 from ._key_value import KeyValue
 from ._process import Flag, start_thread
 from ._stream import SILENCE_MAX
 from ._watch import Changes, Event, Reset, State, Watch
 
 Listener = Callable[[Event], object]
+EndListener = Callable[[BaseException], object]
 
 
 class _WatchWithProgress(Watch):
@@ -37,6 +38,8 @@ class PrefixCache:
         # Listeners run with the first lock and without the second, so they do not delay reads.
         self._delivery, self._lock = threading.RLock(), threading.RLock()
         self._listeners: list[Listener] = []
+        self._end_listeners: list[EndListener] = []
+        self._final_error: BaseException | None = None
         self._items: dict[bytes, KeyValue] = {}
         self._revision = 0
         self._confirmed_at = api.clock()
@@ -98,6 +101,18 @@ class PrefixCache:
             listener(State(self._revision, tuple(self.items())))
             self._listeners.append(listener)
 
+    def on_end(self, listener: EndListener) -> None:
+        """Passes the error that reads raise once the updates have ended, also after `close`.
+
+        It calls the listener once: on the thread of the cache, or at once if they have ended.
+        """
+        self._check_process()
+        with self._lock:
+            if (error := self._final_error) is None:
+                self._end_listeners.append(listener)
+                return
+        listener(error)
+
     def close(self) -> None:
         self._end(LockstepError("closed", "The cache is closed. Create a new one."))
         if os.getpid() == self._pid:
@@ -109,9 +124,12 @@ class PrefixCache:
     def __exit__(self, *exception: object) -> None:
         self.close()
 
-    def _check(self) -> None:
+    def _check_process(self) -> None:
         if os.getpid() != self._pid:
             raise RuntimeError("The cache belongs to the parent process. Create a new one.")
+
+    def _check(self) -> None:
+        self._check_process()
         self._api.check_open()
         if self._failure:
             raise self._failure.with_traceback(None)
@@ -132,6 +150,10 @@ class PrefixCache:
             self._end(error)
         finally:
             self._watch.close()
+            with self._lock:
+                final_error = self._final_error = self._failure or client_closed()
+            for end_listener in self._end_listeners:
+                self._api.log.call_listener(end_listener, final_error)
 
     def _apply(self, event: Event) -> None:
         with self._lock:

@@ -2,6 +2,7 @@
 
 import threading
 
+from ._api import Api
 from ._errors import GrantLostError
 from ._grant import Acquired, Guard, Target
 from ._process import Flag
@@ -56,12 +57,28 @@ class Shard(Guard):
 
     def check(self) -> None:
         """Raises GrantLostError if `stop` is set. It sends no request."""
-        subject = self._acquired.target.subject()
-        if self._owned.end:
-            raise GrantLostError("grant-lost", f"{subject} was {self._owned.end.value}.")
-        self._timer.check()
+        self._check_held()
         if self.stop.is_set():
+            subject = self._acquired.target.subject()
             raise GrantLostError("grant-in-doubt", f"{subject} was told to stop. End its task.")
 
     def __repr__(self) -> str:
         return f"<{self._acquired.target.subject()}: {self.state.value}>"
+
+    def _check_held(self) -> None:
+        if self._owned.end:
+            subject = self._acquired.target.subject()
+            raise GrantLostError("grant-lost", f"{subject} was {self._owned.end.value}.")
+        self._timer.check()
+
+
+def sign(api: Api, shard: Shard) -> str | None:
+    if not isinstance(shard, Shard):
+        raise TypeError(f"shard is of the type {type(shard).__name__}. Give a Shard.")
+    shard._check_held()
+    lease = shard._assignment.lease
+    body = {"lease": lease.id, "shard": shard.number}
+    grant: str | None = api.call(Target("shard", (lease.group,)).repeatable("sign", body)).body[
+        "grant"
+    ]
+    return grant

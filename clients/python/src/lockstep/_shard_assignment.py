@@ -20,11 +20,7 @@ class Update:
 class AssignmentWatch(Stream[Update]):
     def __init__(self, api: Api, lease: WorkerLease) -> None:
         query = {"kind": "shard", "lease": lease.id}
-        super().__init__(api, lease.group, query, initial=True, from_revision=None)
-
-    def _connect(self, demand_cluster: bool = True) -> list[Update]:
-        """Leaves the first connection to the iteration too, which waits out an outage."""
-        return super()._connect(demand_cluster) if self._is_open else []
+        super().__init__(api, lease.group, query, initial=True, from_revision=None, lazy=True)
 
     def _on_state(self, revision: int, items: list[Json]) -> list[Update]:
         return [Update(items, is_state=True)]
@@ -41,6 +37,8 @@ class OwnedShard:
         end: the final state, from the moment that the release begins.
         pause: the last pause before a restart of its task.
         start_at: the end of that pause, on the client's clock.
+        failures: the number of times in a row that its task has failed.
+        give_back_reason: the last error, while the task has failed too often.
     """
 
     number: int
@@ -49,6 +47,8 @@ class OwnedShard:
     end: GrantState | None = None
     pause: float = 0
     start_at: float = 0
+    failures: int = 0
+    give_back_reason: str | None = None
 
 
 class Assignment:

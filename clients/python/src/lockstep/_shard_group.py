@@ -3,24 +3,30 @@
 import inspect
 import os
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from datetime import datetime
 from functools import partial
 
+from ._api import Api
 from ._bodies import UnguardedBodyError, finish_work
-from ._encoding import Duration, Json, millis, ttl_text
+from ._encoding import Duration, Json, millis, seconds, ttl_text
 from ._errors import LockstepError
 from ._grant import Target
+from ._history import history_request, read_history
 from ._leases import Leases
 from ._process import start_thread
 from ._request import Request
 from ._shard import Shard
-from ._shard_join import Joiner, explain_missing_route
-from ._shard_status import GroupStatus, read_group_status
+from ._shard_drain import Drain
+from ._shard_history import GroupHistory, read_group_change
+from ._shard_join import Joiner, call_group, explain_old_node
+from ._shard_status import GroupStatus, GroupSummary, read_group_status, read_group_summary
 from ._shard_worker import TICK, ShardWorker
 
 _COUNT_MAX = 10_000
 _WEIGHT_MAX = 1000
 _OWNER_BYTES_MAX = 240
+_DELAY_MS_MAX = 600_000
 
 
 class ShardGroup:
@@ -40,7 +46,9 @@ class ShardGroup:
         """Joins the group, and calls `task` on a new thread for each shard that this worker owns.
 
         A task must return when `shard.stop` is set. If it returns or raises an Exception before
-        that, it starts again after a pause. After a lost lease, the worker joins again.
+        that, it starts again after a pause. After three exceptions in a row, the worker gives the
+        shard back, and it moves if another worker can take it. After a lost lease, the worker
+        joins again.
 
         `run` returns when `cancel` is set. Whatever ends it, it first stops the tasks, waits for
         them, and leaves the group. After a second interrupt, that goes on in the background.
@@ -66,11 +74,46 @@ class ShardGroup:
 
     def status(self) -> GroupStatus | None:
         """Returns the workers and the owner of each shard, or None if the group does not exist."""
-        body = self._unless_missing(Request("GET", self._target.path()))
+        body = call_group(self._leases.api, Request("GET", self._target.path()))
         return None if body is None else read_group_status(body)
 
+    def history(
+        self, *, since: int | datetime | None = None, newest_first: bool = False, limit: int = 100
+    ) -> GroupHistory:
+        """Returns the changes after a revision or time, as far as the cluster still has them."""
+        request = history_request(self._target.names[0], since, newest_first, {"kind": "shard"})
+        return GroupHistory(*read_history(self._leases.api, request, limit, read_group_change))
+
+    def drain(self, worker: str, *more_workers: str) -> int:
+        """Asks workers to hand their shards over. Returns the number that they still own.
+
+        Until its lease ends, a draining worker gets or keeps a shard only if no other worker can
+        take it. If one of the workers does not exist, none of them drains.
+        """
+        return self._drain(worker, *more_workers).send()
+
+    def drain_and_wait(
+        self, worker: str, *more_workers: str, wait: Duration, cancel: threading.Event | None = None
+    ) -> bool:
+        """Drains workers, and waits until they own nothing or are gone.
+
+        Returns False if they still own shards after the wait, or after `cancel_drain`. The workers
+        keep draining when the wait ends.
+
+        Args:
+            wait: also covers an outage, and raises UnavailableError if it ends in one. The last
+                requests can exceed it by the client's timeout. math.inf waits without end.
+            cancel: ends the wait with CancelledError.
+        """
+        drain = self._drain(worker, *more_workers, cancel=cancel)
+        return drain.send_and_wait(seconds("wait", wait))
+
+    def cancel_drain(self, worker: str, *more_workers: str) -> None:
+        """Lets draining workers take their share again."""
+        self._drain(worker, *more_workers).send(undo=True)
+
     def resize(self, count: int) -> None:
-        """Changes the number of shards. Running workers follow; new ones must give this count."""
+        """Changes the number of shards. Running workers follow; new ones give it or no count."""
         body = {"count": _in_range("count", count, _COUNT_MAX)}
         self._call(Request("POST", f"{self._target.path()}:resize", body=body))
 
@@ -81,7 +124,7 @@ class ShardGroup:
 
     def delete(self) -> bool:
         """Deletes the group, unless a worker has a lease. Returns whether it existed."""
-        return self._unless_missing(Request("DELETE", self._target.path())) is not None
+        return call_group(self._leases.api, Request("DELETE", self._target.path())) is not None
 
     def _new_worker(self, task: object) -> ShardWorker:
         if not callable(task):
@@ -91,19 +134,15 @@ class ShardGroup:
         joiner = Joiner(self._leases, self._target, {**self._fields, "worker": name})
         return ShardWorker(self._leases, joiner, self._count)
 
-    def _unless_missing(self, request: Request) -> Json | None:
-        try:
-            return self._call(request)
-        except LockstepError as error:
-            if error.code != "group-not-found":
-                raise
-            return None
+    def _drain(self, *workers: str, cancel: threading.Event | None = None) -> Drain:
+        names = list(dict.fromkeys(map(_worker_name, workers)))
+        return Drain(self._leases.api, self._target, names, cancel)
 
     def _call(self, request: Request) -> Json:
         try:
             return self._leases.api.call(request).body
         except LockstepError as error:
-            raise explain_missing_route(error) from None
+            raise explain_old_node(error) from None
 
 
 class _ThreadRunner:
@@ -136,8 +175,30 @@ class _ThreadRunner:
         self._worker.task_ended(shard, failure)
 
 
+def group_pages(api: Api, prefix: str, problems: bool) -> Iterator[list[GroupSummary]]:
+    """A page can be empty although more follow."""
+    if not isinstance(prefix, str):
+        raise TypeError(f"prefix is of the type {type(prefix).__name__}. Give a str.")
+    query: Json = {"prefix": prefix or None, "problems": problems or None}
+    while True:
+        try:
+            page = api.call(Request("GET", "/v1/shards", query)).body
+        except LockstepError as error:
+            raise explain_old_node(error, "problems=True" if problems else "shards") from None
+        yield list(map(read_group_summary, page["items"]))
+        if not page["more"]:
+            return
+        query = {**query, "after": page["next"]}
+
+
 def worker_fields(
-    worker: str | None, ttl: Duration, weight: int, maximum: int | None, grace: Duration
+    worker: str | None,
+    ttl: Duration,
+    weight: int,
+    maximum: int | None,
+    grace: Duration,
+    initial_delay: Duration,
+    rebalance_delay: Duration,
 ) -> Json:
     """Checks the settings of a worker, and returns them as the fields of a join."""
     grace_ms = millis("grace", grace)
@@ -149,7 +210,17 @@ def worker_fields(
         "weight": _in_range("weight", weight, _WEIGHT_MAX),
         "max": None if maximum is None else _in_range("maximum", maximum, _COUNT_MAX),
         "grace": f"{grace_ms}ms" if grace_ms else None,
+        "initial_delay": _delay_text("initial_delay", initial_delay),
+        "rebalance_delay": _delay_text("rebalance_delay", rebalance_delay),
     }
+
+
+def _delay_text(setting: str, delay: Duration) -> str | None:
+    """An older node refuses the field, so a join has it only if the user has set it."""
+    delay_ms = millis(setting, delay)
+    if delay_ms > _DELAY_MS_MAX:
+        raise ValueError(f"{setting} is {delay_ms / 1000:g} s. Give at most 10 minutes.")
+    return f"{delay_ms}ms" if delay_ms else None
 
 
 def _worker_name(worker: str) -> str:

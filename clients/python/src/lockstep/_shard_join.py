@@ -3,6 +3,7 @@
 from dataclasses import dataclass, replace
 from functools import partial
 
+from ._api import Api
 from ._cleanup import Cleanup
 from ._encoding import Json
 from ._errors import GrantLostError, LockstepError, UnavailableError, UntrustedError
@@ -10,9 +11,11 @@ from ._expiry import Expiry
 from ._grant import Target
 from ._leases import Leases, lease_deletion, lease_renewal
 from ._renewer import Renewal
+from ._request import Request
 from ._timer import LeaseTimer
 
 _RETRY_PAUSE = 0.5
+_DELAYS = "initial_delay and rebalance_delay"
 
 
 @dataclass(frozen=True)
@@ -50,7 +53,8 @@ class Joiner:
                 elif error.code == "count-differs" and self._has_joined:
                     given = None
                 elif not _may_succeed_later(error):
-                    raise explain_missing_route(error) from None
+                    feature = _DELAYS if error.code == "unknown-field" else "shards"
+                    raise explain_old_node(error, feature) from None
                 else:
                     if error.code not in logged:
                         logged.add(error.code)
@@ -80,7 +84,19 @@ def _may_succeed_later(error: LockstepError) -> bool:
     return error.code == "worker-exists" or error.status >= 500
 
 
-def explain_missing_route(error: LockstepError) -> LockstepError:
-    if error.code == "no-such-route":
-        error.message = "The node is too old for shards. Upgrade the cluster and raise its level."
+def call_group(api: Api, request: Request) -> Json | None:
+    """Returns None if the group does not exist."""
+    try:
+        return api.call(request).body
+    except LockstepError as error:
+        if error.code != "group-not-found":
+            raise explain_old_node(error) from None
+        return None
+
+
+def explain_old_node(error: LockstepError, feature: str = "shards") -> LockstepError:
+    if error.code in ("no-such-route", "unknown-verb", "unknown-field", "unknown-parameter"):
+        error.message = (
+            f"The node is too old for {feature}. Upgrade the cluster and raise its level."
+        )
     return error

@@ -1,4 +1,4 @@
-"""The watch and the releases of a worker, each on a thread of its own."""
+"""The watch, the releases and the give-backs of a worker, each on a thread of its own."""
 
 import queue
 from collections.abc import Callable
@@ -10,10 +10,11 @@ from ._errors import GrantLostError, LockstepError, UnavailableError
 from ._grant import Target
 from ._scope import Scope
 from ._shard_assignment import AssignmentWatch, OwnedShard, Update
+from ._shard_give_back import GiveBacks
 from ._shard_join import WorkerLease
 from ._workers import Workers
 
-LINK_THREADS = 2
+LINK_THREADS = 3
 _RELEASES_MAX = 1000
 _RETRY_PAUSE = 0.1
 _ASSIGNMENT_DIFFERS = ("worker-not-found", "group-not-found", "shard-not-moving")
@@ -29,18 +30,27 @@ class WorkerLink:
         self._scope = Scope()
         self._ready = queue.SimpleQueue[list[OwnedShard]]()
         self._unreleased: list[OwnedShard] = []
+        self._give_backs = GiveBacks(api, lease)
 
     def start(self, threads: Workers, listener: Callable[[Update], None]) -> None:
         """The pool must keep LINK_THREADS threads."""
-        for step in (self._send_releases, partial(self._watch, listener)):
+        for step in (
+            self._send_releases,
+            partial(self._watch, listener),
+            self._give_backs.send_next,
+        ):
             threads.submit(partial(self._scope.run, partial(self._repeat, step)))
 
     def release(self, shards: list[OwnedShard]) -> None:
         self._ready.put(shards)
 
+    def give_back(self, shards: list[OwnedShard]) -> None:
+        self._give_backs.add(shards)
+
     def close(self) -> None:
         self._scope.is_cancelled = True
         self._ready.put([])
+        self._give_backs.add([])
 
     def _repeat(self, step: Callable[[], None]) -> None:
         while self._is_open():

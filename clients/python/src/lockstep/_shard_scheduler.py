@@ -9,10 +9,13 @@ from ._api import Api
 from ._errors import GrantLostError
 from ._shard import Shard
 from ._shard_assignment import Assignment, OwnedShard, Update
+from ._shard_give_back import reason_for
 from ._timer import GrantState
 
 _PAUSE_MIN = 0.1
 _PAUSE_MAX = 10.0
+_FAILURES_MAX = 3
+_HEALTHY_RUN = 30.0
 _LOSS_GRACE = 0.5
 _OUTLASTS_LOSS = "The shard %r is lost, but its task goes on. It must return when stop is set."
 _DELAYS_MOVE = (
@@ -50,6 +53,7 @@ class Scheduler:
         self._running: dict[int, tuple[Shard, float]] = {}
         self._changed: set[int] = set()
         self._restarts: list[tuple[float, int]] = []
+        self._failing: list[OwnedShard] = []
         # The tasks that were told to stop, and when the log complains.
         self._complaints: dict[str, dict[Shard, float]] = {_OUTLASTS_LOSS: {}, _DELAYS_MOVE: {}}
         self._may_run = self._is_live = True
@@ -70,6 +74,7 @@ class Scheduler:
         for tasks in self._complaints.values():
             tasks.pop(shard, None)
         shard._stop.set()
+        self._count_failure(shard._owned, started_at, error, was_stopped)
         if not was_stopped:
             self._restart_later(shard, started_at, error)
         elif isinstance(error, Exception) and not isinstance(error, GrantLostError):
@@ -100,6 +105,22 @@ class Scheduler:
                 self._start(Shard(self._assignment, owned))
         self._complain()
         return ready
+
+    def take_failing(self) -> list[OwnedShard]:
+        """Returns the shards that the caller must now give back."""
+        failing, self._failing = self._failing, []
+        return failing
+
+    def _count_failure(
+        self, owned: OwnedShard, started_at: float, error: BaseException | None, was_stopped: bool
+    ) -> None:
+        if self._api.clock() - started_at >= _HEALTHY_RUN or (error is None and not was_stopped):
+            owned.failures, owned.give_back_reason = 0, None
+        if error is not None and not was_stopped:
+            owned.failures += 1
+            if owned.failures >= _FAILURES_MAX:
+                owned.give_back_reason = reason_for(error)
+                self._failing.append(owned)
 
     def _stop_if_due(self, shard: Shard) -> None:
         if not self._may_run or shard._owned.is_moving or shard.stop.is_set():

@@ -131,6 +131,8 @@ class ShardWorker:
                     is_ending |= not timer.is_live()
                     if ready := scheduler.step(is_ending):
                         link.release(ready)
+                    if failing := scheduler.take_failing():
+                        link.give_back(failing)
                 except Exception as error:
                     self.fail(error)
 

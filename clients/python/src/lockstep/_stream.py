@@ -25,8 +25,16 @@ class Stream(ABC, Generic[E]):
     """An iterator of events. A subclass turns each kind of frame into one event or none."""
 
     def __init__(
-        self, api: Api, key: Data, query: Json, initial: bool, from_revision: int | None
+        self,
+        api: Api,
+        key: Data,
+        query: Json,
+        initial: bool,
+        from_revision: int | None,
+        lazy: bool = False,
     ) -> None:
+        """`lazy` leaves the first connection to the iteration, which waits out an outage."""
+        api.check_open()
         self._api = api
         self._path, self._query = key_target("/v1/watch/", key)
         self._query.update(query)
@@ -40,7 +48,7 @@ class Stream(ABC, Generic[E]):
         self._reading = threading.Lock()
         self._pid = os.getpid()
         self._is_open = False
-        self._reset = self._connect()
+        self._reset = [] if lazy else self._connect()
         self._is_open = True
 
     def __iter__(self: S) -> S:

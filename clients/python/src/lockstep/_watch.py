@@ -70,11 +70,17 @@ class Watch(Stream[Event]):
         initial: bool,
         from_revision: int | None = None,
         previous: bool = False,
+        lazy: bool = False,
     ) -> None:
         if from_revision is not None and (initial or from_revision < 1):
             raise ValueError("Give a from_revision of at least 1, or initial=True, but not both.")
+        if lazy and not initial and from_revision is None:
+            raise ValueError(
+                "A lazy watch would miss changes until it connects."
+                " Give initial=True or a from_revision."
+            )
         query = {"prefix": prefix, "previous": previous or None}
-        super().__init__(api, key, query, initial, from_revision)
+        super().__init__(api, key, query, initial, from_revision, lazy)
 
     def _on_state(self, revision: int, items: list[Json]) -> list[Event]:
         return [State(revision, tuple(map(read_key_value, items)))]

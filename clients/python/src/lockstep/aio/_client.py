@@ -2,13 +2,15 @@
 
 import math
 import os
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import AsyncIterator, Callable, Iterable, Mapping
 from functools import partial
 
 from .. import _client, _prefix_cache, _registration
 from .._encoding import Data, Duration
 from .._monitor import ConnectionState, Subscription
 from .._settings import Settings, read_settings
+from .._shard_group import group_pages
+from .._shard_status import GroupSummary
 from .._watch import Event
 from ._election import Election
 from ._held import Claim, Grant, Lease, Wait, acquire
@@ -99,12 +101,30 @@ class Client:
         weight: int = 1,
         maximum: int | None = None,
         grace: Duration = 0,
+        initial_delay: Duration = 0,
+        rebalance_delay: Duration = 0,
     ) -> ShardGroup:
         """Returns a group, whose shards the cluster divides among the workers that call `run`."""
         group = self._blocking.shards(
-            name, count, worker=worker, ttl=ttl, weight=weight, maximum=maximum, grace=grace
+            name,
+            count,
+            worker=worker,
+            ttl=ttl,
+            weight=weight,
+            maximum=maximum,
+            grace=grace,
+            initial_delay=initial_delay,
+            rebalance_delay=rebalance_delay,
         )
         return ShardGroup(self._threads, group)
+
+    def shard_groups(
+        self, prefix: str = "", *, problems: bool = False
+    ) -> AsyncIterator[GroupSummary]:
+        """Yields the groups with a prefix, by name. It reads page by page."""
+        return self._threads.items(group_pages(self._blocking._api, prefix, problems))
+
+    signed_grant = on_thread(_client.Client.signed_grant)
 
     def once(
         self,
@@ -142,6 +162,7 @@ class Client:
         initial: bool = False,
         from_revision: int | None = None,
         previous: bool = False,
+        lazy: bool = False,
     ) -> Opening[Watch[Event]]:
         """Watches a key, or all keys with a prefix, from now on."""
         function = partial(
@@ -151,6 +172,7 @@ class Client:
             initial=initial,
             from_revision=from_revision,
             previous=previous,
+            lazy=lazy,
         )
         return open_watch(self._threads, function)
 

@@ -6,6 +6,7 @@ from functools import partial
 
 from .. import _ids, _keys
 from .._encoding import Data, Duration
+from .._grant import Guard
 from .._key_value import KeyValue
 from ._held import WorkerId, acquire
 from ._opening import Opening
@@ -36,10 +37,12 @@ class Keys:
         self, prefix: Data, *, stale: bool = False, at: int | datetime | None = None
     ) -> AsyncIterator[KeyValue]:
         """Yields the keys with a prefix, in order and as of one revision. It reads page by page."""
-        pages = self._blocking._pages(prefix, stale, at)
-        while (page := await self._threads.call(lambda: next(pages, None))) is not None:
-            for item in page:
-                yield item
+        async for item in self._threads.items(self._blocking._pages(prefix, stale, at)):
+            yield item
+
+    def guarded_by(self, grant: Guard) -> "Keys":
+        """Returns a view of the same keys whose writes all have `if_held` for this grant."""
+        return Keys(self._threads, self._blocking.guarded_by(grant))
 
 
 class Ids:

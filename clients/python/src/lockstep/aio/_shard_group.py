@@ -5,9 +5,11 @@ import contextlib
 import contextvars
 from collections import deque
 from collections.abc import Awaitable, Callable
+from functools import partial
 
 from .. import _shard_group
 from .._bodies import UnguardedBodyError
+from .._encoding import Duration
 from .._log import Log
 from .._shard import Shard
 from .._shard_worker import TICK, ShardWorker
@@ -25,6 +27,9 @@ class ShardGroup:
         self._blocking = blocking
 
     status = on_thread(_shard_group.ShardGroup.status)
+    history = on_thread(_shard_group.ShardGroup.history)
+    drain = on_thread(_shard_group.ShardGroup.drain)
+    cancel_drain = on_thread(_shard_group.ShardGroup.cancel_drain)
     resize = on_thread(_shard_group.ShardGroup.resize)
     remove_worker = on_thread(_shard_group.ShardGroup.remove_worker)
     delete = on_thread(_shard_group.ShardGroup.delete)
@@ -53,6 +58,14 @@ class ShardGroup:
             runner.dismiss_sentinel()
         if worker.error:
             raise worker.error
+
+    async def drain_and_wait(self, worker: str, *more_workers: str, wait: Duration) -> bool:
+        """Drains workers, and returns whether they own nothing or are gone within the wait.
+
+        They keep draining after the wait or a cancellation. See `lockstep.ShardGroup`.
+        """
+        function = partial(self._blocking.drain_and_wait, worker, *more_workers, wait=wait)
+        return await self._threads.call(function, waits=True)
 
 
 class _LoopRunner:

@@ -8,7 +8,7 @@ import inspect
 import threading
 import time
 import weakref
-from collections.abc import Callable, Coroutine
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 
 from .._errors import NoResourcesError
@@ -108,6 +108,12 @@ class Threads:
             job.scope.is_cancelled = True
             self._abandon(job)
             raise
+
+    async def items(self, pages: Iterator[list[T]]) -> AsyncIterator[T]:
+        """Reads each page on a thread."""
+        while (page := await self.call(lambda: next(pages, None))) is not None:
+            for item in page:
+                yield item
 
     async def finish(self, function: Callable[[], T]) -> T:
         """A cancellation reaches the caller at once, but the function runs to its end."""

@@ -99,6 +99,10 @@ class PrefixCache:
         """Passes the present State, and then each event, on the present loop."""
         self._blocking.add_listener(on_loop(listener))
 
+    def on_end(self, listener: _prefix_cache.EndListener) -> None:
+        """Passes the error that reads raise once the updates have ended, on the present loop."""
+        self._blocking.on_end(on_loop(listener))
+
     def close(self) -> None:
         self._blocking.close()
 
