@@ -72,4 +72,12 @@ public interface Admin {
 
   /** Lists the groups of shards with a prefix, as {@link #locks} does. */
   Stream<ShardGroupInfo> shardGroups(String prefix);
+
+  /**
+   * Lists the groups of shards that {@linkplain ShardGroupHealth.Summary#hasProblems have
+   * problems}.
+   */
+  default Stream<ShardGroupHealth.Summary> shardGroupsWithProblems(String prefix) {
+    throw Defaults.unsupported(this, "shardGroupsWithProblems");
+  }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 
@@ -14,6 +15,24 @@ public interface ShardGroup {
   interface Task {
     /** Works while {@link Shard#stopReason} is empty. The client also interrupts the thread. */
     void run(Shard shard) throws Exception;
+  }
+
+  /**
+   * Follows a worker. Its methods run on the thread of {@link #run}, which also stops the tasks, so
+   * they must not block. An exception of one ends that call.
+   */
+  interface Listener {
+    /** The worker has joined, or has joined again, a group of this many shards. */
+    default void joined(String worker, int count) {}
+
+    /** The worker now owns these shards. */
+    default void gained(List<Integer> shards) {}
+
+    /** The worker no longer owns these shards: it has released them, or its lease has ended. */
+    default void lost(List<Integer> shards) {}
+
+    /** An operator has removed the worker. It leaves when its tasks have ended. */
+    default void removed() {}
   }
 
   /**
@@ -43,6 +62,32 @@ public interface ShardGroup {
   ShardGroup grace(Duration grace);
 
   /**
+   * Lets a group without workers wait up to 10 minutes for more of them, so that the first does not
+   * take all shards. Each join in that time starts the delay again, up to five delays in all. It
+   * needs level 5.
+   */
+  @CheckReturnValue
+  default ShardGroup initialDelay(Duration delay) {
+    throw Defaults.unsupported(this, "initialDelay");
+  }
+
+  /**
+   * Lets the worker take only unowned and drained shards for up to 10 minutes after its join. A
+   * rolling update that starts a new worker and then drains an old one thus moves each shard once.
+   * It needs level 5.
+   */
+  @CheckReturnValue
+  default ShardGroup rebalanceDelay(Duration delay) {
+    throw Defaults.unsupported(this, "rebalanceDelay");
+  }
+
+  /** Sets the listener for the worker's joins and shards. */
+  @CheckReturnValue
+  default ShardGroup listener(Listener listener) {
+    throw Defaults.unsupported(this, "listener");
+  }
+
+  /**
    * Sets the source of the tasks' threads, by default daemon threads of the platform. For thousands
    * of shards, give {@code Thread.ofVirtual().factory()} on Java 21 or newer.
    */
@@ -69,6 +114,9 @@ public interface ShardGroup {
    *       is unreachable.
    *   <li>If a task returns or throws without such an interrupt, the client logs that and starts it
    *       again after 0.1 to 10 s. An {@link Error} of a task ends this method.
+   *   <li>If a task throws three times in a row, each time within 30 s, the client gives its shard
+   *       back. At level 5 the shard then moves if another worker can take it. Everybody who may
+   *       read the group sees the first 200 bytes of the exception's {@code toString()}.
    * </ul>
    *
    * <p>Before this method ends, it interrupts all tasks, renews the lease until they have ended,
@@ -89,12 +137,57 @@ public interface ShardGroup {
    */
   ShardGroupStatus status();
 
+  /** Reads the {@link #status} together with the group's failures, drains and delays. */
+  default ShardGroupHealth health() {
+    throw Defaults.unsupported(this, "health");
+  }
+
+  /**
+   * Asks workers to hand their shards over. Until its lease ends, a draining worker gets or keeps a
+   * shard only if no other worker can take it. It needs level 5 and the permission {@code shard
+   * write}.
+   *
+   * @return the number of shards that the workers still own
+   * @throws LockstepException with the code {@code worker-not-found}; then none of them drains
+   */
+  default int drain(String... workers) {
+    throw Defaults.unsupported(this, "drain");
+  }
+
+  /**
+   * Drains workers, and waits until they own nothing or are gone. The wait outlasts an outage, and
+   * its last request may exceed it by the client's timeout. The workers keep draining after a
+   * timeout or an interrupt.
+   *
+   * @return false if they still own shards after the wait, or after a cancellation of the drain
+   * @throws UnavailableException if the wait ends during an outage
+   */
+  default boolean drainAndWait(Duration wait, String... workers) throws InterruptedException {
+    return drainAndWait(wait, status -> {}, workers).isDone();
+  }
+
+  /**
+   * Like {@link #drainAndWait(Duration, String...)}, and shows why the workers still own shards.
+   *
+   * @param progress gets each status after which the wait goes on, on this thread
+   * @return the last status
+   */
+  default DrainStatus drainAndWait(Duration wait, Consumer<DrainStatus> progress, String... workers)
+      throws InterruptedException {
+    throw Defaults.unsupported(this, "drainAndWait");
+  }
+
+  /** Lets draining workers take their share again. */
+  default void cancelDrain(String... workers) {
+    throw Defaults.unsupported(this, "cancelDrain");
+  }
+
   /** Describes a read of the group's past changes. */
   ShardHistory history();
 
   /**
-   * Changes the number of shards. Running workers follow, and new ones must give the new count. It
-   * needs the permission {@code shard admin}, as {@link #removeWorker} and {@link #delete} do.
+   * Changes the number of shards. Running workers follow, and new ones give the new count or none.
+   * It needs the permission {@code shard admin}, as {@link #removeWorker} and {@link #delete} do.
    */
   void resize(int count);
 

@@ -11,7 +11,8 @@ package io.lockstep.client;
  * @param overdue the shards that have been moving for longer than their owner's ttl
  * @param reserved the shards that wait for a worker in its grace time
  * @param unowned the shards with neither an owner nor a reservation
- * @param balanced whether no move or reservation is open or pending
+ * @param balanced whether the group has a worker, no move or reservation is open or pending, and no
+ *     shard is failing or given back
  */
 public record ShardGroupInfo(
     Bytes name,

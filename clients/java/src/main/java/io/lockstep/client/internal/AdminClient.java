@@ -9,8 +9,10 @@ import io.lockstep.client.Json;
 import io.lockstep.client.LeaseInfo;
 import io.lockstep.client.LockInfo;
 import io.lockstep.client.Lockstep;
+import io.lockstep.client.LockstepException;
 import io.lockstep.client.Members;
 import io.lockstep.client.Quotas;
+import io.lockstep.client.ShardGroupHealth;
 import io.lockstep.client.ShardGroupInfo;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -98,6 +100,20 @@ record AdminClient(Api api, Lockstep client) implements Admin {
   @Override
   public Stream<ShardGroupInfo> shardGroups(String prefix) {
     return named("/v1/shards", prefix).map(ShardJson::summary);
+  }
+
+  @Override
+  public Stream<ShardGroupHealth.Summary> shardGroupsWithProblems(String prefix) {
+    Stream<Json> groups;
+    try {
+      groups = named("/v1/shards?problems", prefix);
+    } catch (LockstepException e) {
+      if (!e.code().equals("unknown-parameter") && !e.code().equals("level-too-low")) {
+        throw e;
+      }
+      groups = named("/v1/shards", prefix);
+    }
+    return groups.map(ShardJson::healthSummary).filter(ShardGroupHealth.Summary::hasProblems);
   }
 
   private Stream<Json> named(String path, String prefix) {

@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Grant;
+import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.ShardGroup;
 import java.util.HexFormat;
@@ -34,7 +35,19 @@ final class ShardClient {
     }
     GrantRequest request = GrantRequest.of(Grant.Kind.SHARD, List.of(name));
     return new ShardGroupRequest(
-        this, request, count, task -> Threads.daemon("shard", task), reason -> {});
+        this,
+        request,
+        count,
+        task -> Threads.daemon("shard", task),
+        reason -> {},
+        new ShardGroup.Listener() {});
+  }
+
+  /** Gives the refusal of an older node a message that says what its release lacks. */
+  static LockstepException nodeTooOld(LockstepException refusal, String lack) {
+    String message = "The node's release " + lack + ". Upgrade all members of the cluster.";
+    return new LockstepException(
+        refusal.code(), refusal.outcome(), refusal.status(), message, refusal);
   }
 
   String newWorkerName() {

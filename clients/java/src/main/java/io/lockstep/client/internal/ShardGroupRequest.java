@@ -1,12 +1,16 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Bytes;
+import io.lockstep.client.DrainStatus;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.ShardGroup;
+import io.lockstep.client.ShardGroupHealth;
 import io.lockstep.client.ShardGroupStatus;
 import io.lockstep.client.ShardHistory;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
@@ -22,7 +26,8 @@ record ShardGroupRequest(
     GrantRequest request,
     @Nullable Integer count,
     ThreadFactory threads,
-    Consumer<LockstepException> retryListener)
+    Consumer<LockstepException> retryListener,
+    Listener workerListener)
     implements ShardGroup {
   @Override
   public ShardGroup worker(String name) {
@@ -50,15 +55,46 @@ record ShardGroupRequest(
   }
 
   @Override
+  public ShardGroup initialDelay(Duration delay) {
+    return withDelay("initial_delay", delay);
+  }
+
+  @Override
+  public ShardGroup rebalanceDelay(Duration delay) {
+    return withDelay("rebalance_delay", delay);
+  }
+
+  @Override
   public ShardGroup threadFactory(ThreadFactory factory) {
     return new ShardGroupRequest(
-        client, request, count, Objects.requireNonNull(factory, "threads"), retryListener);
+        client,
+        request,
+        count,
+        Objects.requireNonNull(factory, "threads"),
+        retryListener,
+        workerListener);
   }
 
   @Override
   public ShardGroup onRetry(Consumer<LockstepException> listener) {
     return new ShardGroupRequest(
-        client, request, count, threads, Objects.requireNonNull(listener, "listener"));
+        client,
+        request,
+        count,
+        threads,
+        Objects.requireNonNull(listener, "listener"),
+        workerListener);
+  }
+
+  @Override
+  public ShardGroup listener(Listener listener) {
+    return new ShardGroupRequest(
+        client,
+        request,
+        count,
+        threads,
+        retryListener,
+        Objects.requireNonNull(listener, "listener"));
   }
 
   @Override
@@ -77,6 +113,27 @@ record ShardGroupRequest(
   @Override
   public ShardGroupStatus status() {
     return ShardJson.status(client.api.call(Request.get(request.path())).json());
+  }
+
+  @Override
+  public ShardGroupHealth health() {
+    return ShardJson.health(client.api.call(Request.get(request.path())).json());
+  }
+
+  @Override
+  public int drain(String... workers) {
+    return new ShardDrain(client.api, request.path(), workers).send(false);
+  }
+
+  @Override
+  public DrainStatus drainAndWait(Duration wait, Consumer<DrainStatus> progress, String... workers)
+      throws InterruptedException {
+    return new ShardDrain(client.api, request.path(), workers).sendAndWait(wait, progress);
+  }
+
+  @Override
+  public void cancelDrain(String... workers) {
+    new ShardDrain(client.api, request.path(), workers).send(true);
   }
 
   @Override
@@ -107,6 +164,17 @@ record ShardGroupRequest(
   }
 
   private ShardGroup with(GrantRequest changed) {
-    return new ShardGroupRequest(client, changed, count, threads, retryListener);
+    return new ShardGroupRequest(client, changed, count, threads, retryListener, workerListener);
+  }
+
+  /** Omits a delay of zero, because a cluster below level 5 refuses the field. */
+  private ShardGroup withDelay(String field, Duration delay) {
+    if (!delay.isZero()) {
+      return with(request.with(field, delay));
+    }
+    Map<String, Object> fields = new HashMap<>(request.fields());
+    fields.remove(field);
+    return with(
+        new GrantRequest(request.kind(), request.names(), request.ttl(), Map.copyOf(fields)));
   }
 }

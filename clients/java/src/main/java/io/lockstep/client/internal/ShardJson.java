@@ -1,6 +1,7 @@
 package io.lockstep.client.internal;
 
 import io.lockstep.client.Json;
+import io.lockstep.client.ShardGroupHealth;
 import io.lockstep.client.ShardGroupInfo;
 import io.lockstep.client.ShardGroupStatus;
 import io.lockstep.client.ShardGroupStatus.Assignment;
@@ -27,7 +28,29 @@ final class ShardJson {
         (int) json.number("overdue"),
         (int) json.number("reserved"),
         (int) json.number("unowned"),
-        json.flag("balanced"));
+        // A node of 0.4.0 calls a group without workers balanced.
+        json.flag("balanced") && json.number("worker_count") > 0);
+  }
+
+  static ShardGroupHealth.Summary healthSummary(Json json) {
+    return new ShardGroupHealth.Summary(
+        summary(json),
+        (int) json.number("failing", 0),
+        (int) json.number("given_back", 0),
+        (int) json.number("long_reserved", 0),
+        (int) json.number("draining", 0),
+        duration(json, "starts_in_ms"));
+  }
+
+  static ShardGroupHealth health(Json json) {
+    return new ShardGroupHealth(
+        healthSummary(json),
+        json.list("workers").stream().map(ShardJson::workerHealth).toList(),
+        json.list("shards").stream()
+            .filter(shard -> shard.has("failed_worker"))
+            .map(ShardJson::failure)
+            .toList(),
+        status(json));
   }
 
   static ShardGroupStatus status(Json json) {
@@ -59,6 +82,29 @@ final class ShardJson {
 
   static Optional<String> optional(Json json, String field) {
     return json.has(field) ? Optional.of(json.text(field)) : Optional.empty();
+  }
+
+  static Optional<Duration> duration(Json json, String field) {
+    return json.has(field) ? Optional.of(Duration.ofMillis(json.number(field))) : Optional.empty();
+  }
+
+  private static ShardGroupHealth.Worker workerHealth(Json json) {
+    return new ShardGroupHealth.Worker(
+        json.text("worker"),
+        json.flag("draining"),
+        (int) json.number("given_back", 0),
+        optional(json, "last_error"),
+        json.flag("crash_loop"),
+        duration(json, "waits_ms"));
+  }
+
+  private static ShardGroupHealth.Failure failure(Json json) {
+    return new ShardGroupHealth.Failure(
+        (int) json.number("shard"),
+        json.flag("failing"),
+        json.text("failed_worker"),
+        json.text("last_error", ""),
+        Duration.ofMillis(json.number("failed_ms", 0)));
   }
 
   private static Worker worker(Json json) {

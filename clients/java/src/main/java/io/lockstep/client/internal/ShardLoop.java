@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -30,21 +29,29 @@ final class ShardLoop implements WatchThread.Receiver {
   private final WatchClient watches;
   private final SpareThreads spares;
   private final ShardReleaser releaser;
+  private final GiveBacks giveBacks;
   private final ShardTasks tasks;
+  private final ShardGroup.Listener listener;
+  private final OwnedShards ownedShards;
   private @Nullable Throwable failure;
   private boolean interrupted;
+  private boolean removed;
 
   ShardLoop(
       WorkerLease lease,
       WatchClient watches,
       SpareThreads spares,
-      ThreadFactory threads,
+      ShardGroupRequest group,
       ShardGroup.Task task) {
     this.spares = spares;
     this.lease = lease;
     this.watches = watches;
     this.releaser = new ShardReleaser(lease, this::ended);
-    this.tasks = new ShardTasks(lease, threads, task, events::add, releaser);
+    this.giveBacks = new GiveBacks(lease, events::add);
+    this.tasks = new ShardTasks(lease, group.threads(), task, events::add, releaser, giveBacks);
+    this.listener = group.workerListener();
+    this.ownedShards = new OwnedShards(listener);
+    events.add(() -> listener.joined(lease.worker, lease.count));
   }
 
   /** Returns if the lease is lost, and throws if the worker must not join again. */
@@ -65,9 +72,12 @@ final class ShardLoop implements WatchThread.Receiver {
     } finally {
       watch.stop();
       releases.interrupt();
+      giveBacks.close();
       lease.leave();
       ended.countDown();
     }
+    ownedShards.clear();
+    reportShards();
     throwIfLeaving();
   }
 
@@ -83,7 +93,7 @@ final class ShardLoop implements WatchThread.Receiver {
   @Override
   public void frame(Json frame) {
     switch (frame.text("event")) {
-      case "change" -> events.add(() -> frame.list("events").forEach(this::apply));
+      case "change" -> events.add(() -> applyAll(frame.list("events")));
       case "state" -> events.add(() -> applyState(frame.list("items")));
       default -> {
         // The tasks continue during a reset, because the lease protects their shards.
@@ -124,7 +134,8 @@ final class ShardLoop implements WatchThread.Receiver {
   }
 
   private void applyState(List<Json> items) {
-    items.forEach(this::apply);
+    ownedShards.clear();
+    applyAll(items);
     Set<Integer> owned = new HashSet<>();
     boolean joined = false;
     for (Json item : items) {
@@ -139,24 +150,57 @@ final class ShardLoop implements WatchThread.Receiver {
     tasks.endedExcept(owned);
   }
 
+  private void applyAll(List<Json> changes) {
+    changes.forEach(this::apply);
+    reportShards();
+  }
+
+  private void reportShards() {
+    callListener(ownedShards::report);
+  }
+
+  /** A failure of the listener must not keep the rest of a frame from stopping tasks. */
+  private void callListener(Runnable call) {
+    try {
+      call.run();
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    }
+  }
+
   private void apply(Json event) {
     List<Integer> numbers = ShardJson.numbers(event);
     switch (event.text("type")) {
       case "resized" -> lease.count = ShardJson.count(event);
-      case "acquired" -> numbers.forEach(number -> tasks.acquired(number, event.number("token")));
-      case "moving" -> numbers.forEach(tasks::moving);
-      case "released", "expired" -> numbers.forEach(tasks::ended);
-      case "left", "away" -> lease.timer.lose("its lease has ended.");
-      case "removed" -> {
-        String message =
-            "An operator has removed the worker '%s' from '%s'. Start it again to rejoin."
-                .formatted(lease.worker, lease.group());
-        fail(new LockstepException("worker-removed", Outcome.NOT_APPLIED, message));
+      case "acquired" -> {
+        numbers.forEach(number -> tasks.acquired(number, event.number("token")));
+        ownedShards.add(numbers);
       }
+      case "moving" -> numbers.forEach(tasks::moving);
+      case "released", "expired" -> {
+        numbers.forEach(tasks::ended);
+        ownedShards.remove(numbers);
+      }
+      case "left", "away" -> lease.timer.lose("its lease has ended.");
+      case "removed" -> leaveAfterRemoval();
       default -> {
         // The other events change nothing for this worker.
       }
     }
+  }
+
+  /** Logs the cause at once, because the lease comes into doubt if the tasks are slow to end. */
+  private void leaveAfterRemoval() {
+    if (removed) {
+      return;
+    }
+    removed = true;
+    String message =
+        "An operator has removed the worker '%s' from '%s'. Start it again to rejoin."
+            .formatted(lease.worker, lease.group());
+    lease.api.log.warn(message);
+    fail(new LockstepException("worker-removed", Outcome.NOT_APPLIED, message));
+    callListener(listener::removed);
   }
 
   private void fail(Throwable cause) {

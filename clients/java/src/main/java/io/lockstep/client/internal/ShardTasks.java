@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class ShardTasks {
   private static final long PAUSE_MIN = Duration.ofMillis(100).toNanos();
   private static final long PAUSE_MAX = Duration.ofSeconds(10).toNanos();
+  private static final int FAILURES_TO_GIVE_BACK = 3;
+
+  /** After a run of this length, the earlier failures no longer count. */
+  private static final long HEALTHY_RUN = Duration.ofSeconds(30).toNanos();
 
   /** One grant of a shard. */
   private static final class Entry {
@@ -30,6 +34,7 @@ final class ShardTasks {
     final long token;
     boolean moving;
     long pause;
+    long failures;
     @Nullable HeldShard running;
 
     Entry(int number, long token) {
@@ -46,6 +51,7 @@ final class ShardTasks {
   private final ShardGroup.Task task;
   private final Executor loop;
   private final ShardReleaser releaser;
+  private final GiveBacks giveBacks;
   private final StoppingTasks stopping;
 
   /** The last grant of each shard. A released one stays, so that no event can start it again. */
@@ -59,12 +65,14 @@ final class ShardTasks {
       ThreadFactory factory,
       ShardGroup.Task task,
       Executor loop,
-      ShardReleaser releaser) {
+      ShardReleaser releaser,
+      GiveBacks giveBacks) {
     this.lease = lease;
     this.factory = factory;
     this.task = task;
     this.loop = loop;
     this.releaser = releaser;
+    this.giveBacks = giveBacks;
     this.stopping = new StoppingTasks(lease);
   }
 
@@ -84,6 +92,7 @@ final class ShardTasks {
       return;
     }
     entry.moving = true;
+    giveBacks.remove(number);
     if (entry.running == null) {
       releaser.add(number, entry.token);
     } else {
@@ -159,9 +168,10 @@ final class ShardTasks {
 
   /** Runs on the task's thread. */
   private void work(Entry entry, HeldShard shard) {
-    long start = System.nanoTime();
+    Clock clock = lease.api.settings().clock();
+    long start = clock.nanos();
     Throwable failure = call(shard);
-    long duration = System.nanoTime() - start;
+    long duration = clock.nanos() - start;
     shard.finish();
     loop.execute(() -> finished(entry, shard, duration, failure));
   }
@@ -187,6 +197,9 @@ final class ShardTasks {
     if (entry.moving) {
       releaser.add(entry.number, entry.token);
     }
+    if (duration >= HEALTHY_RUN) {
+      forgetFailures(entry);
+    }
     String subject = "The task of the shard '" + shard.name() + "'";
     if (failure instanceof Error error) {
       throw error;
@@ -202,7 +215,17 @@ final class ShardTasks {
       long millis = TimeUnit.NANOSECONDS.toMillis(entry.pause);
       lease.api.log.warn(subject + end + ". It starts again in " + millis + " ms.", failure);
       startAfter(entry, entry.pause);
+      if (failure == null) {
+        forgetFailures(entry);
+      } else if (++entry.failures >= FAILURES_TO_GIVE_BACK && !entry.moving) {
+        giveBacks.add(entry.number, entry.token, failure);
+      }
     }
+  }
+
+  private void forgetFailures(Entry entry) {
+    entry.failures = 0;
+    giveBacks.remove(entry.number);
   }
 
   private static boolean resultsFromStop(Throwable failure) {

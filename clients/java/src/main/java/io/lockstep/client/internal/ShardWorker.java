@@ -33,7 +33,7 @@ final class ShardWorker {
     WorkerLease lease = join(group.count());
     while (true) {
       long joinedAt = System.nanoTime();
-      client.run(new ShardLoop(lease, client.watches, spares, group.threads(), task));
+      client.run(new ShardLoop(lease, client.watches, spares, group, task));
       client.requireOpen();
       group.retryListener().accept(lease.timer.lostError());
       // Each join moves shards, so a worker that loses every lease at once must not spin.
@@ -83,8 +83,9 @@ final class ShardWorker {
     if (code.equals("interrupted") && Thread.interrupted()) {
       throw new InterruptedException(group.request().subject() + " was interrupted.");
     } else if (code.equals("no-such-route")) {
-      String message = "The node's release has no shards. Upgrade all members of the cluster.";
-      throw new LockstepException(code, failure.outcome(), failure.status(), message, failure);
+      throw ShardClient.nodeTooOld(failure, "has no shards");
+    } else if (code.equals("unknown-field")) {
+      throw ShardClient.nodeTooOld(failure, "has no initial delay and no rebalance delay");
     } else if (!code.equals("worker-exists")
         && !Failures.isTemporary(failure)
         && !LeaseClient.hasEnded(failure)) {
