@@ -37,6 +37,7 @@ import io.lockstep.cli.data.ReleaseCommand;
 import io.lockstep.cli.data.RevertCommand;
 import io.lockstep.cli.data.SemaphoresCommand;
 import io.lockstep.cli.data.ShardCommands;
+import io.lockstep.cli.data.ShardDrainCommand;
 import io.lockstep.cli.data.ShardHistoryCommand;
 import io.lockstep.cli.data.ShowCommand;
 import io.lockstep.cli.data.TxnCommand;
@@ -98,6 +99,7 @@ final class Commands {
           command("shards show", ShardCommands.Show.class),
           command("shards history", ShardHistoryCommand.class),
           command("shards resize", ShardCommands.Resize.class),
+          command("shards drain", ShardDrainCommand.class),
           command("shards remove", ShardCommands.Remove.class),
           command("shards delete", ShardCommands.Delete.class),
           group("lease", "Create, renew and end leases."),

@@ -70,7 +70,7 @@ public abstract class AdminCommand extends ClusterCommand {
     return collection + "/" + ApiRequest.escape(required(name));
   }
 
-  static String required(String name) {
+  protected static String required(String name) {
     if (name.isBlank()) {
       throw CommandException.usage("an argument is empty: give a name or an id");
     }

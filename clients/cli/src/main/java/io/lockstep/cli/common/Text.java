@@ -1,6 +1,8 @@
 package io.lockstep.cli.common;
 
+import java.util.BitSet;
 import java.util.Locale;
+import java.util.StringJoiner;
 
 /** Prepares text for people. */
 public final class Text {
@@ -52,5 +54,17 @@ public final class Text {
   /** Formats a count with a regular noun: {@code 1 key}, {@code 2 keys}. */
   public static String count(long count, String noun) {
     return count + " " + noun + (count == 1 ? "" : "s");
+  }
+
+  /** Formats numbers as in {@code 0-3,7,9-10}. */
+  public static String ranges(BitSet numbers) {
+    StringJoiner ranges = new StringJoiner(",");
+    int first = numbers.nextSetBit(0);
+    while (first >= 0) {
+      int last = numbers.nextClearBit(first) - 1;
+      ranges.add(first == last ? Integer.toString(first) : first + "-" + last);
+      first = numbers.nextSetBit(last + 1);
+    }
+    return ranges.toString();
   }
 }

@@ -44,7 +44,9 @@ public final class ShardCommands {
     protected int run() {
       if (group == null) {
         List<Json> items =
-            getAll(Targets.query(consistency.addTo(PATH), "prefix", prefix), "items");
+            getAll(Targets.query(consistency.addTo(PATH), "prefix", prefix), "items").stream()
+                .map(ShardOutput::corrected)
+                .toList();
         output().result(Json.object().put("items", items), ShardOutput.groups(items));
       } else if (prefix == null) {
         ShardOutput.print(get(consistency.addTo(path(PATH, group))), output());
@@ -70,8 +72,9 @@ public final class ShardCommands {
       description = {
         "Show the workers of a group and their shards.",
         "A shard is moving if its owner was asked to release it, and overdue if that was more than"
-            + " a ttl ago. A reserved shard waits for the restart of its worker. With -o json the"
-            + " result also has the tokens and leases."
+            + " a ttl ago. A reserved shard waits for the restart of its worker. A worker gives a"
+            + " shard back if its work keeps failing. The shard is failing if that happens wherever"
+            + " it can run. With -o json the result also has the tokens and leases."
       })
   public static final class Show extends OfGroup {
     @Mixin final StaleOption consistency = new StaleOption();
@@ -87,8 +90,8 @@ public final class ShardCommands {
   @Command(
       description = {
         "Change the number of shards of a group.",
-        "Running workers follow, and new workers must give the new count. A command that keeps its"
-            + " shard is not restarted, so it keeps its LOCKSTEP_SHARD_COUNT."
+        "Running workers follow, and new workers give the new count or none. A command that keeps"
+            + " its shard is not restarted, so it keeps its LOCKSTEP_SHARD_COUNT."
       },
       footer = "Example: lockstep shards resize orders 128")
   public static final class Resize extends OfGroup {

@@ -1,6 +1,7 @@
 package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.Table;
+import io.lockstep.cli.common.Text;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
@@ -35,7 +36,7 @@ public final class ShardHistoryCommand extends ChangeListCommand {
           change.text("type"),
           Fields.text(change, "count"),
           Fields.text(change, "worker"),
-          ShardOutput.ranges(shards));
+          Text.ranges(shards));
     }
     return table;
   }

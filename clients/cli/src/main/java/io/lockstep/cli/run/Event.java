@@ -1,6 +1,7 @@
 package io.lockstep.cli.run;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 
 /** Something that happens while a command runs. One thread handles all events in order. */
@@ -37,6 +38,18 @@ sealed interface Event {
 
   /** The worker wants the command to run for a shard. */
   record Requested(ShardRun run) implements Event {}
+
+  /** The worker has joined a group of this many shards. */
+  record Joined(String worker, int count) implements Event {}
+
+  /** The worker now owns these shards. */
+  record ShardsGained(List<Integer> shards) implements Event {}
+
+  /** The worker no longer owns these shards. */
+  record ShardsLost(List<Integer> shards) implements Event {}
+
+  /** An operator has removed the worker from its group. */
+  record Removed() implements Event {}
 
   /** A process waits on this pipe for the guard, and then becomes the command. */
   record Ready(long command, long pid, long parentPid, Path startPipe) implements OfCommand {}

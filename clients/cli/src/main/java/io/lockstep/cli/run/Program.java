@@ -25,6 +25,17 @@ final class Program {
     return status == NOT_EXECUTABLE || status == NOT_FOUND;
   }
 
+  /** Describes an exit status other than 0. */
+  static String describeFailure(int status) {
+    return "exit status "
+        + status
+        + switch (status) {
+          case NOT_EXECUTABLE -> ": a program is not executable";
+          case NOT_FOUND -> ": a program was not found";
+          default -> "";
+        };
+  }
+
   /** Fails as a shell would if the program cannot run, so that it need not wait for a grant. */
   void requireExecutable() {
     String name = words.get(0);

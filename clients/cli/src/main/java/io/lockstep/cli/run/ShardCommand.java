@@ -1,6 +1,8 @@
 package io.lockstep.cli.run;
 
 import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.Durations;
+import io.lockstep.cli.common.Text;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.ShardGroup;
 import java.io.IOException;
@@ -11,13 +13,16 @@ import picocli.CommandLine.Option;
 
 /** {@code lockstep shard}. */
 @Command(
-    customSynopsis = "lockstep shard NAME --count N [OPTIONS] -- COMMAND...",
+    customSynopsis = "lockstep shard NAME [--count N] [OPTIONS] -- COMMAND...",
     description = {
       "Join a group of workers, and run a command for each shard that this worker owns.",
       "Each command gets LOCKSTEP_SHARD (from 0), LOCKSTEP_SHARD_COUNT (at its start),"
           + " LOCKSTEP_LOCK_NAME (such as orders/7) and LOCKSTEP_LOCK_TOKEN, and no standard input."
           + " A command that exits starts again after 0.1 to 10 seconds. The statuses 126 and 127"
           + " mean that it cannot be started, and end the worker if no other command runs.",
+      "If a command fails three times in a row, each time within 30 seconds, the worker gives its"
+          + " shard back with the exit status. At level 5 the shard then moves if another worker"
+          + " can take it. The status 0 is no failure.",
       "When a shard must move, its command and all children get SIGTERM, and the shard moves"
           + " after they have ended. If renewals fail, all commands get SIGTERM when a quarter of"
           + " the ttl is left, and SIGKILL half a second before its end. The worker continues when"
@@ -30,13 +35,15 @@ public final class ShardCommand extends GuardedCommand {
   /** The guard must signal all commands within its margin, and its reports must fit in a pipe. */
   private static final int COMMANDS_MAX = 1_000;
 
+  private static final Duration DELAY_MAX = Duration.ofMinutes(10);
+
   @Option(
       names = "--count",
       paramLabel = "N",
-      required = true,
       description =
-          "The number of shards: 1 to 10000. It must be that of the group, if the group exists.")
-  int count;
+          "The number of shards: 1 to 10000. It creates the group, or must be that of the group."
+              + " Without it, the worker joins an existing group whatever its count.")
+  @Nullable Integer count;
 
   @Option(
       names = "--worker",
@@ -64,6 +71,27 @@ public final class ShardCommand extends GuardedCommand {
               + " It needs --worker.")
   Duration grace = Duration.ZERO;
 
+  @Option(
+      names = "--initial-delay",
+      paramLabel = "DURATION",
+      description =
+          "How long a group without workers waits for more of them, so that the first does not"
+              + " take all shards: up to 10m (default 0s). It needs level 5.")
+  Duration initialDelay = Duration.ZERO;
+
+  @Option(
+      names = "--rebalance-delay",
+      paramLabel = "DURATION",
+      description =
+          "How long after its join the worker takes only unowned and drained shards: up to 10m"
+              + " (default 0s). It needs level 5.")
+  Duration rebalanceDelay = Duration.ZERO;
+
+  @Option(
+      names = {"-q", "--quiet"},
+      description = "Print no line when the worker joins, or gains or loses shards.")
+  boolean quiet;
+
   @Override
   void validate() {
     super.validate();
@@ -74,20 +102,49 @@ public final class ShardCommand extends GuardedCommand {
       throw CommandException.usage(
           "--grace reserves shards for a name: add --worker with a name that a restart keeps");
     }
+    validateDelay("--initial-delay", initialDelay);
+    validateDelay("--rebalance-delay", rebalanceDelay);
+  }
+
+  private static void validateDelay(String option, Duration delay) {
+    if (delay.compareTo(DELAY_MAX) > 0) {
+      throw CommandException.usage(option + " is " + Durations.format(delay) + ": give up to 10m");
+    }
   }
 
   @Override
   protected int run() throws IOException, InterruptedException {
     Launcher launcher = prepare();
-    ShardGroup group = lockstep().shards(name, count).ttl(ttl).weight(weight).max(max);
+    ShardGroup group = count == null ? lockstep().shards(name) : lockstep().shards(name, count);
+    group = group.ttl(ttl).weight(weight).max(max);
+    group = group.initialDelay(initialDelay).rebalanceDelay(rebalanceDelay);
     if (worker != null) {
       group = group.worker(worker).grace(grace);
     }
+    ShardLog log = new ShardLog(output(), name, quiet, ttl, System::nanoTime);
     try {
-      return new ShardSupervisor(group.onRetry(this::warnOfRetry), output(), launcher).run();
+      return new ShardSupervisor(group.onRetry(this::warnOfRetry), output(), log, launcher).run();
+    } catch (LockstepException e) {
+      throw explain(e);
     } finally {
       launcher.reportDone();
     }
+  }
+
+  /** Names the option that helps after a refused join. */
+  private RuntimeException explain(LockstepException refusal) {
+    return switch (refusal.code()) {
+      case "count-differs" ->
+          CommandException.refused(
+              "the group has %s, not %s: leave out --count to join it as it is, or change it with"
+                      .formatted(Text.count(refusal.problem().number("count", 0), "shard"), count)
+                  + " 'lockstep shards resize' (count-differs)");
+      case "group-not-found" ->
+          CommandException.refused(
+              "no group has this name: check the spelling, or give --count to create it"
+                  + " (group-not-found)");
+      default -> refusal;
+    };
   }
 
   private void warnOfRetry(LockstepException cause) {

@@ -22,6 +22,9 @@ final class ShardRun {
   private Event.@Nullable Ready process;
   private @Nullable Integer status;
   private boolean cancelled;
+  private long cancelledAt;
+  private boolean reportedOverdue;
+  private boolean neverStarted;
   private boolean hasLeftovers;
   private boolean terminating;
   private boolean empty;
@@ -44,6 +47,7 @@ final class ShardRun {
       status = exit.status();
       guard.drain(number);
     } else if (event instanceof Event.Cancelled || event instanceof Event.Expired) {
+      cancelledAt = cancelled ? cancelledAt : System.nanoTime();
       cancelled = true;
       guard.cancel(number);
     } else if (event instanceof Event.Waiting waiting) {
@@ -79,6 +83,32 @@ final class ShardRun {
   /** The exit status, unless the command was asked to end. */
   @Nullable Integer unexpectedStatus() {
     return cancelled ? null : status;
+  }
+
+  /** Records that the launcher could not create the command's process. */
+  void markNeverStarted() {
+    neverStarted = true;
+  }
+
+  /** The reason for which the run has failed, or null. Any thread may ask after {@link #ended}. */
+  @Nullable String failure() {
+    if (neverStarted) {
+      return "no process could be started";
+    }
+    Integer exit = unexpectedStatus();
+    return exit == null || exit == 0 ? null : Program.describeFailure(exit);
+  }
+
+  /** Returns true once, if the command holds its shard back one ttl after it was asked to end. */
+  boolean becomesOverdue() {
+    boolean becomes =
+        cancelled
+            && !reportedOverdue
+            && System.nanoTime() - cancelledAt >= shard.ttl().toNanos()
+            && shard.isHeld()
+            && shard.stopReason().filter(reason -> reason != Shard.StopReason.DOUBT).isPresent();
+    reportedOverdue |= becomes;
+    return becomes;
   }
 
   /** The subshell that waits for the command reports no status if it is stopped or killed. */

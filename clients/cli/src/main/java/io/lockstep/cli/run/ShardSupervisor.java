@@ -24,15 +24,19 @@ final class ShardSupervisor {
   private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
   private final Map<Long, ShardRun> runs = new LinkedHashMap<>();
   private final Output output;
+  private final ShardLog log;
   private final Launcher launcher;
   private final ShardWorker worker;
   private final StartQueue starts;
   private final Guard guard;
   private Grant.State leaseState = Grant.State.HELD;
+  private boolean removed;
   private Event.@Nullable Signal interruption;
   private @Nullable CommandException failure;
 
-  ShardSupervisor(ShardGroup group, Output output, Launcher launcher) throws IOException {
+  ShardSupervisor(ShardGroup group, Output output, ShardLog log, Launcher launcher)
+      throws IOException {
+    this.log = log;
     this.output = output;
     this.launcher = launcher;
     this.worker = new ShardWorker(group, output, events::add);
@@ -50,6 +54,8 @@ final class ShardSupervisor {
     } finally {
       killCommands();
       worker.close();
+      events.forEach(this::handleMembership);
+      log.flush();
     }
   }
 
@@ -70,6 +76,7 @@ final class ShardSupervisor {
       checkProcesses();
       guard.checkGraces(events::add);
       checkLease();
+      log.tick();
     }
   }
 
@@ -90,7 +97,22 @@ final class ShardSupervisor {
         throw new CommandException(
             ExitStatus.LOST,
             "the guard process has died, so the commands were killed: start the worker again");
+      } else if (event != null) {
+        handleMembership(event);
       }
+    }
+  }
+
+  private void handleMembership(Event event) {
+    if (event instanceof Event.Joined joined) {
+      log.joined(joined.worker(), joined.count());
+    } else if (event instanceof Event.ShardsGained gained) {
+      log.gained(gained.shards());
+    } else if (event instanceof Event.ShardsLost lost) {
+      log.lost(lost.shards());
+    } else if (event instanceof Event.Removed) {
+      removed = true;
+      log.removed();
     }
   }
 
@@ -99,10 +121,17 @@ final class ShardSupervisor {
     launcher.continueParentIfStopped();
     for (ShardRun run : runs.values()) {
       run.checkParent(launcher);
+      if (!removed && run.becomesOverdue()) {
+        log.overdue(run.shard.number());
+      }
     }
     for (long command : starts.overdue()) {
       output.warn(
           "a process did not start, so the worker tries again: check the limit of processes");
+      ShardRun run = runs.get(command);
+      if (run != null) {
+        run.markNeverStarted();
+      }
       handleCommand(new Event.Cancelled(command));
     }
   }
@@ -121,7 +150,8 @@ final class ShardSupervisor {
     if (state == Grant.State.LOST || !launcher.isStopped()) {
       guard.setDeadline(shard::remaining, shard.ttl());
     }
-    if (state != leaseState && state == Grant.State.IN_DOUBT) {
+    // The cluster does not extend the lease of a removed worker.
+    if (state != leaseState && state == Grant.State.IN_DOUBT && !removed) {
       output.warn(
           "could not renew the worker's lease in time, so its commands are stopped: check the"
               + " cluster and the network, or give a longer --ttl");

@@ -3,14 +3,30 @@ package io.lockstep.cli.run;
 import io.lockstep.cli.common.Output;
 import io.lockstep.client.Shard;
 import io.lockstep.client.ShardGroup;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Takes part in a group on a thread of its own, and turns the client's tasks into events. */
-final class ShardWorker {
+/** Takes part in a group on a thread of its own, and turns the client's calls into events. */
+final class ShardWorker implements ShardGroup.Listener {
+  /** Tells the client that a command has failed. */
+  private static final class CommandFailed extends Exception {
+    private static final long serialVersionUID = 1;
+
+    CommandFailed(String reason) {
+      super(reason, null, false, false);
+    }
+
+    @Override
+    @SuppressWarnings("OverrideThrowableToString") // the client gives a shard back with this text
+    public String toString() {
+      return String.valueOf(getMessage());
+    }
+  }
+
   private final AtomicLong lastNumber = new AtomicLong(Guard.ONLY_COMMAND);
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   private final ShardGroup group;
@@ -35,14 +51,14 @@ final class ShardWorker {
 
   private void work() {
     try {
-      group.run(this::runCommand);
+      group.listener(this).run(this::runCommand);
     } catch (InterruptedException ignored) {
       // The worker has left the group.
     }
   }
 
   /** Returns only when no process of the command is left, because the release can follow. */
-  private void runCommand(Shard shard) {
+  private void runCommand(Shard shard) throws CommandFailed {
     ShardRun run = new ShardRun(lastNumber.incrementAndGet(), shard, output, events);
     CompletableFuture<?> end = CompletableFuture.anyOf(run.ended, closed);
     events.accept(new Event.Requested(run));
@@ -52,6 +68,30 @@ final class ShardWorker {
       events.accept(new Event.Cancelled(run.number));
       end.join();
     }
+    String reason = run.ended.isDone() ? run.failure() : null;
+    if (reason != null) {
+      throw new CommandFailed(reason);
+    }
+  }
+
+  @Override
+  public void joined(String worker, int count) {
+    events.accept(new Event.Joined(worker, count));
+  }
+
+  @Override
+  public void gained(List<Integer> shards) {
+    events.accept(new Event.ShardsGained(shards));
+  }
+
+  @Override
+  public void lost(List<Integer> shards) {
+    events.accept(new Event.ShardsLost(shards));
+  }
+
+  @Override
+  public void removed() {
+    events.accept(new Event.Removed());
   }
 
   /** Cancels all commands. The worker leaves the group after their end. */

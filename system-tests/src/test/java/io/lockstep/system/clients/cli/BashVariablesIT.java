@@ -124,7 +124,8 @@ class BashVariablesIT {
   @Test
   void workerStartsItsCommands() throws Exception {
     try (Job job =
-        launch("shard", "bash-shard", "--count=1", "--", "perl", "../probe.pl", "self")) {
+        launch(
+            "shard", "bash-shard", "--count=1", "--quiet", "--", "perl", "../probe.pl", "self")) {
       job.awaitOutput("started").signal("TERM");
       job.assertStatus(143);
       assertEquals("started\n", job.output());

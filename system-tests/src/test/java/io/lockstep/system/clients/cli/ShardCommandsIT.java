@@ -29,7 +29,7 @@ class ShardCommandsIT {
     String lease = join("sc/states", "a");
     assertLine("a active - 1 6 .* 6 6 0 0-5", run("shards", "sc/states"));
     assertLine("unowned: 6-7", run("shards", "sc/states"));
-    assertLine("sc/states 8 1 6 0 0 0 2 yes", run("shards", "--prefix", "sc/st"));
+    assertLine("sc/states 8 1 6 0 0 0 2 yes -", run("shards", "--prefix", "sc/st"));
     assertEquals(1, run("shards", "--prefix=sc/st", "-o", "json").json().list("items").size());
 
     assertLine("'sc/states' has 5 shards.", run("shards", "resize", "sc/states", "5"));
@@ -69,7 +69,6 @@ class ShardCommandsIT {
 
   @ParameterizedTest
   @CsvSource({
-    "shard g -- true, --count",
     "shard g --count 2 true, then --",
     "shard g --count 2 --grace 1m -- true, add --worker",
     "shard g --count 2 --max 1001 -- true, give 1 to 1000",

@@ -1,4 +1,4 @@
-package io.lockstep.cli.data;
+package io.lockstep.cli.common;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -7,12 +7,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The text for a set of shards. */
-class ShardOutputTest {
+class TextTest {
   @Test
   void consecutiveNumbersBecomeRanges() {
     BitSet numbers = new BitSet();
-    assertEquals("", ShardOutput.ranges(numbers));
+    assertEquals("", Text.ranges(numbers));
     IntStream.of(0, 1, 2, 4, 63, 64, 9999).forEach(numbers::set);
-    assertEquals("0-2,4,63-64,9999", ShardOutput.ranges(numbers));
+    assertEquals("0-2,4,63-64,9999", Text.ranges(numbers));
   }
 }
