@@ -68,7 +68,7 @@ final class ReferencePage {
       | 429 | `too-many-connections`, `answers-full`, `prefix-quota-exceeded`, \
       `user-quota-exceeded`, `rate-limited` | Too many connections are open, a prefix or the user \
       has reached a limit of its quota, or the \
-      table of stored responses is full and the request has an `Idempotency-Key`. |
+      table of stored answers is full and the request has an `Idempotency-Key`. |
       | 503 | `no-leader`, `overloaded`, `shutting-down`, `diverged`; reads: `too-stale` | This \
       node cannot serve the request now. Nothing was changed. |
       | 504 | writes: `outcome-unknown`; reads: `not-confirmed`, `revision-not-reached` | The \
