@@ -63,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  *       lost.
  *   <li>Free worker ids that were leased before are put in quarantine, because the old cluster may
  *       have leased them since. Worker ids that were never leased are free at once, although the
- *       old cluster may have leased them since (see docs/limits.md).
+ *       old cluster may have leased them since (see docs/how-to/back-up-and-restore.md).
  *   <li>Sequences and fences continue above all old values. This includes sequences and fences that
  *       this state does not contain.
  *   <li>The history is compacted. So a watch from any old revision reports a gap, even if this
