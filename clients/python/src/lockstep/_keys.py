@@ -160,7 +160,7 @@ class Keys:
 
     def touch(self, key: Data) -> bool:
         """Starts the `ttl` of a key again. Returns whether the key exists."""
-        # The replay of a stored response would not restart the time.
+        # The replay of a stored answer would not restart the time.
         request = Request("POST", *key_target("/v1/touch/", key), repeatable=True)
         return self._unless_missing(request) is not None
 
