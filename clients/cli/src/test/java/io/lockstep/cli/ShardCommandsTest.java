@@ -1,28 +1,22 @@
 package io.lockstep.cli;
 
+import static io.lockstep.cli.CannedNode.list;
+import static io.lockstep.cli.CannedNode.parse;
+import static io.lockstep.cli.CannedNode.problem;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.lockstep.cli.common.Invocation;
 import io.lockstep.client.Json;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,20 +25,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ShardCommandsTest {
   private static final String DRAINING = "{'owned':2}";
 
-  private final Queue<String> replies = new ConcurrentLinkedQueue<>();
-  private final List<String> requests = new CopyOnWriteArrayList<>();
-  private HttpServer node;
-
-  @BeforeEach
-  void start() throws IOException {
-    node = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    node.createContext("/", this::respond);
-    node.start();
-  }
+  private final CannedNode node = new CannedNode();
 
   @AfterEach
   void stop() {
-    node.stop(0);
+    node.close();
   }
 
   @Test
@@ -104,7 +89,7 @@ class ShardCommandsTest {
             drained(0, 0, ""));
 
     assertTrue(said.matches("Drained 'a'.\n.* 2 shards: no other worker can take them.*\n"), said);
-    assertEquals("/v1/shards/g?worker=a", requests.getLast());
+    assertEquals("/v1/shards/g?worker=a", node.requests.getLast());
   }
 
   @ParameterizedTest
@@ -128,7 +113,7 @@ class ShardCommandsTest {
     assertHas("Draining 'a', 'b', with 2 shards to go.", run(0, "shards drain g a b", DRAINING));
     assertHas("\"owned\":2", run(0, "shards drain g a -o json", DRAINING));
     assertHas("Cancelled the drain of 'a'.", run(0, "shards drain g a --cancel", DRAINING));
-    assertEquals(3, requests.size());
+    assertEquals(3, node.requests.size());
     assertHas("Upgrade", run(1, "shards drain g a", problem(404, "unknown-verb")));
   }
 
@@ -143,7 +128,7 @@ class ShardCommandsTest {
   })
   void wrongArgumentIsAUsageError(String arguments, String message) {
     assertHas(message, run(2, arguments));
-    assertEquals(List.of(), requests);
+    assertEquals(List.of(), node.requests);
   }
 
   private static String drained(int owned, int moving, String fields) {
@@ -172,45 +157,22 @@ class ShardCommandsTest {
     return json.toString();
   }
 
-  private static String list(String... groups) {
-    return "{'items':[" + String.join(",", groups) + "]}";
-  }
-
-  private static String problem(int status, String code) {
-    return "{'status':%s,'code':'%s','outcome':'not_applied'}".formatted(status, code);
-  }
-
-  private static Json parse(String text) {
-    return Json.parse(text.replace('\'', '"'));
-  }
-
   private static void assertHas(String part, String text) {
     assertTrue(text.contains(part), text);
   }
 
-  private void respond(HttpExchange exchange) throws IOException {
-    requests.add(exchange.getRequestURI().toString());
-    Json reply = parse(replies.remove());
-    byte[] body = reply.toBytes();
-    exchange.getResponseHeaders().add("Lockstep-Node", "n1");
-    exchange.sendResponseHeaders((int) reply.number("status", 200), body.length);
-    exchange.getResponseBody().write(body);
-    exchange.close();
-  }
-
   /** Returns the output and then the messages, with single spaces. It must use all responses. */
   private String run(int status, String arguments, String... responses) {
-    replies.addAll(List.of(responses));
+    node.replies.addAll(List.of(responses));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Map<String, String> environment =
-        Map.of("LOCKSTEP_ENDPOINTS", "http://127.0.0.1:" + node.getAddress().getPort());
+    Map<String, String> environment = Map.of("LOCKSTEP_ENDPOINTS", node.endpoint());
     InputStream in = InputStream.nullInputStream();
     int actual =
         Main.run(new Invocation(environment, in, out, err, false, false), arguments.split(" "));
     String said = (out.toString(UTF_8) + err.toString(UTF_8)).replaceAll(" +", " ");
     assertEquals(status, actual, said);
-    assertEquals(List.of(), List.copyOf(replies));
+    assertEquals(List.of(), List.copyOf(node.replies));
     assertFalse(said.contains("\033"), said);
     return said;
   }

@@ -54,8 +54,8 @@ public record ShardGroupHealth(
    * @param name its name
    * @param draining whether it hands its shards over
    * @param givenBack the shards of its share that it has given back
-   * @param lastError the reason with which it last gave one back
-   * @param crashLoop whether it keeps losing its lease soon after a join
+   * @param lastError the latest error of those shards, on any worker
+   * @param crashLoop whether repeated restarts have used up its grace time
    * @param waits the rest of its rebalance delay, or of its pause after a crash loop
    */
   public record Worker(

@@ -1,0 +1,65 @@
+package io.lockstep.cli;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.lockstep.client.Json;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** An HTTP server that gives prepared responses in order. Their JSON may have single quotes. */
+public final class CannedNode implements AutoCloseable {
+  public final Queue<String> replies = new ConcurrentLinkedQueue<>();
+
+  /** The targets of the requests. */
+  public final List<String> requests = new CopyOnWriteArrayList<>();
+
+  private final HttpServer server;
+
+  public CannedNode() {
+    try {
+      server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    server.createContext("/", this::respond);
+    server.start();
+  }
+
+  public static String list(String... items) {
+    return "{'items':[" + String.join(",", items) + "]}";
+  }
+
+  public static String problem(int status, String code) {
+    return "{'status':%s,'code':'%s','outcome':'not_applied'}".formatted(status, code);
+  }
+
+  static Json parse(String text) {
+    return Json.parse(text.replace('\'', '"'));
+  }
+
+  public String endpoint() {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  /** Without a prepared response the node has no leader. */
+  private void respond(HttpExchange exchange) throws IOException {
+    requests.add(exchange.getRequestURI().toString());
+    Json reply = parse(replies.isEmpty() ? problem(503, "no-leader") : replies.remove());
+    byte[] body = reply.toBytes();
+    exchange.getResponseHeaders().add("Lockstep-Node", "n1");
+    exchange.sendResponseHeaders((int) reply.number("status", 200), body.length);
+    exchange.getResponseBody().write(body);
+    exchange.close();
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}
