@@ -28,6 +28,7 @@ final class ShardWatch implements WatchConnection.Client {
 
   int count;
   boolean removed;
+  boolean draining;
   boolean ended;
 
   private final ShardWorkerClient worker;
@@ -92,6 +93,7 @@ final class ShardWatch implements WatchConnection.Client {
       case "synced" -> {
         grants.clear();
         ended = true;
+        draining = false;
         apply(initialItems, line);
       }
       case "change" -> apply(line.required("events"), line);
@@ -121,7 +123,9 @@ final class ShardWatch implements WatchConnection.Client {
         case "moving" ->
             shards.forEach(shard -> moving.add(Objects.requireNonNull(grants.get(shard))));
         case "released", "expired" -> shards.forEach(grants::remove);
-        case "freed" -> {}
+        case "draining" -> draining = true;
+        case "drain_cancelled" -> draining = false;
+        case "freed", "given_back" -> {}
         default -> throw new IllegalStateException("unexpected event: " + event);
       }
     }

@@ -106,6 +106,9 @@ final class RandomRun {
     access = new AccessGenerator(new SplittableRandom(seed));
     if (profile.shards()) {
       access.addShards();
+      if (lastLevel == Level.NEWEST) {
+        generator.withHandOvers();
+      }
     }
     this.profile = profile;
   }

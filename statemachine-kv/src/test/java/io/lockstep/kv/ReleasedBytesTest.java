@@ -71,6 +71,8 @@ class ReleasedBytesTest {
             "ReportBackup",
             "RetireBackups",
             "RemoveWorker",
+            "GiveBackShards",
+            "DrainWorkers",
             "DeleteGroup"),
         typesOfLaterReleases("requests.txt", Command.class));
   }
@@ -108,6 +110,8 @@ class ReleasedBytesTest {
             "ExpiryBacklog",
             "GroupJoined",
             "ShardsReleased",
+            "ShardsGivenBack",
+            "WorkersDrained",
             "WorkerRemoved",
             "GroupNotFound",
             "WorkerNotFound",

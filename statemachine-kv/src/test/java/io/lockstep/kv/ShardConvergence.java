@@ -24,18 +24,19 @@ import java.util.stream.Stream;
 
 /**
  * Checks that any state becomes balanced if the workers release what they are asked to, and nothing
- * else happens. No time passes, so absent workers keep their grace.
+ * else happens. No time passes, so absent workers keep their grace, and delays continue. {@link
+ * ShardLivenessRandomTest} lets time pass.
  */
 final class ShardConvergence {
   private static final int ROUNDS_MAX = 200;
 
   private final EntryApplier applier;
-  private final long firstRevision;
+  private final State first;
   private State state;
 
   private ShardConvergence(State state, SafetyRules rules) {
     this.state = state;
-    firstRevision = state.revision();
+    first = state;
     applier = new EntryApplier(rules);
   }
 
@@ -44,7 +45,7 @@ final class ShardConvergence {
     for (int round = 0; run.advance(); round++) {
       assertTrue(round < ROUNDS_MAX, "a rebalance ends");
     }
-    run.groups().forEach(ShardConvergence::checkShares);
+    run.groups().forEach(run::checkShares);
   }
 
   /** Returns false if there is no step and no release left. */
@@ -83,10 +84,13 @@ final class ShardConvergence {
   private void checkMove(Event event) {
     if (event instanceof Event.OfShard change && change.change() == ShardChange.MOVING) {
       ShardGroup group = state.shards().groups().require(change.group());
+      if (first.shards().groups().require(group.name()).givenBack().size() > 0) {
+        return; // These shards move on, and change the shares when their records end.
+      }
       for (int shard : group.workers().require(change.worker()).owned().list()) {
         assertTrue(
             change.shards().getFirst() >= group.count()
-                || group.grants().require(shard).token() <= firstRevision,
+                || group.grants().require(shard).token() <= first.revision(),
             () -> "a rebalance takes no shard from a worker to which it has granted one: " + event);
       }
     }
@@ -98,25 +102,46 @@ final class ShardConvergence {
         .toList();
   }
 
-  private static void checkShares(ShardGroup group) {
+  private void checkShares(ShardGroup group) {
+    long now = state.clusterTimeMillis();
     List<ShardWorker> present =
         group.workerList().stream().filter(worker -> !worker.isAway()).toList();
-    assertEquals(present.size() == group.workers().size(), group.isBalanced(), "balanced");
     assertEquals(
         group.grants().size(), group.grants().rank(group.count()), "shards below the count");
+    boolean starts = group.initialDelay().isRunning(now);
     for (ShardWorker worker : present) {
-      int max = worker.removed() ? 0 : worker.options().capacity();
-      assertTrue(worker.ownedCount() <= max, "a worker keeps its maximum");
+      assertTrue(worker.ownedCount() <= worker.capacity(), "a worker keeps its maximum");
       assertTrue(worker.reserved().isEmpty(), "a worker gets its reserved shards back");
-      if (worker.ownedCount() < max) {
-        assertTrue(group.unowned().isEmpty(), "no shard is unowned while a worker has room");
-        for (ShardWorker other : present) {
-          assertTrue(
-              (other.ownedCount() - 1) * worker.options().weight()
-                  < (worker.ownedCount() + 1) * other.options().weight(),
-              "shares follow the weights, except for rounding");
-        }
+      assertTrue(
+          starts || worker.ownedCount() == worker.capacity() || group.unowned().isEmpty(),
+          "no shard is unowned while a worker has room");
+    }
+    if (starts || present.stream().anyMatch(worker -> worker.waitMillis(now) > 0)) {
+      return;
+    }
+    assertEquals(
+        present.size() == group.workers().size()
+            && present.stream().anyMatch(worker -> !worker.removed())
+            && group.givenBack().size() == 0,
+        group.isBalanced(),
+        "balanced");
+    for (ShardWorker worker : present) {
+      if (worker.isActive()
+          && !group.isBroken(worker)
+          && group.assignedCount(worker) < worker.capacity()) {
+        present.forEach(other -> checkShare(group, worker, other));
       }
     }
+  }
+
+  /** Compares another worker with one that is active and has room. */
+  private static void checkShare(ShardGroup group, ShardWorker worker, ShardWorker other) {
+    assertTrue(
+        !other.draining() || group.assignedCount(other) == 0,
+        "a draining worker hands over what another can take");
+    assertTrue(
+        (group.assignedCount(other) - 1) * worker.options().weight()
+            < (group.assignedCount(worker) + 1) * other.options().weight(),
+        "shares follow the weights, except for rounding");
   }
 }

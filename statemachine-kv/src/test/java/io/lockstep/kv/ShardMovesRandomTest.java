@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Compares each rebalance with the best of all fair assignments, which a full search finds. */
@@ -100,7 +101,10 @@ class ShardMovesRandomTest {
         graceMillis);
   }
 
-  /** All ways to round the exact shares so that the workers take as many shards as they can. */
+  /**
+   * All ways to round the exact shares so that the workers take as many shards as they can. The
+   * rank rounds the shares below one shard, so they count as given.
+   */
   private static List<List<Integer>> fairCounts(ShardGroup group) {
     double low = 0;
     double high = group.count();
@@ -114,6 +118,7 @@ class ShardMovesRandomTest {
     }
     double[] shares = shares(group, high);
     long total = Math.round(Arrays.stream(shares).sum());
+    List<ShardWorker> owned = group.workerList();
     List<List<Integer>> fair = new ArrayList<>();
     for (int up = 0; up < 1 << shares.length; up++) {
       List<Integer> counts = new ArrayList<>();
@@ -122,7 +127,9 @@ class ShardMovesRandomTest {
             (int)
                 ((up >> i & 1) == 0 ? Math.floor(shares[i] + 1e-9) : Math.ceil(shares[i] - 1e-9)));
       }
-      if (counts.stream().mapToInt(count -> count).sum() == total) {
+      if (counts.stream().mapToInt(count -> count).sum() == total
+          && IntStream.range(0, shares.length)
+              .allMatch(i -> shares[i] > 1 - 1e-9 || counts.get(i) == owned.get(i).ownedCount())) {
         fair.add(counts);
       }
     }

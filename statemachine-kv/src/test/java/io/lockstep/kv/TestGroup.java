@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.FailedShard;
 import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.LockGuard;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.ShardLimits;
@@ -15,8 +17,12 @@ import io.lockstep.kv.command.WorkerOptions;
 import io.lockstep.kv.shard.ShardGrant;
 import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardWorker;
+import io.lockstep.kv.snapshot.KvSnapshot;
+import io.lockstep.kv.watch.Event;
+import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** The group "orders" in a {@link TestMachine}, with workers that act only when a test says so. */
 final class TestGroup {
@@ -24,9 +30,21 @@ final class TestGroup {
   static final long TTL = 10_000;
 
   final TestMachine cluster;
+  private final Bytes name;
 
   TestGroup(TestMachine cluster) {
+    this(cluster, NAME);
+  }
+
+  TestGroup(TestMachine cluster, Bytes name) {
     this.cluster = cluster;
+    this.name = name;
+  }
+
+  static TestGroup atFourthLevel() {
+    TestMachine cluster = new TestMachine();
+    cluster.apply(new Command.RaiseLevel(Level.FOURTH));
+    return new TestGroup(cluster);
   }
 
   static Command joinCommand(int count, String worker, WorkerOptions options) {
@@ -34,11 +52,11 @@ final class TestGroup {
   }
 
   ShardGroup state() {
-    return cluster.view().shards().groups().require(NAME);
+    return cluster.view().shards().groups().require(name);
   }
 
-  ShardWorker worker(String name) {
-    return state().workers().require(name);
+  ShardWorker worker(String worker) {
+    return state().workers().require(worker);
   }
 
   LeaseId join(int count, String worker) {
@@ -46,7 +64,10 @@ final class TestGroup {
   }
 
   LeaseId join(int count, String worker, WorkerOptions options) {
-    return cluster.apply(Result.GroupJoined.class, joinCommand(count, worker, options)).lease();
+    return cluster
+        .apply(
+            Result.GroupJoined.class, new Command.JoinGroup(name, count, worker, options, TTL, 5))
+        .lease();
   }
 
   void leave(String worker) {
@@ -54,14 +75,49 @@ final class TestGroup {
   }
 
   void resize(int count) {
-    cluster.apply(Result.Done.class, new Command.ResizeGroup(NAME, count));
+    cluster.apply(Result.Done.class, new Command.ResizeGroup(name, count));
   }
 
   Command releaseCommand(String worker, List<Integer> shards) {
     return new Command.ReleaseShards(
-        NAME,
+        name,
         worker(worker).lease(),
         shards.stream().map(shard -> new ShardToken(shard, token(shard))).toList());
+  }
+
+  Command giveBackCommand(String worker, List<Integer> shards) {
+    return new Command.GiveBackShards(
+        name,
+        worker(worker).lease(),
+        shards.stream()
+            .map(shard -> new FailedShard(new ShardToken(shard, token(shard)), "failed"))
+            .toList());
+  }
+
+  /** Returns the number of shards that must move. */
+  long giveBack(String worker, List<Integer> shards) {
+    return cluster.apply(Result.ShardsGivenBack.class, giveBackCommand(worker, shards)).moving();
+  }
+
+  void drain(String... workers) {
+    cluster.apply(
+        Result.WorkersDrained.class, new Command.DrainWorkers(name, List.of(workers), false));
+  }
+
+  /** The number of grants in the history. */
+  long grantCount() {
+    EventLog log = ((KvSnapshot) cluster.machine.snapshot()).state().log();
+    return LongStream.rangeClosed(1, cluster.revision())
+        .filter(log::contains)
+        .mapToObj(log::at)
+        .flatMap(revision -> revision.events().stream())
+        .mapToInt(
+            event ->
+                event instanceof Event.OfShard change
+                        && change.change() == Event.ShardChange.ACQUIRED
+                    ? change.shards().size()
+                    : 0)
+        .sum();
   }
 
   /** Applies empty entries as a leader would, and returns their number. */
@@ -95,8 +151,8 @@ final class TestGroup {
   void pass(long millis, String... renewing) {
     for (long left = millis; left > 0; left -= TTL / 2) {
       cluster.after(Math.min(left, TTL / 2));
-      for (String name : renewing) {
-        cluster.renewLease(worker(name).lease());
+      for (String worker : renewing) {
+        cluster.renewLease(worker(worker).lease());
       }
       runSteps();
     }

@@ -19,9 +19,11 @@ import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.DrainWorkers;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.GiveBackShards;
 import io.lockstep.kv.command.Command.JoinGroup;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -93,6 +95,7 @@ public final class AuditChanges {
       case SetLeaderZone(String zone) -> change("configure", "leader_zone", zone);
       case ResizeGroup resize -> change("resize_group", "count", resize.count());
       case RemoveWorker remove -> change("remove_worker", "worker", remove.worker());
+      case DrainWorkers drain -> json -> writeDrain(json, drain, withLists);
       case RaiseLevel(int level) -> change("raise_level", "level", level);
       case RetireBackups(String schedule) -> change("retire_backups", "schedule", schedule);
       case ClaimBackup _, ReportBackup _ -> null;
@@ -102,7 +105,7 @@ public final class AuditChanges {
       case CancelWait _, ConfirmWaiter _, LockForce _, Proclaim _, Transfer _ -> null;
       case ReserveIds _, TakeIds _, AdvanceFence _, LeaseWorkerId _, RemovePool _ -> null;
       case ArriveLatch _, RemoveLatch _, ClaimOnce _, FinishOnce _, RemoveOnce _ -> null;
-      case JoinGroup _, ReleaseShards _, DeleteGroup _ -> null;
+      case JoinGroup _, ReleaseShards _, GiveBackShards _, DeleteGroup _ -> null;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> null;
     };
   }
@@ -126,6 +129,16 @@ public final class AuditChanges {
     json.name("limits").begin();
     quota.limits().forEach((limit, value) -> json.field(limit.text(), value));
     json.end().end();
+  }
+
+  private static void writeDrain(JsonWriter json, DrainWorkers drain, boolean withLists) {
+    begin(json, drain.cancel() ? "cancel_drain" : "drain_workers");
+    if (withLists) {
+      json.name("workers").beginArray();
+      drain.workers().forEach(json::value);
+      json.endArray();
+    }
+    json.end();
   }
 
   private static void writeUndo(JsonWriter json, Undo undo) {

@@ -70,7 +70,7 @@ public final class ListPage {
    * @param nameOf returns null for a key that comes after all keys of the list
    * @param fields writes all fields of an item except its name
    */
-  <K, V> void write(
+  public <K, V> void write(
       MapCursor<K, V> cursor,
       Function<K, @Nullable Bytes> nameOf,
       Predicate<V> filter,
@@ -106,7 +106,7 @@ public final class ListPage {
   }
 
   /** Counts entries that were scanned within an item against the bound of the page. */
-  void countScanned(int entries) {
+  public void countScanned(int entries) {
     scanned += entries;
   }
 

@@ -25,6 +25,9 @@ public final class ShardFields {
       event.shards().forEach(json::value);
       json.endArray();
     }
+    if (event.change() == Event.ShardChange.GIVEN_BACK) {
+      json.field("reason", event.reason());
+    }
     return event.token() == 0 ? json : json.field("token", event.token());
   }
 }

@@ -10,6 +10,8 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.ShardLimits;
+import io.lockstep.kv.shard.FailureReport;
+import io.lockstep.kv.shard.GivenBack;
 import io.lockstep.kv.shard.ShardGrant;
 import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardSet;
@@ -17,6 +19,7 @@ import io.lockstep.kv.shard.ShardTargets;
 import io.lockstep.kv.shard.ShardWorker;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +34,15 @@ record GroupStatus(KvView view, ShardGroup group) {
     return group;
   }
 
-  static void writePage(ListPage page) {
+  static void writePage(ListPage page, boolean onlyProblems) {
     page.write(
         page.view.shards().groups().cursor(page.from()),
+        name -> name,
+        group -> {
+          // Some of the totals read all workers.
+          page.countScanned(group.workers().size());
+          return !onlyProblems || group.hasProblems(page.view.knownMillis());
+        },
         group -> new GroupStatus(page.view, group).writeTotals(page.json));
   }
 
@@ -55,7 +64,7 @@ record GroupStatus(KvView view, ShardGroup group) {
 
   private void addLists(ListResponse response, @Nullable String only) {
     List<ShardWorker> workers = group.workerList();
-    int[] targets = ShardTargets.of(group.count(), workers);
+    int[] targets = ShardTargets.of(group, view.knownMillis());
     List<Integer> positions = new ArrayList<>();
     ShardSet shards = only == null ? group.unowned() : ShardSet.EMPTY;
     @Nullable String[] reservedFor = new String[ShardLimits.COUNT_MAX];
@@ -74,22 +83,30 @@ record GroupStatus(KvView view, ShardGroup group) {
   }
 
   private void writeTotals(JsonWriter json) {
+    long now = view.knownMillis();
     json.field("count", group.count())
         .field("worker_count", group.workers().size())
         .field("owned", group.grants().size())
         .field("moving", group.moves().size())
-        .field("overdue", group.overdueCount(view.knownMillis()))
+        .field("overdue", group.overdueCount(now))
         .field("reserved", group.reservedCount())
         .field("unowned", group.unowned().size())
+        .field("failing", group.failingCount(now))
+        .field("given_back", group.givenBackCount(now))
+        .field("long_reserved", group.longReservedCount(now))
+        .field("draining", group.drainingCount())
         .field("balanced", group.isBalanced());
+    if (group.initialDelay().isRunning(now)) {
+      json.field("starts_in_ms", group.initialDelay().endMillis() - now);
+    }
   }
 
   private void writeWorker(JsonWriter json, ShardWorker worker, int target) {
     json.begin().field("worker", worker.name());
     LeaseId lease = worker.lease();
     if (lease == null) {
-      json.field("state", "away")
-          .field("expires_in_ms", Math.max(0, worker.graceEndMillis() - view.knownMillis()));
+      long end = worker.capacity() == 0 ? worker.graceEndMillis() : worker.reservationEndMillis();
+      json.field("state", "away").field("expires_in_ms", Math.max(0, end - view.knownMillis()));
     } else {
       json.field("state", worker.removed() ? "removed" : "active").field("lease", lease.toString());
       String user = view.listings().user(lease);
@@ -107,8 +124,25 @@ record GroupStatus(KvView view, ShardGroup group) {
         .field("owned", worker.ownedCount())
         .field("moving", worker.moving().size())
         .field("overdue", worker.moving().list().stream().filter(this::isOverdue).count())
-        .field("reserved", worker.reserved().size())
-        .end();
+        .field("reserved", worker.reserved().size());
+    writeConditions(json, worker);
+    json.end();
+  }
+
+  /** Writes why a worker may own less than its share. */
+  private void writeConditions(JsonWriter json, ShardWorker worker) {
+    long now = view.knownMillis();
+    ShardSet givenBack = group.givenBack().ofHome(worker.name());
+    json.field("draining", worker.draining())
+        .field("crash_loop", worker.isInCrashLoop(now))
+        .field("given_back", givenBack.size());
+    givenBack.list().stream()
+        .map(shard -> group.givenBack().require(shard).report())
+        .max(Comparator.comparingLong(FailureReport::millis))
+        .ifPresent(report -> json.field("last_error", report.reason()));
+    if (worker.waitMillis(now) > 0) {
+      json.field("waits_ms", worker.waitMillis(now));
+    }
   }
 
   private boolean isOverdue(int shard) {
@@ -127,6 +161,13 @@ record GroupStatus(KvView view, ShardGroup group) {
       json.field("state", "reserved").field("worker", reservedFor);
     } else {
       json.field("state", "unowned");
+    }
+    GivenBack given = group.givenBack().get(shard);
+    if (given != null) {
+      json.field("failing", given.isFailing(view.knownMillis()))
+          .field("last_error", given.report().reason())
+          .field("failed_worker", given.report().worker())
+          .field("failed_ms", Math.max(0, view.knownMillis() - given.report().millis()));
     }
     json.end();
   }

@@ -16,6 +16,7 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
@@ -23,6 +24,7 @@ import io.lockstep.kv.command.ShardLimits;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** {@code /v1/shards/{group}}: routes the requests, and serves those of operators. */
@@ -48,7 +50,14 @@ public final class ShardsResource implements Resource {
 
   /** The resource for {@link #PATH}. */
   public static Resource list(Reads reads) {
-    return new ListResource(reads, PATH, ObjectKind.SHARD, query -> GroupStatus::writePage);
+    return new ListResource(
+        reads,
+        PATH,
+        ObjectKind.SHARD,
+        query -> {
+          boolean problems = query.flag("problems");
+          return page -> GroupStatus.writePage(page, problems);
+        });
   }
 
   @Override
@@ -95,10 +104,14 @@ public final class ShardsResource implements Resource {
         switch (target.verb()) {
           case "join" -> json -> workers.join(exchange, group, json);
           case "release" -> json -> workers.release(exchange, group, json);
+          case "give-back" -> json -> workers.giveBack(exchange, group, json);
           case "sign" -> json -> workers.sign(exchange, group, json);
           case "resize" -> json -> resize(exchange, group, json);
           case "remove" -> json -> remove(exchange, group, json);
-          default -> throw target.refuse("join", "release", "sign", "resize", "remove");
+          case "drain" -> json -> drain(exchange, group, json);
+          default ->
+              throw target.refuse(
+                  "join", "release", "give-back", "sign", "resize", "remove", "drain");
         };
     exchange.route(VERB_ROUTE + target.verb());
     Keys.requireGroup(group);
@@ -118,6 +131,30 @@ public final class ShardsResource implements Resource {
                 200,
                 applied.revision(),
                 x.json().begin().key("name", group).field("count", count).end()));
+  }
+
+  private void drain(Exchange exchange, Bytes group, JsonBody json) {
+    List<String> names = json.texts("workers", ShardLimits.WORKERS_MAX);
+    boolean cancel = json.bool("cancel", false);
+    json.finish();
+    if (names == null || names.isEmpty()) {
+      throw json.refuse("workers", "must list at least one worker");
+    }
+    for (String name : names) {
+      if (name.isEmpty() || Bytes.utf8(name).length() > FieldCodec.TEXT_BYTES_MAX) {
+        throw json.refuse(
+            "workers", "must list names of 1 to " + FieldCodec.TEXT_BYTES_MAX + " bytes");
+      }
+    }
+    mutations.submit(
+        exchange,
+        new Command.DrainWorkers(group, names, cancel),
+        json,
+        (x, applied, result) -> {
+          long owned = Mutations.expect(Result.WorkersDrained.class, result).owned();
+          JsonWriter out = x.json().begin().key("name", group).field("owned", owned);
+          x.answer(200, applied.revision(), out.end());
+        });
   }
 
   private void remove(Exchange exchange, Bytes group, JsonBody json) {

@@ -11,6 +11,7 @@ import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.TimeToLive;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.FailedShard;
 import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Need;
@@ -23,10 +24,15 @@ import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.command.WorkerOptions;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.Coordinator;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 
-/** Serves the requests of a worker: join, release and sign. */
+/** Serves the requests of a worker: join, release, give back and sign. */
 record WorkerRequests(
     Coordinator coordinator, Mutations mutations, Reads reads, GrantSigner signer) {
   void join(Exchange exchange, Bytes group, JsonBody json) {
@@ -50,16 +56,7 @@ record WorkerRequests(
 
   void release(Exchange exchange, Bytes group, JsonBody json) {
     LeaseId lease = json.lease("lease");
-    List<JsonBody> items = json.objects("shards", ShardLimits.RELEASES_MAX);
-    json.finish();
-    if (items == null || items.isEmpty()) {
-      throw json.refuse("shards", "must list at least one shard with its token");
-    }
-    List<ShardToken> shards = new ArrayList<>(items.size());
-    for (JsonBody item : items) {
-      shards.add(new ShardToken(shardNumber(item), item.number("token", 1)));
-      item.finish();
-    }
+    List<ShardToken> shards = shards(json, WorkerRequests::grant);
     mutations.submit(
         exchange,
         new Command.ReleaseShards(group, lease, shards),
@@ -67,6 +64,19 @@ record WorkerRequests(
         (x, applied, result) -> {
           long released = Mutations.expect(Result.ShardsReleased.class, result).released();
           x.answer(200, applied.revision(), x.json().begin().field("released", released).end());
+        });
+  }
+
+  void giveBack(Exchange exchange, Bytes group, JsonBody json) {
+    LeaseId lease = json.lease("lease");
+    List<FailedShard> shards = shards(json, item -> new FailedShard(grant(item), reason(item)));
+    mutations.submit(
+        exchange,
+        new Command.GiveBackShards(group, lease, shards),
+        json,
+        (x, applied, result) -> {
+          long moving = Mutations.expect(Result.ShardsGivenBack.class, result).moving();
+          x.answer(200, applied.revision(), x.json().begin().field("moving", moving).end());
         });
   }
 
@@ -91,14 +101,49 @@ record WorkerRequests(
     return json.numberIn("shard", 0, ShardLimits.COUNT_MAX - 1);
   }
 
-  private static WorkerOptions options(JsonBody json) {
-    long graceMillis = json.duration("grace", 0);
-    if (graceMillis > ShardLimits.GRACE_MILLIS_MAX) {
-      throw Durations.outOfRange("grace", 0, ShardLimits.GRACE_MILLIS_MAX);
+  /** Reads the last field of a body, which lists shards. */
+  private static <T> List<T> shards(JsonBody json, Function<JsonBody, T> read) {
+    List<JsonBody> items = json.objects("shards", ShardLimits.RELEASES_MAX);
+    json.finish();
+    if (items == null || items.isEmpty()) {
+      throw json.refuse("shards", "must list at least one shard with its token");
     }
+    List<T> shards = new ArrayList<>(items.size());
+    for (JsonBody item : items) {
+      shards.add(read.apply(item));
+      item.finish();
+    }
+    return shards;
+  }
+
+  private static ShardToken grant(JsonBody item) {
+    return new ShardToken(shardNumber(item), item.number("token", 1));
+  }
+
+  /** Cuts a long reason between two characters. */
+  private static String reason(JsonBody item) {
+    CharBuffer text = CharBuffer.wrap(Objects.requireNonNullElse(item.text("reason"), ""));
+    StandardCharsets.UTF_8
+        .newEncoder()
+        .encode(text, ByteBuffer.allocate(ShardLimits.REASON_BYTES_MAX), true);
+    return text.flip().toString();
+  }
+
+  private static WorkerOptions options(JsonBody json) {
+    long graceMillis = duration(json, "grace", ShardLimits.GRACE_MILLIS_MAX);
     return new WorkerOptions(
         json.numberIn("weight", 1, ShardLimits.WEIGHT_MAX, 1),
         json.numberIn("max", 1, ShardLimits.COUNT_MAX, 0),
-        graceMillis);
+        graceMillis,
+        duration(json, "initial_delay", ShardLimits.DELAY_MILLIS_MAX),
+        duration(json, "rebalance_delay", ShardLimits.DELAY_MILLIS_MAX));
+  }
+
+  private static long duration(JsonBody json, String name, long millisMax) {
+    long millis = json.duration(name, 0);
+    if (millis > millisMax) {
+      throw Durations.outOfRange(name, 0, millisMax);
+    }
+    return millis;
   }
 }

@@ -35,7 +35,10 @@ final class ShardScript {
       throws IOException {
     List<String> grants =
         Collections.nCopies(times, "{'shard':" + shard + ",'token':" + token + "}");
-    post(status, ":release", "{'lease':'" + lease + "','shards':" + grants + "}");
+    String body = "{'lease':'" + lease + "','shards':" + grants + "}";
+    post(status, ":release", body);
+    // Giving back has the same body and the same refusals, but needs no moving shard.
+    post(status == 409 ? 200 : status, ":give-back", body);
   }
 
   /** Leaves the group {@code orders} behind. */
@@ -54,6 +57,11 @@ final class ShardScript {
     release(200, lease, 1, token, 1);
     release(404, "00000000ffff0001ffff", 1, token, 1);
     release(404, request(201, "POST", "/v1/leases").get("id").asText(), 1, token, 1);
+    post(200, ":drain", "{'workers':['a','b']}");
+    post(200, ":drain", "{'workers':['a','b'],'cancel':true}");
+    post(404, ":drain", "{'workers':['c']}");
+    post(422, ":drain", "{'workers':" + Collections.nCopies(1_001, "'a'") + "}");
+    request(200, "GET", "/v1/shards?problems");
     post(200, ":resize", "{'count':5}");
     post(404, ":remove", "{'worker':'c'}");
     post(200, ":remove", "{'worker':'b'}");
@@ -80,6 +88,7 @@ final class ShardScript {
     post(404, ":sign", "{'lease':'" + lease + "','shard':0}");
     post(404, ":resize", "{'count':5}");
     post(404, ":remove", "{'worker':'a'}");
+    post(404, ":drain", "{'workers':['a']}");
     release(404, lease, 0, 1, 1);
   }
 }

@@ -68,6 +68,11 @@ class ShardAccessTest {
     assertEquals(
         "2", fieldOfEach(ok(http.post("/v1/leases/" + lease + ":renew", "", ann)), "grants_held"));
     ok(groups.release("orders", lease, 1, token(), ann));
+    String report = "{'lease':'%s','shards':[{'shard':0,'token':%d}]}".formatted(lease, token());
+    ok(groups.post("orders:give-back", report, ann));
+    ok(groups.post("orders:drain", "{'workers':['a']}", ann));
+    refused("forbidden", groups.post("other:drain", "{'workers':['a']}", ann));
+    refused("forbidden", groups.post("other:give-back", report, ann));
     refused("forbidden", groups.post("orders:resize", "{'count':3}", ann));
     refused("forbidden", groups.post("orders:remove", "{'worker':'b'}", ann));
     refused("forbidden", http.delete("/v1/leases/" + lease, writerOfOrders("bob")));
@@ -111,9 +116,15 @@ class ShardAccessTest {
   void auditLinesNameTheChangeOfAGroup() throws Exception {
     groups.join("orders", 2, "a", ann);
     ok(groups.post("orders:resize", "{'count':3}", boss));
+    ok(groups.post("orders:drain", "{'workers':['a']}", ann));
+    ok(groups.post("orders:drain", "{'workers':['a'],'cancel':true}", ann));
     ok(groups.post("orders:remove", "{'worker':'a'}", boss));
     for (String change :
-        List.of("\"resize_group\",\"count\":3", "\"remove_worker\",\"worker\":\"a\"")) {
+        List.of(
+            "\"drain_workers\",\"workers\":[\"a\"]",
+            "\"cancel_drain\"",
+            "\"resize_group\",\"count\":3",
+            "\"remove_worker\",\"worker\":\"a\"")) {
       Waiting.until(
           change,
           () ->

@@ -382,6 +382,11 @@ final class Draft {
             nextRevision(), events.size(), change, group, worker, changed.list(), token));
   }
 
+  void shardsGivenBack(ShardGroup group, ShardWorker worker, List<Integer> failed, String reason) {
+    meter.change(3L + failed.size());
+    events.add(ShardEvents.givenBack(nextRevision(), events.size(), group, worker, failed, reason));
+  }
+
   void onceChanged(OnceChange change, Bytes name, Bytes period, long token) {
     events.add(new Event.OfOnce(nextRevision(), events.size(), change, name, period, token));
   }

@@ -101,7 +101,7 @@ final class HistoryBudget {
     ShardGroup group = draft.shards.groups().require(moves.group());
     String worker = moves.worker();
     if (worker != null) {
-      return ShardTargets.of(group.count(), group.workerList())[group.workers().rank(worker)];
+      return ShardTargets.of(group, ShardGroup.NEVER)[group.workers().rank(worker)];
     }
     return Math.abs(group.count() - before.shards().groups().require(group.name()).count());
   }

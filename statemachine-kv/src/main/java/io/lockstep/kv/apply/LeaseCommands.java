@@ -188,7 +188,7 @@ final class LeaseCommands {
       KeyCommands.removeDetached(draft, record, change);
     }
     LatchOnceCommands.endClaim(draft, lease, leaseEnd);
-    ShardCommands.endLease(draft, lease.id(), leaseEnd);
+    ShardCommands.endLease(draft, lease, leaseEnd);
   }
 
   private static void endWithWorkerId(Draft draft, Lease lease, LeaseEnd leaseEnd, long revision) {

@@ -189,6 +189,7 @@ public final class Needs {
   private static Verb verbOf(Command.OfShards command) {
     return switch (command) {
       case Command.JoinGroup _, Command.ReleaseShards _ -> Verb.WRITE;
+      case Command.GiveBackShards _, Command.DrainWorkers _ -> Verb.WRITE;
       case Command.ResizeGroup _, Command.RemoveWorker _, Command.DeleteGroup _ -> Verb.ADMIN;
     };
   }

@@ -1,6 +1,7 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaLimit;
@@ -57,7 +58,7 @@ final class ObjectBudget {
     return null;
   }
 
-  /** A group counts for the user whose join or resize has changed its size last. */
+  /** A group counts for the user whose command has changed its size last. */
   private static @Nullable Failure chargeGroup(Draft draft, State before, Bytes name, String user) {
     long earlier = groupBytes(before.shards(), name);
     long bytes = groupBytes(draft.shards, name);
@@ -79,6 +80,26 @@ final class ObjectBudget {
     }
     draft.access = draft.access.with(quotas.with(charges));
     return null;
+  }
+
+  /** Lowers the charge for a group that has shrunk, for example because a worker has left. */
+  static void refundGroup(Draft draft, ShardGroup group) {
+    QuotaTable quotas = draft.access.quotas();
+    var charge =
+        quotas
+            .objects()
+            .entries()
+            .cursor(new ObjectCharges.Key(ObjectKind.SHARD, group.name(), ""))
+            .next();
+    if (draft.level >= Level.FIFTH
+        && charge != null
+        && charge.key().kind() == ObjectKind.SHARD
+        && charge.key().name().equals(group.name())
+        && charge.value() > group.weightBytes()) {
+      ObjectCharges lower =
+          quotas.objects().plus(charge.key(), group.weightBytes() - charge.value());
+      draft.access = draft.access.with(quotas.with(lower));
+    }
   }
 
   private static long groupBytes(ShardTable table, Bytes name) {

@@ -334,7 +334,12 @@ final class OverdueDependencies {
   private void group(Command.OfShards command) {
     switch (command) {
       case Command.ReleaseShards release -> lease(release.lease());
+      case Command.GiveBackShards give -> {
+        lease(give.lease());
+        workers(give.group());
+      }
       case Command.JoinGroup _,
+          Command.DrainWorkers _,
           Command.ResizeGroup _,
           Command.RemoveWorker _,
           Command.DeleteGroup _ ->

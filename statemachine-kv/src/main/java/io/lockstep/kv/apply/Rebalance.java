@@ -1,32 +1,28 @@
 package io.lockstep.kv.apply;
 
-import io.lockstep.kv.lease.Lease;
+import io.lockstep.kv.command.Level;
 import io.lockstep.kv.map.MapCursor;
-import io.lockstep.kv.shard.ShardGrant;
 import io.lockstep.kv.shard.ShardGroup;
+import io.lockstep.kv.shard.ShardPlan;
 import io.lockstep.kv.shard.ShardSet;
-import io.lockstep.kv.shard.ShardTargets;
 import io.lockstep.kv.shard.ShardWorker;
 import io.lockstep.kv.watch.Event.ShardChange;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 
 /**
- * One step that brings the workers of a group closer to their {@link ShardTargets}. A command for a
+ * One step that brings the workers of a group closer to their {@link ShardPlan}. A command for a
  * group ends with a step. The leader appends empty entries for further steps, and for those after
- * an expiry.
+ * an expiry or a delay.
  */
 final class Rebalance {
   private final Draft draft;
-  private ShardGroup group;
-  private int shardsLeft;
+  private final StepChanges step;
   private int freedCount;
-  private long nextStepMillis = ShardGroup.NEVER;
 
   private Rebalance(Draft draft, ShardGroup group) {
     this.draft = draft;
-    this.group = group;
-    shardsLeft = draft.rules.shardStep();
+    step = new StepChanges(draft, group);
   }
 
   /** Runs the steps that have waited longest, each with its own revision. */
@@ -38,124 +34,126 @@ final class Rebalance {
       if (group.nextStepMillis() > draft.now) {
         return;
       }
-      left -= 1 + group.workers().size() + step(draft, group);
+      left -= 1 + group.workers().size() + group.givenBack().size() + step(draft, group);
       draft.closeRevision();
     }
   }
 
   /** Runs a step, and stores the group. Returns the number of shards that the step has changed. */
   static int step(Draft draft, ShardGroup group) {
-    Rebalance step = new Rebalance(draft, group);
-    step.run();
-    draft.shards = draft.shards.with(step.group.withNextStep(step.nextStepMillis));
-    return draft.rules.shardStep() - step.shardsLeft + step.freedCount;
+    Rebalance rebalance = new Rebalance(draft, group);
+    rebalance.run();
+    ShardGroup result = rebalance.step.result();
+    draft.shards = draft.shards.with(result);
+    ObjectBudget.refundGroup(draft, result);
+    return rebalance.step.takenCount() + rebalance.freedCount;
   }
 
   private void run() {
-    draft.meter.search(group.workers().size());
+    draft.meter.search(step.group.workers().size());
+    if (draft.level >= Level.FIFTH) {
+      // The ranks, the further divisions, and the candidates for given-back shards.
+      draft.meter.change((long) step.group.workers().size() + step.group.givenBack().size());
+    }
     if (hasOverdueLease()) {
       // Expiry ends that lease soon. Until then the targets would count a dead worker.
-      nextStepMillis = draft.now;
+      step.stepAgainAt(draft.now);
       return;
     }
-    group.workerList().forEach(this::endGrace);
-    List<ShardWorker> workers = group.workerList();
-    int[] targets = ShardTargets.of(group.count(), workers);
-    for (int i = 0; i < targets.length; i++) {
-      freeSurplus(workers.get(i), targets[i]);
+    step.group.workerList().stream().filter(ShardWorker::isAway).forEach(this::checkGrace);
+    GivenBackEnds.clearRecovered(step);
+    ShardPlan plan = new ShardPlan(step.group, draft.now);
+    if (GivenBackEnds.clearForShares(step, plan)) {
+      // The shards now count for other workers, so the plan is out of date.
+      step.stepAgainAt(draft.now);
+      return;
+    }
+    step.stepAgainAt(plan.nextChangeMillis());
+    follow(plan);
+  }
+
+  private void follow(ShardPlan plan) {
+    List<ShardWorker> workers = plan.workers();
+    for (int i = 0; i < workers.size(); i++) {
+      freeSurplus(workers.get(i), plan.limit(i));
     }
     // Grants precede new moves, because an unowned shard does no work.
-    for (int i = 0; i < targets.length; i++) {
-      if (!workers.get(i).isAway()) {
-        grant(workers.get(i), targets[i]);
+    for (boolean delayed : List.of(false, true)) {
+      for (int i = 0; i < workers.size(); i++) {
+        ShardWorker worker = workers.get(i);
+        if (!worker.isAway() && worker.isDelayed(draft.now) == delayed) {
+          grant(worker, plan.limit(i), plan.shortfall(i));
+        }
       }
     }
-    for (int i = 0; i < targets.length; i++) {
-      moveSurplus(workers.get(i), targets[i]);
+    GivenBackRounds.advance(step, plan);
+    for (int i = 0; i < workers.size(); i++) {
+      moveSurplus(workers.get(i), plan.limit(i));
     }
   }
 
   private boolean hasOverdueLease() {
     return draft.rules.due(draft.now, draft.leases.firstDeadlineMillis())
-        && group.workerList().stream()
-            .anyMatch(
-                worker ->
-                    !worker.isAway()
-                        && draft.rules.due(draft.now, leaseOf(worker).deadlineMillis()));
+        && step.group.workerList().stream()
+            .filter(worker -> !worker.isAway())
+            .map(worker -> draft.leases.require(worker.requireLease()))
+            .anyMatch(lease -> draft.rules.due(draft.now, lease.deadlineMillis()));
   }
 
-  private void endGrace(ShardWorker worker) {
-    if (worker.isAway() && draft.rules.due(draft.now, worker.graceEndMillis())) {
+  private void checkGrace(ShardWorker worker) {
+    if (draft.rules.due(draft.now, worker.graceEndMillis())) {
       freedCount += worker.reserved().size();
-      group = ShardCommands.leave(draft, group, worker);
-    } else if (worker.isAway()) {
-      nextStepMillis = Math.min(nextStepMillis, worker.graceEndMillis() + 1);
+      step.group = ShardCommands.leave(draft, step.group, worker);
+    } else if (draft.rules.due(draft.now, worker.reservationEndMillis())) {
+      // The worker stays in the list, so that its return is recognized.
+      step.group = step.group.withWorker(worker.withGraceUsedUp());
+      step.stepAgainAt(worker.graceEndMillis() + 1);
+    } else {
+      step.stepAgainAt(worker.reservationEndMillis() + 1);
     }
   }
 
-  /** Frees the reserved shards above the target. No owner must release them. */
-  private void freeSurplus(ShardWorker worker, int target) {
-    ShardSet surplus = worker.reserved().minus(reservedWithin(worker, target));
+  /** Frees the reserved shards above the limit. No owner must release them. */
+  private void freeSurplus(ShardWorker worker, int limit) {
+    ShardSet surplus = worker.reserved().minus(reservedWithin(worker, limit));
     if (surplus.isEmpty()) {
       return;
     }
     freedCount += surplus.size();
-
-    group = group.withoutReservations(worker.name(), surplus);
-    draft.shardsChanged(ShardChange.FREED, group, worker, surplus);
+    step.group = step.group.withoutReservations(worker.name(), surplus);
+    draft.shardsChanged(ShardChange.FREED, step.group, worker, surplus);
     // The targets depend on the reservations.
-    nextStepMillis = draft.now;
+    step.stepAgainAt(draft.now);
   }
 
-  private ShardSet reservedWithin(ShardWorker worker, int target) {
-    return worker.reserved().below(group.count()).first(shortfall(worker, target));
+  private ShardSet reservedWithin(ShardWorker worker, int limit) {
+    ShardSet reserved = worker.reserved().below(step.group.count());
+    return reserved.isEmpty()
+        ? reserved
+        : reserved.first(limit - step.group.assignedCount(worker) + reserved.size());
   }
 
-  private int shortfall(ShardWorker worker, int target) {
-    return target - worker.kept().below(group.count()).size();
-  }
-
-  private void grant(ShardWorker worker, int target) {
-    ShardSet reserved = reservedWithin(worker, target);
+  private void grant(ShardWorker worker, int limit, int shortfall) {
+    ShardGroup group = step.group;
     // Moving shards count against the maximum until they are released.
     int room = worker.options().capacity() - worker.ownedCount();
-    ShardSet added = group.unowned().first(shortfall(worker, target) - reserved.size());
-    ShardSet shards = take(reserved.plus(added).first(room));
-    if (!shards.isEmpty()) {
-      group =
-          group.withGrants(
-              shards,
-              new ShardGrant(
-                  worker.name(), worker.requireLease(), draft.nextRevision(), draft.now, 0));
-      draft.shardsChanged(ShardChange.ACQUIRED, group, worker, shards);
+    ShardSet added =
+        shortfall == 0
+            ? ShardSet.EMPTY
+            : group.unowned().minus(group.givenBack().shards()).first(shortfall);
+    ShardSet shards = step.take(reservedWithin(worker, limit).plus(added).first(room));
+    step.grant(worker, shards);
+    if (!shards.isEmpty() && group.isBroken(worker)) {
+      // It is no longer broken, and the targets depend on that.
+      step.stepAgainAt(draft.now);
     }
   }
 
   /** Asks a worker to release its highest shards. */
-  private void moveSurplus(ShardWorker worker, int target) {
-    ShardSet shards = take(worker.kept().minus(worker.kept().below(group.count()).first(target)));
-    if (shards.isEmpty()) {
-      return;
-    }
-    group = group.withMoves(worker.name(), shards, draft.now + leaseOf(worker).ttlMillis());
-    draft.shardsChanged(ShardChange.MOVING, group, worker, shards);
-    if (!draft.rules.awaitsRelease()) {
-      group = group.withoutGrants(worker.name(), shards);
-      nextStepMillis = draft.now;
-    }
-  }
-
-  /** Returns the shards for which this step has room, and leaves the others to the next one. */
-  private ShardSet take(ShardSet wanted) {
-    ShardSet taken = wanted.first(shardsLeft);
-    shardsLeft -= taken.size();
-    if (taken.size() < wanted.size()) {
-      nextStepMillis = draft.now;
-    }
-    return taken;
-  }
-
-  private Lease leaseOf(ShardWorker worker) {
-    return draft.leases.require(worker.requireLease());
+  private void moveSurplus(ShardWorker worker, int limit) {
+    ShardGroup group = step.group;
+    ShardSet own = worker.kept().minus(group.givenBack().shards());
+    int kept = limit - group.givenBack().ofHome(worker.name()).size();
+    step.move(worker, step.take(own.minus(own.below(group.count()).first(kept))));
   }
 }

@@ -14,9 +14,11 @@ import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.DrainWorkers;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.GiveBackShards;
 import io.lockstep.kv.command.Command.JoinGroup;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -98,6 +100,8 @@ public final class Removals {
       case RemoveOnce remove -> !table.once(remove.name()).done().isEmpty();
       case ReleaseShards release -> hasMovingShard(state, release);
       case RemoveWorker remove -> hasWorker(state, remove);
+      case DrainWorkers drain -> beginsDraining(state, drain);
+      case GiveBackShards _ -> false;
       case DeleteGroup delete -> state.shards().groups().get(delete.group()) != null;
       case Put _, Add _, Revert _, Undo _ -> false;
       case LeaseGrant _, NamedLeaseGrant _, Renew _ -> false;
@@ -138,6 +142,14 @@ public final class Removals {
     ShardGroup group = state.shards().groups().get(remove.group());
     ShardWorker worker = group == null ? null : group.workers().get(remove.worker());
     return worker != null && !worker.removed();
+  }
+
+  private static boolean beginsDraining(State state, DrainWorkers drain) {
+    ShardGroup group = state.shards().groups().get(drain.group());
+    return group != null
+        && !drain.cancel()
+        && drain.workers().stream().allMatch(group.workers()::contains)
+        && drain.workers().stream().anyMatch(name -> !group.workers().require(name).draining());
   }
 
   private static boolean isHeld(State state, LockName name, GrantReference reference) {

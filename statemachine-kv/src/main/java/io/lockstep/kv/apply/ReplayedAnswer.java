@@ -208,6 +208,8 @@ public final class ReplayedAnswer {
       case Result.WorkerRemoved removed ->
           new Result.WorkerRemoved(removed.lease(), timeLeft(removed.lease()));
       case Result.ShardsReleased unchanged -> unchanged;
+      case Result.ShardsGivenBack unchanged -> unchanged;
+      case Result.WorkersDrained unchanged -> unchanged;
     };
   }
 

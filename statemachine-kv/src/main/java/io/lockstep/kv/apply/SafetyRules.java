@@ -42,6 +42,11 @@ public class SafetyRules {
     return 1_000;
   }
 
+  /** Whether a shard whose task fails is offered to other workers. */
+  protected boolean offersFailedShards() {
+    return true;
+  }
+
   /** Whether a moving shard stays with its owner until the owner releases it. */
   protected boolean awaitsRelease() {
     return true;

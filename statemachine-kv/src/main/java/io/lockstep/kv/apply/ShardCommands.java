@@ -14,10 +14,12 @@ import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardSet;
 import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.shard.ShardWorker;
+import io.lockstep.kv.shard.WorkerTimes;
 import io.lockstep.kv.watch.Event.LeaseEnd;
 import io.lockstep.kv.watch.Event.ShardChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,13 +40,23 @@ final class ShardCommands {
             Command.ReleaseShards _,
             Command.ResizeGroup _,
             Command.RemoveWorker _,
+            Command.GiveBackShards _,
+            Command.DrainWorkers _,
             Command.DeleteGroup _ ->
             new Failure.GroupNotFound();
       };
     }
     return switch (command) {
       case Command.JoinGroup join -> join(draft, group, join);
-      case Command.ReleaseShards release -> release(draft, group, release);
+      case Command.ReleaseShards release ->
+          asWorker(draft, group, release.lease(), worker -> release(draft, group, worker, release));
+      case Command.GiveBackShards give ->
+          asWorker(
+              draft,
+              group,
+              give.lease(),
+              worker -> HandOverCommands.giveBack(draft, group, worker, give.shards()));
+      case Command.DrainWorkers drain -> HandOverCommands.drain(draft, group, drain);
       case Command.ResizeGroup resize -> resize(draft, group, resize.count());
       case Command.RemoveWorker remove -> remove(draft, group, remove.worker());
       case Command.DeleteGroup _ -> delete(draft, group);
@@ -62,7 +74,7 @@ final class ShardCommands {
       return refusal;
     }
     draft.shardsChanged(ShardChange.RESIZED, group, null, ShardSet.EMPTY);
-    return addWorker(draft, group, join, ShardSet.EMPTY);
+    return addWorker(draft, group, join, null);
   }
 
   private static Result join(Draft draft, ShardGroup group, Command.JoinGroup join) {
@@ -78,9 +90,7 @@ final class ShardCommands {
       return new Failure.TooManyWorkers(ShardLimits.WORKERS_MAX);
     }
     Failure refusal = leaseRefusal(draft, join, known == null ? ShardWorker.WEIGHT_BYTES : 0);
-    return refusal == null
-        ? addWorker(draft, group, join, known == null ? ShardSet.EMPTY : known.reserved())
-        : refusal;
+    return refusal == null ? addWorker(draft, group, join, known) : refusal;
   }
 
   private static @Nullable Failure leaseRefusal(
@@ -90,25 +100,37 @@ final class ShardCommands {
   }
 
   private static Result addWorker(
-      Draft draft, ShardGroup group, Command.JoinGroup join, ShardSet reserved) {
+      Draft draft, ShardGroup group, Command.JoinGroup join, @Nullable ShardWorker away) {
     LeaseId id = new LeaseId(draft.index, join.nonce());
     draft.leases =
         draft.leases.with(draft.newLease(id, join.ttlMillis(), LeaseKind.OF_WORKER, List.of()));
     draft.shards = draft.shards.withLease(id, group.name(), join.worker());
-    ShardWorker worker = ShardWorker.joined(join.worker(), join.options(), id, reserved);
+    WorkerTimes times = WorkerTimes.NONE;
+    if (draft.level >= Level.FIFTH) {
+      times = ShardWorker.timesOfJoin(away, join.options(), join.ttlMillis(), draft.now);
+      group = group.beforeJoin(join.worker(), join.options().initialDelayMillis(), draft.now);
+    }
+    ShardSet reserved = away == null ? ShardSet.EMPTY : away.reserved();
+    ShardWorker worker = ShardWorker.joined(join.worker(), join.options(), id, times, reserved);
     draft.shardsChanged(ShardChange.JOINED, group, worker, ShardSet.EMPTY);
     Rebalance.step(draft, group.withWorker(worker));
     return new Result.GroupJoined(group.count(), id, join.ttlMillis(), join.ttlMillis());
   }
 
-  private static Result release(Draft draft, ShardGroup group, Command.ReleaseShards release) {
-    if (draft.leases.get(release.lease()) == null) {
-      return LeaseCommands.missingLeaseFailure(draft, release.lease());
+  /** Runs a command of the worker that has this lease. */
+  private static Result asWorker(
+      Draft draft, ShardGroup group, LeaseId lease, Function<ShardWorker, Result> command) {
+    if (draft.leases.get(lease) == null) {
+      return LeaseCommands.missingLeaseFailure(draft, lease);
     }
-    ShardTable.WorkerName name = draft.shards.leases().get(release.lease());
-    if (name == null || !name.group().equals(group.name())) {
-      return new Failure.WorkerNotFound();
-    }
+    ShardTable.WorkerName name = draft.shards.leases().get(lease);
+    return name == null || !name.group().equals(group.name())
+        ? new Failure.WorkerNotFound()
+        : command.apply(group.workers().require(name.worker()));
+  }
+
+  private static Result release(
+      Draft draft, ShardGroup group, ShardWorker worker, Command.ReleaseShards release) {
     draft.meter.search(release.shards().size());
     List<Integer> held = new ArrayList<>();
     for (ShardToken shard : release.shards()) {
@@ -122,9 +144,8 @@ final class ShardCommands {
     }
     ShardSet shards = ShardSet.of(held);
     if (!shards.isEmpty()) {
-      draft.shardsChanged(
-          ShardChange.RELEASED, group, group.workers().require(name.worker()), shards);
-      Rebalance.step(draft, group.withoutGrants(name.worker(), shards));
+      draft.shardsChanged(ShardChange.RELEASED, group, worker, shards);
+      Rebalance.step(draft, group.withoutGrants(worker.name(), shards));
     }
     return new Result.ShardsReleased(shards.size());
   }
@@ -177,8 +198,8 @@ final class ShardCommands {
   }
 
   /** Ends the grants of the worker that has this lease. With a grace time, the worker stays. */
-  static void endLease(Draft draft, LeaseId lease, LeaseEnd end) {
-    ShardTable.WorkerName name = draft.shards.leases().get(lease);
+  static void endLease(Draft draft, Lease lease, LeaseEnd end) {
+    ShardTable.WorkerName name = draft.shards.leases().get(lease.id());
     if (name == null) {
       return;
     }
@@ -189,14 +210,15 @@ final class ShardCommands {
       draft.shardsChanged(change, group, worker, worker.owned());
       group = group.withoutGrants(worker.name(), worker.owned());
     }
-    ShardSet reserved = worker.kept().plus(worker.reserved());
-    if (worker.removed() || worker.options().graceMillis() == 0) {
+    ShardSet reserved = worker.kept().plus(worker.reserved()).minus(group.givenBack().shards());
+    if (!worker.isActive() || worker.options().graceMillis() == 0) {
       group = leave(draft, group, worker);
     } else {
       draft.shardsChanged(ShardChange.AWAY, group, worker, reserved);
-      group = group.withWorker(worker.asAway(draft.now, reserved));
+      long idleMillis = end == LeaseEnd.EXPIRED ? lease.ttlMillis() : 0;
+      group = group.withWorker(worker.asAway(draft.now, idleMillis, reserved));
     }
-    draft.shards = draft.shards.withoutLease(lease);
+    draft.shards = draft.shards.withoutLease(lease.id());
     if (end == LeaseEnd.EXPIRED) {
       // One later step serves all workers that expire together.
       draft.shards =
@@ -212,6 +234,7 @@ final class ShardCommands {
       draft.shardsChanged(ShardChange.FREED, group, worker, worker.reserved());
     }
     draft.shardsChanged(ShardChange.LEFT, group, worker, ShardSet.EMPTY);
+    draft.meter.change(group.givenBack().ofHome(worker.name()).size());
     return group.withoutWorker(worker.name());
   }
 }

@@ -31,7 +31,28 @@ final class ShardEvents {
         worker == null ? "" : worker.name(),
         worker == null ? null : worker.lease(),
         shards,
-        token);
+        token,
+        "");
+  }
+
+  static Event givenBack(
+      long revision,
+      int ordinal,
+      ShardGroup group,
+      ShardWorker worker,
+      List<Integer> shards,
+      String reason) {
+    return new Event.OfShard(
+        revision,
+        ordinal,
+        ShardChange.GIVEN_BACK,
+        group.name(),
+        group.count(),
+        worker.name(),
+        worker.lease(),
+        shards,
+        0,
+        reason);
   }
 
   /** The event that would create a group without workers. */
@@ -41,11 +62,14 @@ final class ShardEvents {
 
   /** The events that would create a worker with its shards. */
   static List<Event> ofWorker(long revision, ShardGroup group, ShardWorker worker) {
-    if (worker.isAway()) {
-      return List.of(of(revision, 0, ShardChange.AWAY, group, worker, worker.reserved().list(), 0));
-    }
     List<Event> events = new ArrayList<>();
-    events.add(of(revision, 0, ShardChange.JOINED, group, worker, List.of(), 0));
+    events.add(
+        worker.isAway()
+            ? of(revision, 0, ShardChange.AWAY, group, worker, worker.reserved().list(), 0)
+            : of(revision, 0, ShardChange.JOINED, group, worker, List.of(), 0));
+    if (worker.draining()) {
+      events.add(of(revision, 0, ShardChange.DRAINING, group, worker, List.of(), 0));
+    }
     if (worker.removed()) {
       events.add(of(revision, 0, ShardChange.REMOVED, group, worker, List.of(), 0));
     }

@@ -448,6 +448,23 @@ public sealed interface Command {
    */
   record RemoveWorker(Bytes group, String worker) implements OfShards {}
 
+  /**
+   * Reports shards whose tasks keep failing. Skips those that the lease does not hold under the
+   * given token.
+   */
+  record GiveBackShards(Bytes group, LeaseId lease, List<FailedShard> shards) implements OfShards {
+    public GiveBackShards {
+      shards = List.copyOf(shards);
+    }
+  }
+
+  /** Lets workers hand their shards over, or with {@code cancel} take their shares again. */
+  record DrainWorkers(Bytes group, List<String> workers, boolean cancel) implements OfShards {
+    public DrainWorkers {
+      workers = List.copyOf(workers);
+    }
+  }
+
   /** Deletes a group. Refused while one of its workers has a lease. */
   record DeleteGroup(Bytes group) implements OfShards {}
 

@@ -32,9 +32,11 @@ import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.Delete;
 import io.lockstep.kv.command.Command.DeleteGroup;
 import io.lockstep.kv.command.Command.DeletePrefix;
+import io.lockstep.kv.command.Command.DrainWorkers;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.GiveBackShards;
 import io.lockstep.kv.command.Command.JoinGroup;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -204,10 +206,15 @@ public record CommandTraits(
 
   private static CommandTraits ofShards(Command.OfShards command) {
     return switch (command) {
+      case JoinGroup c when c.options().hasDelays() -> row(15, FIFTH, ACQUIRE, GROWS, BY_MODE);
       case JoinGroup _ -> row(14, FOURTH, ACQUIRE, GROWS, BY_MODE);
       case ResizeGroup _ -> row(14, FOURTH, WRITE, GROWS, BY_MODE);
       case ReleaseShards _, RemoveWorker _ -> row(14, FOURTH, RENEW, RELEASES, BY_MODE);
       case DeleteGroup _ -> row(14, FOURTH, REMOVE, DELETES, BY_MODE);
+      case GiveBackShards _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
+      // Quotas can refuse a cancellation, so that no client fills the history by alternating.
+      case DrainWorkers c when c.cancel() -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
+      case DrainWorkers _ -> row(15, FIFTH, RENEW, RELEASES, BY_MODE);
     };
   }
 

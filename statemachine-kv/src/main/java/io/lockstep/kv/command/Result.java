@@ -302,6 +302,12 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   /** The command has released this many shards. */
   record ShardsReleased(long released) implements OfGroup {}
 
+  /** The worker must release this many of the shards that it has given back. */
+  record ShardsGivenBack(long moving) implements OfGroup {}
+
+  /** The named workers still own this many shards. */
+  record WorkersDrained(long owned) implements OfGroup {}
+
   /**
    * The worker is removed. Its shards pass on after {@code expiresInMillis} at the latest.
    *

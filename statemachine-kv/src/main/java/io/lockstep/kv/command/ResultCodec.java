@@ -134,7 +134,11 @@ public final class ResultCodec {
       case 13 -> readFound(in);
       case 14 -> readTxn(in, depth);
       case 160, 161, 162, 163, 164, 165, 166, 167 -> IdResultCodec.readSuccess(tag, in);
-      case ShardCodec.JOINED, ShardCodec.RELEASED, ShardCodec.WORKER_REMOVED ->
+      case ShardCodec.JOINED,
+          ShardCodec.RELEASED,
+          ShardCodec.WORKER_REMOVED,
+          ShardCodec.GIVEN_BACK,
+          ShardCodec.DRAINED ->
           ShardCodec.readSuccess(tag, in);
       default -> FailureCodec.read(tag, in);
     };

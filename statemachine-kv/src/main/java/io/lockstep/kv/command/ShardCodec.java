@@ -6,6 +6,7 @@ import io.lockstep.raft.bytes.ByteWriter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** Encodes the commands, results and fields of shard groups. Never renumber a tag. */
 public final class ShardCodec {
@@ -15,10 +16,15 @@ public final class ShardCodec {
   private static final int RESIZE = 132;
   private static final int REMOVE_WORKER = 133;
   private static final int DELETE = 134;
+  private static final int JOIN_WITH_DELAYS = 135;
+  private static final int GIVE_BACK = 136;
+  private static final int DRAIN = 137;
 
   static final int JOINED = 210;
   static final int RELEASED = 211;
   static final int WORKER_REMOVED = 212;
+  static final int GIVEN_BACK = 213;
+  static final int DRAINED = 214;
 
   private static final int GROUP_NOT_FOUND = 220;
   private static final int WORKER_NOT_FOUND = 221;
@@ -33,8 +39,9 @@ public final class ShardCodec {
   static void write(ByteWriter out, Command.OfShards command) {
     switch (command) {
       case Command.JoinGroup join -> {
-        out.u8(JOIN).bytes(join.group()).varint(join.count()).text(join.worker());
-        write(out, join.options());
+        boolean withDelays = join.options().hasDelays();
+        out.u8(withDelays ? JOIN_WITH_DELAYS : JOIN).bytes(join.group());
+        write(out.varint(join.count()).text(join.worker()), join.options(), withDelays);
         out.varint(join.ttlMillis()).i64(join.nonce());
       }
       case Command.ReleaseShards(Bytes group, LeaseId lease, List<ShardToken> shards) -> {
@@ -46,33 +53,61 @@ public final class ShardCodec {
       case Command.RemoveWorker(Bytes group, String worker) ->
           out.u8(REMOVE_WORKER).bytes(group).text(worker);
       case Command.DeleteGroup(Bytes group) -> out.u8(DELETE).bytes(group);
+      case Command.GiveBackShards(Bytes group, LeaseId lease, List<FailedShard> shards) -> {
+        FieldCodec.write(out.u8(GIVE_BACK).bytes(group), lease);
+        out.varint(shards.size());
+        for (FailedShard shard : shards) {
+          out.varint(shard.grant().shard()).varint(shard.grant().token()).text(shard.reason());
+        }
+      }
+      case Command.DrainWorkers(Bytes group, List<String> workers, boolean cancel) -> {
+        out.u8(DRAIN).bytes(group).varint(workers.size());
+        workers.forEach(out::text);
+        out.bool(cancel);
+      }
     }
   }
 
   static Command.OfShards readCommand(int tag, ByteReader in) {
     return switch (tag) {
-      case JOIN ->
+      case JOIN, JOIN_WITH_DELAYS ->
           new Command.JoinGroup(
               in.bytes(),
               countOrZero(in),
               worker(in),
-              options(in),
+              tag == JOIN ? options(in, false) : optionsWithDelays(in),
               FieldCodec.millis(in),
               in.i64());
       case RELEASE -> new Command.ReleaseShards(in.bytes(), FieldCodec.leaseId(in), tokens(in));
       case RESIZE -> new Command.ResizeGroup(in.bytes(), count(in));
       case REMOVE_WORKER -> new Command.RemoveWorker(in.bytes(), worker(in));
       case DELETE -> new Command.DeleteGroup(in.bytes());
+      case GIVE_BACK -> new Command.GiveBackShards(in.bytes(), FieldCodec.leaseId(in), failed(in));
+      case DRAIN ->
+          new Command.DrainWorkers(
+              in.bytes(), list(in, ShardLimits.WORKERS_MAX, ShardCodec::worker), in.bool());
       default -> throw new Malformed("unknown command " + tag);
     };
   }
 
   private static List<ShardToken> tokens(ByteReader in) {
-    List<ShardToken> tokens = new ArrayList<>();
-    for (int left = FieldCodec.count(in, ShardLimits.RELEASES_MAX); left > 0; left--) {
-      tokens.add(new ShardToken(shard(in), in.varint()));
+    return list(in, ShardLimits.RELEASES_MAX, ShardCodec::token);
+  }
+
+  private static List<FailedShard> failed(ByteReader in) {
+    return list(in, ShardLimits.RELEASES_MAX, item -> new FailedShard(token(item), reason(item)));
+  }
+
+  private static ShardToken token(ByteReader in) {
+    return new ShardToken(shard(in), in.varint());
+  }
+
+  private static <T> List<T> list(ByteReader in, int countMax, Function<ByteReader, T> item) {
+    List<T> items = new ArrayList<>();
+    for (int left = FieldCodec.count(in, countMax); left > 0; left--) {
+      items.add(item.apply(in));
     }
-    return tokens;
+    return items;
   }
 
   static void write(ByteWriter out, Result.OfGroup result) {
@@ -82,6 +117,8 @@ public final class ShardCodec {
         out.varint(ttl).varint(expiresIn);
       }
       case Result.ShardsReleased(long released) -> out.u8(RELEASED).varint(released);
+      case Result.ShardsGivenBack(long moving) -> out.u8(GIVEN_BACK).varint(moving);
+      case Result.WorkersDrained(long owned) -> out.u8(DRAINED).varint(owned);
       case Result.WorkerRemoved removed -> {
         Fields.write(out.u8(WORKER_REMOVED), removed.lease());
         out.varint(removed.expiresInMillis());
@@ -94,6 +131,8 @@ public final class ShardCodec {
       case JOINED ->
           new Result.GroupJoined(count(in), FieldCodec.leaseId(in), in.varint(), in.varint());
       case RELEASED -> new Result.ShardsReleased(in.varint());
+      case GIVEN_BACK -> new Result.ShardsGivenBack(in.varint());
+      case DRAINED -> new Result.WorkersDrained(in.varint());
       case WORKER_REMOVED -> new Result.WorkerRemoved(Fields.lease(in), in.varint());
       default -> throw new Malformed("unknown result " + tag);
     };
@@ -128,15 +167,33 @@ public final class ShardCodec {
     };
   }
 
-  public static void write(ByteWriter out, WorkerOptions options) {
+  public static void write(ByteWriter out, WorkerOptions options, boolean withDelays) {
     out.varint(options.weight()).varint(options.max()).varint(options.graceMillis());
+    if (withDelays) {
+      out.varint(options.initialDelayMillis()).varint(options.rebalanceDelayMillis());
+    }
   }
 
-  public static WorkerOptions options(ByteReader in) {
+  public static WorkerOptions options(ByteReader in, boolean withDelays) {
     return new WorkerOptions(
         positive(in, ShardLimits.WEIGHT_MAX),
         countOrZero(in),
-        FieldCodec.number(in, ShardLimits.GRACE_MILLIS_MAX));
+        FieldCodec.number(in, ShardLimits.GRACE_MILLIS_MAX),
+        withDelays ? FieldCodec.number(in, ShardLimits.DELAY_MILLIS_MAX) : 0,
+        withDelays ? FieldCodec.number(in, ShardLimits.DELAY_MILLIS_MAX) : 0);
+  }
+
+  private static WorkerOptions optionsWithDelays(ByteReader in) {
+    WorkerOptions options = options(in, true);
+    if (!options.hasDelays()) {
+      throw new Malformed("a join without delays has another tag");
+    }
+    return options;
+  }
+
+  /** Reads why a worker has given a shard back. */
+  public static String reason(ByteReader in) {
+    return FieldCodec.text(in, ShardLimits.REASON_BYTES_MAX);
   }
 
   /** Writes the numbers of shards, which must be ascending. */

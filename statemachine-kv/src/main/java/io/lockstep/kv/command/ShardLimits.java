@@ -11,8 +11,10 @@ public final class ShardLimits {
   public static final int WORKERS_MAX = 1_000;
   public static final int WEIGHT_MAX = 1_000;
   public static final long GRACE_MILLIS_MAX = 3_600_000;
+  public static final long DELAY_MILLIS_MAX = 600_000;
+  public static final int REASON_BYTES_MAX = 200;
 
-  /** The most shards that one request releases. */
+  /** The most shards that one request releases or gives back. */
   public static final int RELEASES_MAX = 1_000;
 
   private ShardLimits() {}

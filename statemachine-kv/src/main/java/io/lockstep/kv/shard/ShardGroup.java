@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * count was lowered, the shards above it exist until their owners release them.
  *
  * @param creator the user whose join has created the group; empty below {@link Level#FIFTH}
+ * @param ranked whether {@link #rankOf} breaks ties. The first new worker at {@link Level#FIFTH}
+ *     sets this, so that raising the level moves nothing
  * @param grants by the number of the shard
  * @param moves an index of the moving shards, by the time at which their release is overdue
  * @param unowned the shards below {@code count} that are neither granted nor reserved
@@ -29,10 +31,13 @@ public record ShardGroup(
     Bytes name,
     String creator,
     int count,
+    boolean ranked,
+    InitialDelay initialDelay,
     OrderedMap<String, ShardWorker> workers,
     OrderedMap<Integer, ShardGrant> grants,
     OrderedMap<Long, Boolean> moves,
     ShardSet unowned,
+    GivenBackShards givenBack,
     long nextStepMillis)
     implements Weighted {
   public static final long NEVER = Long.MAX_VALUE;
@@ -49,7 +54,17 @@ public record ShardGroup(
   /** A group without workers. */
   public static ShardGroup empty(Bytes name, String creator, int count) {
     return new ShardGroup(
-        name, creator, count, NO_WORKERS, NO_GRANTS, NO_MOVES, ShardSet.all(count), NEVER);
+        name,
+        creator,
+        count,
+        false,
+        InitialDelay.NONE,
+        NO_WORKERS,
+        NO_GRANTS,
+        NO_MOVES,
+        ShardSet.all(count),
+        GivenBackShards.EMPTY,
+        NEVER);
   }
 
   /** The workers in the order of their names. */
@@ -75,16 +90,130 @@ public record ShardGroup(
   }
 
   public int overdueCount(long clusterTimeMillis) {
-    return moves.rank(moveKey(clusterTimeMillis, 0));
+    return moves.rank(timeKey(clusterTimeMillis, 0));
   }
 
-  /** Whether each worker is present and owns exactly its share. */
+  /** The shards that fail on several workers, or on an owner that no other worker can relieve. */
+  public int failingCount(long clusterTimeMillis) {
+    return givenBack.failingCount(clusterTimeMillis);
+  }
+
+  /** The shards that a worker has given back, and that are not failing. */
+  public int givenBackCount(long clusterTimeMillis) {
+    return givenBack.size() - failingCount(clusterTimeMillis);
+  }
+
+  /**
+   * The shards that have been reserved for more than a minute in all. Reads the workers if any
+   * shard is reserved.
+   */
+  public int longReservedCount(long clusterTimeMillis) {
+    return reservedCount() == 0
+        ? 0
+        : workerList().stream()
+            .filter(worker -> worker.isLongAbsent(clusterTimeMillis))
+            .mapToInt(worker -> worker.reserved().below(count).size())
+            .sum();
+  }
+
+  /** The unowned shards; 0 while the group waits for its initial delay. */
+  public int neglectedCount(long clusterTimeMillis) {
+    return initialDelay.isRunning(clusterTimeMillis) ? 0 : unowned.size();
+  }
+
+  /** Reads all workers. */
+  public int drainingCount() {
+    return (int) workerList().stream().filter(ShardWorker::draining).count();
+  }
+
+  /** Whether a shard is neglected, overdue, failing, given back or long reserved. */
+  public boolean hasProblems(long clusterTimeMillis) {
+    return neglectedCount(clusterTimeMillis) > 0
+        || givenBack.size() > 0
+        || overdueCount(clusterTimeMillis) > 0
+        || longReservedCount(clusterTimeMillis) > 0;
+  }
+
+  /** Whether the group has workers, and each is present and owns exactly its share. */
   public boolean isBalanced() {
-    return nextStepMillis == NEVER && moves.isEmpty();
+    return nextStepMillis == NEVER && moves.isEmpty() && givenBack.size() == 0 && !grants.isEmpty();
+  }
+
+  /**
+   * The number of shards in the share of a worker: those that it keeps, has reserved or has given
+   * back, but not those that it has borrowed.
+   */
+  public int assignedCount(ShardWorker worker) {
+    return worker.kept().minus(givenBack.shards()).below(count).size()
+        + worker.reserved().below(count).size()
+        + givenBack.ofHome(worker.name()).size();
+  }
+
+  /** Whether a present worker has given back all shards of its share, and at least one. */
+  public boolean isBroken(ShardWorker worker) {
+    int given = givenBack.ofHome(worker.name()).size();
+    return given > 0 && !worker.isAway() && given == assignedCount(worker);
+  }
+
+  /** The lower rank wins a tie. Each group ranks the same workers differently. */
+  public long rankOf(String worker) {
+    return ranked ? new Digest(0).add(name).add(worker).value() : 0;
+  }
+
+  /** This group before a worker joins at {@link Level#FIFTH}. */
+  public ShardGroup beforeJoin(String worker, long initialDelayMillis, long now) {
+    InitialDelay delay = initialDelay;
+    if (delay.isRunning(now)) {
+      delay = delay.extended(now, initialDelayMillis);
+    } else if (initialDelayMillis > 0 && workerList().stream().noneMatch(ShardWorker::isActive)) {
+      delay = new InitialDelay(now, now + initialDelayMillis);
+    }
+    return with(ranked || !workers.contains(worker), delay);
+  }
+
+  ShardGroup with(boolean isRanked, InitialDelay delay) {
+    return new ShardGroup(
+        name,
+        creator,
+        count,
+        isRanked,
+        delay,
+        workers,
+        grants,
+        moves,
+        unowned,
+        givenBack,
+        nextStepMillis);
+  }
+
+  public ShardGroup with(GivenBackShards records) {
+    return new ShardGroup(
+        name,
+        creator,
+        count,
+        ranked,
+        initialDelay,
+        workers,
+        grants,
+        moves,
+        unowned,
+        records,
+        nextStepMillis);
   }
 
   public ShardGroup withNextStep(long millis) {
-    return new ShardGroup(name, creator, count, workers, grants, moves, unowned, millis);
+    return new ShardGroup(
+        name,
+        creator,
+        count,
+        ranked,
+        initialDelay,
+        workers,
+        grants,
+        moves,
+        unowned,
+        givenBack,
+        millis);
   }
 
   public ShardGroup withCount(int newCount) {
@@ -92,7 +221,18 @@ public record ShardGroup(
     for (ShardWorker worker : workerList()) {
       free = free.minus(worker.owned()).minus(worker.reserved());
     }
-    return new ShardGroup(name, creator, newCount, workers, grants, moves, free, nextStepMillis);
+    return new ShardGroup(
+        name,
+        creator,
+        newCount,
+        ranked,
+        initialDelay,
+        workers,
+        grants,
+        moves,
+        free,
+        givenBack,
+        nextStepMillis);
   }
 
   /** Adds or replaces a worker. It must keep its grants and reservations, and may reserve more. */
@@ -100,11 +240,13 @@ public record ShardGroup(
     return with(worker, grants, moves, unowned.minus(worker.reserved()));
   }
 
-  /** Removes a worker that owns no shards, and frees its reserved ones. */
+  /**
+   * Removes a worker that owns no shards, frees its reserved ones, and clears its given-back ones.
+   */
   public ShardGroup withoutWorker(String worker) {
     ShardSet free = unowned.plus(workers.require(worker).reserved().below(count));
-    return new ShardGroup(
-        name, creator, count, workers.remove(worker), grants, moves, free, nextStepMillis);
+    return with(workers.remove(worker), grants, moves, free)
+        .with(givenBack.without(givenBack.ofHome(worker)));
   }
 
   /** Frees shards that were reserved for a worker. */
@@ -139,7 +281,7 @@ public record ShardGroup(
     OrderedMap<Long, Boolean> more = moves;
     for (Integer shard : shards.list()) {
       changed = changed.put(shard, grants.require(shard).withReleaseBy(releaseByMillis));
-      more = more.put(moveKey(releaseByMillis, shard), true);
+      more = more.put(timeKey(releaseByMillis, shard), true);
     }
     return with(
         worker.with(worker.kept().minus(shards), worker.moving().plus(shards), worker.reserved()),
@@ -154,7 +296,7 @@ public record ShardGroup(
     OrderedMap<Integer, ShardGrant> rest = grants;
     OrderedMap<Long, Boolean> fewer = moves;
     for (Integer shard : shards.list()) {
-      fewer = fewer.remove(moveKey(grants.require(shard).releaseByMillis(), shard));
+      fewer = fewer.remove(timeKey(grants.require(shard).releaseByMillis(), shard));
       rest = rest.remove(shard);
     }
     return with(
@@ -169,11 +311,20 @@ public record ShardGroup(
   public long weightBytes() {
     return GROUP_BYTES
         + SHARD_BYTES * (count + grants.size() - grants.rank(count))
-        + ShardWorker.WEIGHT_BYTES * workers.size();
+        + ShardWorker.WEIGHT_BYTES * workers.size()
+        + GivenBack.WEIGHT_BYTES * givenBack.size();
   }
 
   long digest() {
     Digest digest = new Digest(count);
+    // Below the fifth level these fields have their defaults, and are not part of the hash.
+    if (ranked || givenBack.size() > 0 || !initialDelay.equals(InitialDelay.NONE)) {
+      digest
+          .add(ranked)
+          .add(givenBack.digest())
+          .add(initialDelay.startMillis())
+          .add(initialDelay.endMillis());
+    }
     return (creator.isEmpty() ? digest : digest.add(creator))
         .add(name)
         .add(workers.digest())
@@ -187,19 +338,30 @@ public record ShardGroup(
       OrderedMap<Integer, ShardGrant> newGrants,
       OrderedMap<Long, Boolean> newMoves,
       ShardSet newUnowned) {
+    return with(workers.put(worker.name(), worker), newGrants, newMoves, newUnowned);
+  }
+
+  private ShardGroup with(
+      OrderedMap<String, ShardWorker> newWorkers,
+      OrderedMap<Integer, ShardGrant> newGrants,
+      OrderedMap<Long, Boolean> newMoves,
+      ShardSet newUnowned) {
     return new ShardGroup(
         name,
         creator,
         count,
-        workers.put(worker.name(), worker),
+        ranked,
+        initialDelay,
+        newWorkers,
         newGrants,
         newMoves,
         newUnowned,
+        givenBack,
         nextStepMillis);
   }
 
-  private static long moveKey(long releaseByMillis, int shard) {
-    return Math.min(releaseByMillis, NEVER / ShardLimits.COUNT_MAX - 1) * ShardLimits.COUNT_MAX
-        + shard;
+  /** The key of a shard in an index by time. */
+  static long timeKey(long millis, int shard) {
+    return Math.min(millis, NEVER / ShardLimits.COUNT_MAX - 1) * ShardLimits.COUNT_MAX + shard;
   }
 }

@@ -36,6 +36,15 @@ public final class ShardSet {
     return size == 0;
   }
 
+  public boolean contains(int shard) {
+    return bits.get(shard);
+  }
+
+  /** The shards that are in both sets. */
+  public ShardSet common(ShardSet other) {
+    return minus(minus(other));
+  }
+
   public ShardSet plus(ShardSet other) {
     if (isEmpty() || other.isEmpty()) {
       return isEmpty() ? other : this;

@@ -17,7 +17,10 @@ import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
 
-/** Encodes the groups in a snapshot: one item for each group, followed by one for each worker. */
+/**
+ * Encodes the groups in a snapshot: one item for each group, followed by one for each worker. From
+ * {@link Level#FIFTH} on, the given-back shards follow.
+ */
 public final class ShardTableCodec {
   private ShardTableCodec() {}
 
@@ -27,21 +30,34 @@ public final class ShardTableCodec {
     for (ShardGroup group = groups.nextValue(); group != null; group = groups.nextValue()) {
       ByteWriter item = out.begin().bytes(group.name());
       if (level >= Level.FIFTH) {
-        item.text(group.creator());
+        item.text(group.creator()).bool(group.ranked());
+        item.varint(group.initialDelay().startMillis()).varint(group.initialDelay().endMillis());
       }
       item.varint(group.count()).i64(group.nextStepMillis()).varint(group.workers().size());
       out.end();
       for (ShardWorker worker : group.workerList()) {
-        writeWorker(out.begin(), group, worker);
+        writeWorker(out.begin(), group, worker, level);
         out.end();
+      }
+      if (level >= Level.FIFTH) {
+        GivenBackCodec.write(out, group.givenBack());
       }
     }
   }
 
-  private static void writeWorker(ByteWriter out, ShardGroup group, ShardWorker worker) {
-    ShardCodec.write(out.text(worker.name()), worker.options());
+  private static void writeWorker(ByteWriter out, ShardGroup group, ShardWorker worker, int level) {
+    ShardCodec.write(out.text(worker.name()), worker.options(), level >= Level.FIFTH);
     Fields.write(out, worker.lease());
-    out.bool(worker.removed()).varint(worker.graceEndMillis());
+    out.bool(worker.removed());
+    if (level >= Level.FIFTH) {
+      out.bool(worker.draining());
+    }
+    out.varint(worker.graceEndMillis());
+    if (level >= Level.FIFTH) {
+      WorkerTimes times = worker.times();
+      out.varint(times.usedGraceMillis()).varint(times.stableMillis());
+      out.varint(times.delayEndMillis());
+    }
     ShardCodec.writeShards(out, worker.reserved().list());
     List<Integer> owned = worker.owned().list();
     ShardCodec.writeShards(out, owned);
@@ -72,28 +88,39 @@ public final class ShardTableCodec {
     ByteReader item = in.next();
     Bytes name = Fields.name(item);
     String creator = level >= Level.FIFTH ? FieldCodec.text(item).intern() : "";
+    boolean ranked = level >= Level.FIFTH && item.bool();
+    InitialDelay delay =
+        level >= Level.FIFTH
+            ? new InitialDelay(Fields.number(item), Fields.number(item))
+            : InitialDelay.NONE;
     ShardGroup group =
-        ShardGroup.empty(name, creator, ShardCodec.count(item)).withNextStep(item.i64());
+        ShardGroup.empty(name, creator, ShardCodec.count(item))
+            .with(ranked, delay)
+            .withNextStep(item.i64());
     long workers = FieldCodec.number(item, ShardLimits.WORKERS_MAX);
     item.end();
     BitSet seen = new BitSet();
     for (; workers > 0; workers--) {
       item = in.next();
-      group = readWorker(item, group, seen);
+      group = readWorker(item, group, seen, level);
       item.end();
     }
-    return group;
+    return level >= Level.FIFTH ? group.with(GivenBackCodec.read(in, group)) : group;
   }
 
-  private static ShardGroup readWorker(ByteReader in, ShardGroup before, BitSet seen) {
+  private static ShardGroup readWorker(ByteReader in, ShardGroup before, BitSet seen, int level) {
     String name = Fields.ascending(before.workers().lastKey(), ShardCodec.worker(in));
     ShardWorker worker =
         new ShardWorker(
             name,
-            ShardCodec.options(in),
+            ShardCodec.options(in, level >= Level.FIFTH),
             Fields.lease(in),
             in.bool(),
+            level >= Level.FIFTH && in.bool(),
             Fields.number(in),
+            level >= Level.FIFTH
+                ? new WorkerTimes(Fields.number(in), Fields.number(in), Fields.number(in))
+                : WorkerTimes.NONE,
             ShardSet.EMPTY,
             ShardSet.EMPTY,
             ShardSet.of(readShards(in, seen)));

@@ -218,7 +218,15 @@ public sealed interface Event {
     /** The lease of the shards' owner has expired. */
     EXPIRED,
     /** The shards are no longer reserved for a worker. */
-    FREED
+    FREED,
+    /** A worker hands its shards over. This and the following need the fifth level. */
+    DRAINING,
+    /** A worker no longer drains. */
+    DRAIN_CANCELLED,
+    /** The owner has reported that the tasks of the shards keep failing. */
+    GIVEN_BACK,
+    /** The shards no longer count as given back. */
+    CLEARED
   }
 
   /**
@@ -229,6 +237,7 @@ public sealed interface Event {
    * @param lease the lease of the worker; null if there is no worker, or it was away already
    * @param shards in ascending order
    * @param token the token of {@link ShardChange#ACQUIRED} shards; otherwise 0
+   * @param reason why shards were {@link ShardChange#GIVEN_BACK}; otherwise empty
    */
   record OfShard(
       long revision,
@@ -239,7 +248,8 @@ public sealed interface Event {
       String worker,
       @Nullable LeaseId lease,
       List<Integer> shards,
-      long token)
+      long token,
+      String reason)
       implements Event {
     public OfShard {
       shards = List.copyOf(shards);
@@ -260,12 +270,12 @@ public sealed interface Event {
       for (int shard : shards) {
         digest.add(shard);
       }
-      return digest.value();
+      return (reason.isEmpty() ? digest : digest.add(reason)).value();
     }
 
     @Override
     public long weightBytes() {
-      return 96L + group.length() + worker.length() + 20L * shards.size();
+      return 96L + group.length() + worker.length() + reason.length() + 20L * shards.size();
     }
   }
 

@@ -135,19 +135,24 @@ final class EventCodec {
     Fields.write(out.varint(event.count()).text(event.worker()), event.lease());
     ShardCodec.writeShards(out, event.shards());
     out.varint(event.token());
+    if (event.change() == Event.ShardChange.GIVEN_BACK) {
+      out.text(event.reason());
+    }
   }
 
   private static Event readOfShard(ByteReader in, long revision, int ordinal) {
+    Event.ShardChange change = Fields.constant(SHARD_CHANGES, in);
     return new Event.OfShard(
         revision,
         ordinal,
-        Fields.constant(SHARD_CHANGES, in),
+        change,
         Fields.name(in),
         ShardCodec.count(in),
         FieldCodec.text(in),
         Fields.lease(in),
         ShardCodec.shards(in),
-        Fields.number(in));
+        Fields.number(in),
+        change == Event.ShardChange.GIVEN_BACK ? ShardCodec.reason(in) : "");
   }
 
   private static void writeOfLock(ByteWriter out, Event.OfLock event) {

@@ -240,6 +240,8 @@ class ResultCodecTest {
           new StaleToken(GuardKind.SHARD, NAME, 46, 47),
           new Result.GroupJoined(10_000, LEASE, 5_000, 4_000),
           new Result.ShardsReleased(1_000),
+          new Result.ShardsGivenBack(1_000),
+          new Result.WorkersDrained(10_000),
           new Result.WorkerRemoved(LEASE, 4_000),
           new Result.WorkerRemoved(null, 0),
           new Failure.GroupNotFound(),

@@ -135,8 +135,8 @@ public final class KvModel {
   }
 
   private Result execute(Command command) {
-    if (level < 4 && ModelShards.namesShards(command)) {
-      return new LevelTooLow(4);
+    if (shards.missingLevel(command) > 0) {
+      return new LevelTooLow(shards.missingLevel(command));
     }
     if (level < 3 && hasBounds(command) || guards.isLevelTooLow(command)) {
       return new LevelTooLow(3);

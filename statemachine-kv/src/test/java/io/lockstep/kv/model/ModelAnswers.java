@@ -269,6 +269,7 @@ public final class ModelAnswers {
       case Command.RaiseLevel _, Command.RaiseRevision _, Command.EtcdCompact _ -> true;
       case Command.SetQuota _ -> true;
       case Command.ReleaseShards _, Command.RemoveWorker _, Command.DeleteGroup _ -> true;
+      case Command.DrainWorkers drain -> !drain.cancel();
       case Command.ServerGone _, Command.SetLeaderZone _ -> true;
       default -> false;
     };

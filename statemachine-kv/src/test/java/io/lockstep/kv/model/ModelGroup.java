@@ -4,8 +4,10 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.WorkerOptions;
 import io.lockstep.kv.watch.Event.ShardChange;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,18 @@ final class ModelGroup {
     @Nullable LeaseId lease;
 
     boolean removed;
+    boolean draining;
     long graceEnd;
+
+    /** The sum of the earlier absences that count against the grace. */
+    long usedGrace;
+
+    boolean graceUsedUp;
+
+    /** The time from which the lease has lived long enough to renew the grace. */
+    long stableAt;
+
+    long delayEnd;
 
     Worker(String name) {
       this.name = name;
@@ -37,12 +50,41 @@ final class ModelGroup {
     int max() {
       return options.max() == 0 ? Integer.MAX_VALUE : options.max();
     }
+
+    /** The most shards in its share. */
+    int limit() {
+      return removed || lease == null && (draining || graceUsedUp) ? 0 : max();
+    }
+
+    boolean isActive() {
+      return lease != null && !removed && !draining;
+    }
+
+    boolean isInCrashLoop(long now) {
+      return graceUsedUp && (lease == null || now < stableAt);
+    }
+
+    boolean isLastResort(long now) {
+      return lease != null && !removed && (draining || isInCrashLoop(now));
+    }
+
+    /** The sum of the absences of a worker that is away. */
+    long absence(long now) {
+      return usedGrace + now - (graceEnd - options.graceMillis());
+    }
   }
 
   final Bytes name;
   final TreeMap<String, Worker> workers = new TreeMap<>();
   final TreeMap<Integer, Assignment> shards = new TreeMap<>();
+  final TreeMap<Integer, ModelGivenBack> givenBack = new TreeMap<>();
   int count;
+  boolean ranked;
+
+  /** The time of the join that began the initial delay. */
+  long delayStart;
+
+  long delayEnd;
   String creator = "";
 
   /** The time from which an empty entry runs a step. */
@@ -56,6 +98,41 @@ final class ModelGroup {
     this.history = history;
   }
 
+  void stepAt(long time) {
+    nextStep = Math.min(nextStep, time);
+  }
+
+  List<Worker> workers(Predicate<Worker> filter) {
+    return workers.values().stream().filter(filter).toList();
+  }
+
+  /** The ends of the initial delay, the rebalance delays and the crash loops. */
+  List<Long> delayEnds() {
+    List<Long> ends = new ArrayList<>(List.of(delayEnd));
+    for (Worker worker : workers.values()) {
+      ends.add(worker.delayEnd);
+      ends.add(worker.graceUsedUp ? worker.stableAt : 0);
+    }
+    return ends;
+  }
+
+  List<Integer> givenBackBy(Worker home) {
+    return givenBack.keySet().stream().filter(shard -> givenBack.get(shard).home == home).toList();
+  }
+
+  boolean isBroken(Worker worker) {
+    int given = givenBackBy(worker).size();
+    return worker.lease != null && given > 0 && given == assignedTo(worker);
+  }
+
+  /** Ends the records of given-back shards. */
+  void clear(List<Integer> numbers) {
+    numbers.forEach(givenBack::remove);
+    if (!numbers.isEmpty()) {
+      history.shards(ShardChange.CLEARED, this, "", null, numbers, "");
+    }
+  }
+
   List<Integer> shardsOf(Worker worker, Status... statuses) {
     return shards.keySet().stream()
         .filter(shard -> shards.get(shard).worker() == worker)
@@ -67,12 +144,13 @@ final class ModelGroup {
     return shardsOf(worker, Status.KEPT, Status.MOVING);
   }
 
-  /** The number of shards that the worker can keep or get back without a move. */
+  /** The number of shards that the worker can keep or get back, or has given back. */
   int assignedTo(Worker worker) {
-    return (int)
-        shardsOf(worker, Status.KEPT, Status.RESERVED).stream()
-            .filter(shard -> shard < count)
-            .count();
+    return givenBackBy(worker).size()
+        + (int)
+            shardsOf(worker, Status.KEPT, Status.RESERVED).stream()
+                .filter(shard -> shard < count && !givenBack.containsKey(shard))
+                .count();
   }
 
   List<Integer> unowned() {
@@ -95,21 +173,22 @@ final class ModelGroup {
   void removeWorker(Worker worker) {
     unassign(ShardChange.FREED, worker, shardsOf(worker, Status.RESERVED));
     workers.remove(worker.name);
+    givenBackBy(worker).forEach(givenBack::remove);
     report(ShardChange.LEFT, worker);
   }
 
   void report(ShardChange change) {
-    history.shards(change, this, "", null, List.of());
+    history.shards(change, this, "", null, List.of(), "");
   }
 
   void report(ShardChange change, Worker worker) {
-    history.shards(change, this, worker.name, worker.lease, List.of());
+    history.shards(change, this, worker.name, worker.lease, List.of(), "");
   }
 
   /** Adds an event, unless it would list no shards. */
   void report(ShardChange change, Worker worker, List<Integer> numbers) {
     if (!numbers.isEmpty()) {
-      history.shards(change, this, worker.name, worker.lease, numbers);
+      history.shards(change, this, worker.name, worker.lease, numbers, "");
     }
   }
 
@@ -119,6 +198,6 @@ final class ModelGroup {
         shards.tailMap(withCount).values().stream()
             .filter(shard -> shard.status() != Status.RESERVED)
             .count();
-    return 800 + 128 * (withCount + surplus) + 4_096L * workers.size();
+    return 800 + 128 * (withCount + surplus) + 4_096L * workers.size() + 1_024L * givenBack.size();
   }
 }

@@ -194,7 +194,8 @@ public final class ModelHistory {
       ModelGroup group,
       String worker,
       @Nullable LeaseId lease,
-      List<Integer> shards) {
+      List<Integer> shards,
+      String reason) {
     long token = change == ShardChange.ACQUIRED ? next() : 0;
     openEvents.add(
         new Event.OfShard(
@@ -206,7 +207,8 @@ public final class ModelHistory {
             worker,
             lease,
             shards,
-            token));
+            token,
+            reason));
   }
 
   /** Completes a revision with the pending events, if there are any. */

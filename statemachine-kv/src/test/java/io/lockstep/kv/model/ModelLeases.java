@@ -372,7 +372,8 @@ public final class ModelLeases {
     List<Bytes> keys = model.keys.keysOn(id);
     List<LockName> held = model.locks.locksHeldBy(id);
     List<LockName> waited = model.waiters.locksAwaitedBy(id);
-    model.workers.leaseEnded(id, running.get(id).ttl, cause);
+    long ttl = running.get(id).ttl;
+    model.workers.leaseEnded(id, ttl, cause);
     running.remove(id);
     if (!hasEvent) {
       rememberEnd(id, model.history.latestRevision());
@@ -385,7 +386,7 @@ public final class ModelLeases {
       model.keys.remove(key, cause == LeaseEnd.EXPIRED ? KeyChange.EXPIRE : KeyChange.DELETE);
     }
     model.latchesAndPeriods.leaseEnded(id, cause);
-    model.shards.leaseEnded(id, cause);
+    model.shards.leaseEnded(id, ttl, cause);
     for (LockName name : held) {
       ModelLocks.Lock lock = model.locks.byName.get(name);
       model.locks.removeGrant(lock, lock.find(grant -> grant.lease().equals(id)), end, reason);

@@ -5,11 +5,9 @@ import io.lockstep.kv.model.ModelGroup.Status;
 import io.lockstep.kv.model.ModelGroup.Worker;
 import io.lockstep.kv.watch.Event.ShardChange;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.TreeSet;
 
 /** Contract (Shards): one step of a rebalance, shard by shard. */
 final class ModelRebalance {
@@ -25,132 +23,140 @@ final class ModelRebalance {
 
   /** Returns the number of shards that have changed. */
   int run() {
+    long now = model.now;
     group.nextStep = Long.MAX_VALUE;
-    for (Worker worker : workers(one -> one.lease == null)) {
-      if (model.now > worker.graceEnd) {
-        freed += group.shardsOf(worker, Status.RESERVED).size();
-        group.removeWorker(worker);
-      } else {
-        group.nextStep = Math.min(group.nextStep, worker.graceEnd + 1);
-      }
+    group.workers(worker -> worker.lease == null).forEach(this::checkGrace);
+    group.clear(group.givenBack.keySet().stream().filter(this::isRecovered).toList());
+    ModelTargets shares = new ModelTargets(group);
+    Map<Worker, Integer> targets = now < group.delayEnd ? shares.unchanged() : shares.at(now);
+    Map<Worker, Integer> limits = shares.limits(targets, now);
+    if (clearForShares(targets, limits)) {
+      group.stepAt(now);
+      return grantsAndMoves + freed;
     }
-    Map<Worker, Integer> targets = targets();
-    workers(_ -> true).forEach(worker -> free(worker, targets.get(worker)));
-    List<Worker> present = workers(worker -> worker.lease != null);
-    present.forEach(worker -> grant(worker, targets.get(worker)));
-    present.forEach(worker -> move(worker, targets.get(worker)));
+    if (!group.givenBack.isEmpty() || !limits.equals(shares.at(Long.MAX_VALUE))) {
+      group.delayEnds().stream().filter(end -> end > now).forEach(group::stepAt);
+    }
+    group.workers.values().forEach(worker -> free(worker, limits.get(worker)));
+    List<Worker> present = group.workers(worker -> worker.lease != null);
+    present.stream()
+        .filter(one -> now >= one.delayEnd)
+        .forEach(one -> grant(one, targets.get(one)));
+    present.stream().filter(one -> now < one.delayEnd).forEach(one -> grant(one, targets.get(one)));
+    new ModelRounds(this, group, targets, now).run();
+    present.forEach(worker -> move(worker, surplus(worker, Status.KEPT, limits.get(worker))));
     return grantsAndMoves + freed;
   }
 
-  private List<Worker> workers(Predicate<Worker> filter) {
-    return group.workers.values().stream().filter(filter).toList();
-  }
-
-  /** An absent worker gets no more than its reservation. */
-  private Map<Worker, Integer> targets() {
-    Map<Worker, Integer> limits = new HashMap<>();
-    group.workers.values().forEach(worker -> limits.put(worker, worker.removed ? 0 : worker.max()));
-    Map<Worker, Integer> targets = divide(limits);
-    List<Worker> away = workers(worker -> worker.lease == null);
-    if (away.stream().allMatch(worker -> targets.get(worker) <= group.assignedTo(worker))) {
-      return targets;
+  private void checkGrace(Worker worker) {
+    if (model.now > worker.graceEnd) {
+      freed += group.shardsOf(worker, Status.RESERVED).size();
+      group.removeWorker(worker);
+      return;
     }
-    away.forEach(worker -> limits.merge(worker, group.assignedTo(worker), Math::min));
-    return divide(limits);
+    worker.graceUsedUp |= worker.absence(model.now) > worker.options.graceMillis();
+    group.stepAt(worker.graceEnd - (worker.graceUsedUp ? 0 : worker.usedGrace) + 1);
   }
 
-  private Map<Worker, Integer> divide(Map<Worker, Integer> limits) {
-    return divide(group.count, workers(_ -> true), limits);
+  private boolean isRecovered(int shard) {
+    ModelGivenBack given = group.givenBack.get(shard);
+    return shard >= group.count
+        || group.shardsOf(given.home, Status.KEPT).contains(shard)
+            && model.now - Math.max(given.failedAt, group.shards.get(shard).since())
+                >= ModelGivenBack.REPORT_MILLIS;
   }
 
-  /** Gives any worker that reaches its limit that limit, and starts again with the others. */
-  private Map<Worker, Integer> divide(
-      int shards, List<Worker> workers, Map<Worker, Integer> limits) {
-    int weights = workers.stream().mapToInt(worker -> worker.options.weight()).sum();
-    Map<Worker, Integer> targets = new HashMap<>();
-    Map<Worker, Integer> fractions = new HashMap<>();
-    for (Worker worker : workers) {
-      int limit = limits.get(worker);
-      targets.put(worker, shards * worker.options.weight() / weights);
-      fractions.put(worker, shards * worker.options.weight() % weights);
-      if (targets.get(worker) >= limit) {
-        List<Worker> others = workers.stream().filter(other -> other != worker).toList();
-        Map<Worker, Integer> withLimit = divide(shards - limit, others, limits);
-        withLimit.put(worker, limit);
-        return withLimit;
+  /** A surplus costs given-back shards first, and borrowed shards fill a share that needs room. */
+  private boolean clearForShares(Map<Worker, Integer> targets, Map<Worker, Integer> limits) {
+    TreeSet<Integer> cleared = new TreeSet<>();
+    for (Worker worker : group.workers.values()) {
+      int assigned = group.assignedTo(worker);
+      List<Integer> kept = group.shardsOf(worker, Status.KEPT);
+      List<Integer> share = group.givenBackBy(worker);
+      if (assigned > limits.get(worker)) {
+        List<Integer> shed = share.stream().limit(assigned - limits.get(worker)).toList();
+        shed.stream().filter(shard -> !kept.contains(shard)).forEach(cleared::add);
+        cleared.addAll(move(worker, shed.stream().filter(kept::contains).toList()));
+        continue;
       }
+      List<Integer> borrowed =
+          kept.stream()
+              .filter(one -> group.givenBack.containsKey(one) && !share.contains(one))
+              .toList();
+      long lent = share.stream().filter(shard -> !kept.contains(shard)).count();
+      long needed = Math.max(assigned, targets.get(worker)) - lent + borrowed.size();
+      borrowed.stream().limit(Math.max(0, needed - worker.max())).forEach(cleared::add);
     }
-    // The sorts are stable, so the last one has precedence.
-    List<Worker> order = new ArrayList<>(workers);
-    order.removeIf(worker -> fractions.get(worker) == 0);
-    order.sort(Comparator.comparing(worker -> -fractions.get(worker)));
-    order.sort(Comparator.comparing(worker -> worker.lease == null));
-    order.sort(Comparator.comparing(worker -> group.assignedTo(worker) <= targets.get(worker)));
-    for (Worker worker : order) {
-      if (targets.values().stream().mapToInt(Integer::intValue).sum() < shards) {
-        targets.merge(worker, 1, Integer::sum);
-      }
-    }
-    return targets;
+    group.clear(List.copyOf(cleared));
+    return !cleared.isEmpty();
   }
 
-  /** The highest shards with this status that exceed the count or the worker's target. */
-  private List<Integer> surplus(Worker worker, Status status, int target) {
+  /** The highest shards with this status that exceed the count or the worker's limit. */
+  private List<Integer> surplus(Worker worker, Status status, int limit) {
     List<Integer> surplus = new ArrayList<>();
     int assigned = group.assignedTo(worker);
     for (int shard : group.shardsOf(worker, status).reversed()) {
-      if (shard >= group.count || assigned-- > target) {
+      if (!group.givenBack.containsKey(shard) && (shard >= group.count || assigned-- > limit)) {
         surplus.addFirst(shard);
       }
     }
     return surplus;
   }
 
-  private void free(Worker worker, int target) {
-    List<Integer> surplus = surplus(worker, Status.RESERVED, target);
+  private void free(Worker worker, int limit) {
+    List<Integer> surplus = surplus(worker, Status.RESERVED, limit);
     if (surplus.isEmpty()) {
       return;
     }
     freed += surplus.size();
     group.unassign(ShardChange.FREED, worker, surplus);
-    group.nextStep = model.now;
+    group.stepAt(model.now);
   }
 
   private void grant(Worker worker, int target) {
+    boolean wasBroken = group.isBroken(worker);
     List<Integer> granted = new ArrayList<>();
     for (int shard = 0; shard < group.count; shard++) {
       Assignment before = group.shards.get(shard);
       boolean wanted =
           before == null
-              ? group.assignedTo(worker) < target
+              ? group.assignedTo(worker) < target && !group.givenBack.containsKey(shard)
               : before.worker() == worker && before.status() == Status.RESERVED;
       if (wanted && group.ownedBy(worker).size() < worker.max() && fitsIntoStep()) {
-        group.shards.put(
-            shard, new Assignment(worker, Status.KEPT, model.history.next(), model.now, 0));
+        assign(shard, worker);
         granted.add(shard);
       }
     }
     group.report(ShardChange.ACQUIRED, worker, granted);
+    if (wasBroken && !group.isBroken(worker)) {
+      group.stepAt(model.now);
+    }
   }
 
-  private void move(Worker worker, int target) {
-    List<Integer> moving = new ArrayList<>();
-    long releaseBy = model.now + model.leases.running.get(worker.lease).ttl;
-    for (int shard : surplus(worker, Status.KEPT, target)) {
-      if (fitsIntoStep()) {
-        Assignment kept = group.shards.get(shard);
-        group.shards.put(
-            shard, new Assignment(worker, Status.MOVING, kept.token(), kept.since(), releaseBy));
-        moving.add(shard);
-      }
-    }
+  void assign(int shard, Worker worker) {
+    group.shards.put(
+        shard, new Assignment(worker, Status.KEPT, model.history.next(), model.now, 0));
+  }
+
+  /** Returns the shards that fitted into the step. */
+  private List<Integer> move(Worker worker, List<Integer> shards) {
+    List<Integer> moving = shards.stream().filter(_ -> fitsIntoStep()).toList();
+    moving.forEach(this::askToRelease);
     group.report(ShardChange.MOVING, worker, moving);
+    return moving;
+  }
+
+  void askToRelease(int shard) {
+    Assignment kept = group.shards.get(shard);
+    long releaseBy = model.now + model.leases.running.get(kept.worker().lease).ttl;
+    group.shards.put(
+        shard, new Assignment(kept.worker(), Status.MOVING, kept.token(), kept.since(), releaseBy));
   }
 
   /** Counts one more shard, or asks for another step. */
-  private boolean fitsIntoStep() {
+  boolean fitsIntoStep() {
     if (grantsAndMoves == model.shards.stepSize) {
-      group.nextStep = model.now;
+      group.stepAt(model.now);
       return false;
     }
     grantsAndMoves++;

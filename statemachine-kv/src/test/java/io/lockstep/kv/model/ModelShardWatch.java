@@ -46,23 +46,32 @@ final class ModelShardWatch {
         facts.removeAll(ofWorker);
         facts.add(added);
       }
-      case REMOVED -> facts.add(added);
+      case REMOVED, DRAINING -> facts.add(added);
+      case DRAIN_CANCELLED ->
+          ofWorker.stream()
+              .filter(fact -> fact.event().change() == ShardChange.DRAINING)
+              .forEach(facts::remove);
+      case GIVEN_BACK, CLEARED -> {}
       case ACQUIRED -> {
         event.shards().forEach(shard -> checkGrant(event, shard, ofGroup));
-        facts.add(added);
+        merge(added, ofWorker);
       }
-      case MOVING ->
-          ofWorker.stream()
-              .filter(fact -> fact.event().change() == ShardChange.MOVING)
-              .findAny()
-              .ifPresentOrElse(
-                  fact -> fact.shards().addAll(event.shards()), () -> facts.add(added));
+      case MOVING -> merge(added, ofWorker);
       case RELEASED, EXPIRED, FREED -> {
         ofWorker.forEach(fact -> fact.shards().removeAll(event.shards()));
         facts.removeIf(
             fact -> fact.shards().isEmpty() && OF_GRANTS.contains(fact.event().change()));
       }
     }
+  }
+
+  /** The initial state has one event for each token of a worker, and one for its moves. */
+  private void merge(Fact added, List<Fact> ofWorker) {
+    ofWorker.stream()
+        .filter(fact -> fact.event().change() == added.event().change())
+        .filter(fact -> fact.event().token() == added.event().token())
+        .findAny()
+        .ifPresentOrElse(fact -> fact.shards().addAll(added.shards()), () -> facts.add(added));
   }
 
   private void checkGrant(Event.OfShard event, int shard, List<Fact> ofGroup) {
@@ -87,7 +96,8 @@ final class ModelShardWatch {
               first.worker(),
               first.change() == ShardChange.AWAY ? null : first.lease(),
               List.copyOf(fact.shards()),
-              first.token());
+              first.token(),
+              "");
       if (selection.selects(present)) {
         items.add(new InitialStateItem.AsEvent(present));
       }

@@ -2,6 +2,7 @@ package io.lockstep.kv.model;
 
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.FailedShard;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.LeaseId;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +38,24 @@ public final class ModelShards {
   }
 
   /** Whether a command needs the level that has shards. */
-  static boolean namesShards(Command command) {
+  private static boolean namesShards(Command command) {
     return command instanceof Command.OfShards
         || ModelGuards.guardsOf(command).stream().anyMatch(guard -> guard.kind() == GuardKind.SHARD)
         || command instanceof Command.ChangeAccess(_, AccessChange.PutRole(Role role))
             && role.permissions().stream().anyMatch(one -> one.on() == ObjectKind.SHARD);
+  }
+
+  private static boolean needsFifthLevel(Command.OfShards command) {
+    return command instanceof Command.GiveBackShards
+        || command instanceof Command.DrainWorkers
+        || command instanceof Command.JoinGroup join
+            && join.options().initialDelayMillis() + join.options().rebalanceDelayMillis() > 0;
+  }
+
+  /** The level that a command lacks for its use of shards; 0 if it lacks none. */
+  int missingLevel(Command command) {
+    int needed = command instanceof Command.OfShards shards && needsFifthLevel(shards) ? 5 : 4;
+    return model.level < needed && namesShards(command) ? needed : 0;
   }
 
   Result execute(Command.OfShards command) {
@@ -60,13 +75,21 @@ public final class ModelShards {
           case Command.ReleaseShards release -> release(group, release);
           case Command.ResizeGroup resize -> resize(group, resize.count());
           case Command.RemoveWorker remove -> remove(group, group.workers.get(remove.worker()));
+          case Command.GiveBackShards give -> giveBack(group, give);
+          case Command.DrainWorkers drain -> drain(group, drain);
           case Command.DeleteGroup _ -> delete(group);
         };
     boolean hasChanged = model.history.latestRevision() > model.revision();
     if (hasChanged && groups.containsKey(group.name)) {
       step(group);
     }
-    return result;
+    return result instanceof Result.ShardsGivenBack
+            && command instanceof Command.GiveBackShards give
+        ? new Result.ShardsGivenBack(
+            reasons(group, give).keySet().stream()
+                .filter(shard -> group.shards.get(shard).status() == Status.MOVING)
+                .count())
+        : result;
   }
 
   private Result join(ModelGroup group, Command.JoinGroup join) {
@@ -90,8 +113,12 @@ public final class ModelShards {
       group.creator = model.level < 5 ? "" : model.clock.principal.split(" ", -1)[0];
       group.report(ShardChange.RESIZED);
     }
+    if (model.level >= 5) {
+      startDelays(group, worker, join);
+    }
     group.workers.put(worker.name, worker);
     worker.options = join.options();
+    worker.draining = false;
     worker.graceEnd = 0;
     worker.lease = new LeaseId(model.index, join.nonce());
     model.leases.start(worker.lease, join.ttlMillis());
@@ -99,12 +126,100 @@ public final class ModelShards {
     return new Result.GroupJoined(group.count, worker.lease, join.ttlMillis(), join.ttlMillis());
   }
 
+  private void startDelays(ModelGroup group, Worker worker, Command.JoinGroup join) {
+    long now = model.now;
+    long initial = join.options().initialDelayMillis();
+    if (now < group.delayEnd) {
+      group.delayEnd =
+          Math.max(group.delayEnd, Math.min(now + initial, group.delayStart + 5 * initial));
+    } else if (initial > 0 && group.workers(Worker::isActive).isEmpty()) {
+      group.delayStart = now;
+      group.delayEnd = now + initial;
+    }
+    boolean isKnown = group.workers.containsKey(worker.name);
+    boolean returns = isKnown && now <= worker.graceEnd;
+    long grace = join.options().graceMillis();
+    group.ranked |= !isKnown;
+    worker.graceUsedUp =
+        returns && (worker.graceUsedUp || worker.absence(now) > worker.options.graceMillis());
+    worker.usedGrace = returns ? Math.min(grace, Math.max(1, worker.absence(now))) : 0;
+    worker.stableAt = now + join.ttlMillis() + Math.min(grace, 60_000);
+    worker.delayEnd = now + join.options().rebalanceDelayMillis();
+  }
+
+  private Result noWorker(LeaseId lease) {
+    return model.leases.get(lease) == null
+        ? model.leases.missingLeaseFailure(lease)
+        : new Failure.WorkerNotFound();
+  }
+
+  /** The first reason for each shard that the worker holds under the given token. */
+  private static Map<Integer, String> reasons(ModelGroup group, Command.GiveBackShards give) {
+    Map<Integer, String> reasons = new TreeMap<>();
+    for (FailedShard failed : give.shards()) {
+      int shard = failed.grant().shard();
+      if (group.ownedBy(group.workerOf(give.lease())).contains(shard)
+          && group.shards.get(shard).token() == failed.grant().token()) {
+        reasons.putIfAbsent(shard, failed.reason());
+      }
+    }
+    return reasons;
+  }
+
+  /** The caller counts the moving shards after the step. */
+  private Result giveBack(ModelGroup group, Command.GiveBackShards give) {
+    Worker worker = group.workerOf(give.lease());
+    if (worker == null) {
+      return noWorker(give.lease());
+    }
+    Map<Integer, String> reasons = reasons(group, give);
+    List<Integer> kept = group.shardsOf(worker, Status.KEPT);
+    List<Integer> added =
+        kept.stream()
+            .filter(one -> reasons.containsKey(one) && !group.givenBack.containsKey(one))
+            .toList();
+    Failure refusal = added.isEmpty() ? null : model.quotaRefusal(1_024L * added.size());
+    if (refusal != null) {
+      return refusal;
+    }
+    added.forEach(shard -> group.givenBack.put(shard, new ModelGivenBack(worker)));
+    reasons.keySet().retainAll(group.givenBack.keySet());
+    Map<String, List<Integer>> news = new TreeMap<>();
+    reasons.forEach(
+        (shard, reason) -> {
+          ModelGivenBack given = group.givenBack.get(shard);
+          if (kept.contains(shard) && !given.ownerFails(model.now)) {
+            news.computeIfAbsent(reason, _ -> new ArrayList<>()).add(shard);
+          }
+          given.ownerReported |= kept.contains(shard);
+          given.report(worker, reason, model.now);
+        });
+    news.forEach(
+        (reason, shards) ->
+            model.history.shards(
+                ShardChange.GIVEN_BACK, group, worker.name, worker.lease, shards, reason));
+    return new Result.ShardsGivenBack(0);
+  }
+
+  private Result drain(ModelGroup group, Command.DrainWorkers drain) {
+    if (!group.workers.keySet().containsAll(drain.workers())) {
+      return new Failure.WorkerNotFound();
+    }
+    long owned = 0;
+    for (Worker worker : group.workers(one -> drain.workers().contains(one.name))) {
+      owned += group.ownedBy(worker).size();
+      if (worker.draining == drain.cancel()) {
+        worker.draining = !worker.draining;
+        group.report(worker.draining ? ShardChange.DRAINING : ShardChange.DRAIN_CANCELLED, worker);
+      }
+    }
+    return new Result.WorkersDrained(owned);
+  }
+
   private Result release(ModelGroup group, Command.ReleaseShards release) {
     Worker worker = group.workerOf(release.lease());
     if (worker == null) {
-      return model.leases.get(release.lease()) == null
-          ? model.leases.missingLeaseFailure(release.lease())
-          : new Failure.WorkerNotFound();
+      return noWorker(release.lease());
     }
     List<Integer> held =
         release.shards().stream()
@@ -160,20 +275,30 @@ public final class ModelShards {
     return new Result.Done();
   }
 
-  void leaseEnded(LeaseId lease, LeaseEnd cause) {
-    groupOf(lease).ifPresent(group -> endGrants(group, group.workerOf(lease), cause));
+  void leaseEnded(LeaseId lease, long ttl, LeaseEnd cause) {
+    groupOf(lease).ifPresent(group -> endGrants(group, group.workerOf(lease), ttl, cause));
   }
 
-  private void endGrants(ModelGroup group, Worker worker, LeaseEnd cause) {
-    List<Integer> toReserve = group.shardsOf(worker, Status.KEPT, Status.RESERVED);
+  private void endGrants(ModelGroup group, Worker worker, long ttl, LeaseEnd cause) {
+    List<Integer> toReserve = new ArrayList<>(group.shardsOf(worker, Status.KEPT, Status.RESERVED));
+    toReserve.removeAll(group.givenBack.keySet());
     ShardChange change = cause == LeaseEnd.EXPIRED ? ShardChange.EXPIRED : ShardChange.RELEASED;
     group.unassign(change, worker, group.ownedBy(worker));
-    if (worker.options.graceMillis() > 0 && !worker.removed) {
+    if (worker.options.graceMillis() > 0 && worker.isActive()) {
       toReserve.forEach(
           shard -> group.shards.put(shard, new Assignment(worker, Status.RESERVED, 0, 0, 0)));
-      model.history.shards(ShardChange.AWAY, group, worker.name, worker.lease, toReserve);
+      model.history.shards(ShardChange.AWAY, group, worker.name, worker.lease, toReserve, "");
       worker.lease = null;
       worker.graceEnd = model.now + worker.options.graceMillis();
+      if (model.now >= worker.stableAt) {
+        worker.usedGrace = 0;
+        worker.graceUsedUp = false;
+      } else if (worker.usedGrace > 0 && cause == LeaseEnd.EXPIRED) {
+        worker.usedGrace += ttl;
+        worker.graceUsedUp |= worker.usedGrace > worker.options.graceMillis();
+      }
+      worker.stableAt = 0;
+      worker.delayEnd = 0;
     } else {
       group.removeWorker(worker);
     }
@@ -195,7 +320,7 @@ public final class ModelShards {
     int work = 0;
     for (ModelGroup group : order) {
       if (group.nextStep <= model.now && work < stepSize) {
-        work += 1 + group.workers.size();
+        work += 1 + group.workers.size() + group.givenBack.size();
         work += step(group);
         model.history.close();
       }

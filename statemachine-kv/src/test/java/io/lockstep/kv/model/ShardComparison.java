@@ -6,10 +6,12 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.model.ModelGroup.Assignment;
 import io.lockstep.kv.model.ModelGroup.Status;
 import io.lockstep.kv.model.ModelGroup.Worker;
+import io.lockstep.kv.shard.GivenBack;
 import io.lockstep.kv.shard.ShardGrant;
 import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.shard.ShardWorker;
+import java.util.List;
 
 /** Checks that a view shows the groups of the model. */
 final class ShardComparison {
@@ -32,7 +34,9 @@ final class ShardComparison {
     assertEquals(expected.unowned(), actual.unowned().list(), "unowned shards");
     assertEquals(expected.workers.size(), actual.workers().size(), "workers");
     expected.workers.forEach(
-        (name, worker) -> compare(expected, worker, actual.workers().require(name)));
+        (name, worker) -> compare(expected, worker, actual.workers().require(name), now));
+    compareGivenBack(expected, actual, now);
+    assertEquals(expected.delayEnd, actual.initialDelay().endMillis(), "initial delay");
     int moving = 0;
     int overdue = 0;
     int reserved = 0;
@@ -54,7 +58,24 @@ final class ShardComparison {
     assertEquals(reserved, actual.reservedCount(), "reserved shards");
   }
 
-  private static void compare(ModelGroup group, Worker expected, ShardWorker actual) {
+  private static void compareGivenBack(ModelGroup expected, ShardGroup actual, long now) {
+    assertEquals(List.copyOf(expected.givenBack.keySet()), actual.givenBack().shards().list());
+    expected.givenBack.forEach(
+        (shard, given) -> {
+          GivenBack stored = actual.givenBack().require(shard);
+          assertEquals(given.home.name, stored.home(), "home");
+          assertEquals(given.reason, stored.report().reason());
+          assertEquals(given.pauseEnd, stored.pauseEndMillis(), "end of the pause");
+        });
+    assertEquals(
+        expected.givenBack.values().stream().filter(given -> given.isFailing(now)).count(),
+        actual.failingCount(now),
+        "failing shards");
+  }
+
+  private static void compare(ModelGroup group, Worker expected, ShardWorker actual, long now) {
+    assertEquals(expected.draining, actual.draining(), "draining");
+    assertEquals(expected.isInCrashLoop(now), actual.isInCrashLoop(now), "crash loop");
     assertEquals(expected.options, actual.options());
     assertEquals(expected.lease, actual.lease());
     assertEquals(expected.removed, actual.removed(), "removed");

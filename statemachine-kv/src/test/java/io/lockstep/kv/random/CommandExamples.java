@@ -21,7 +21,10 @@ public final class CommandExamples {
   private static List<Command> commands() {
     List<Command> commands = new ArrayList<>();
     CommandGenerator generator =
-        new CommandGenerator(1, Profile.EVERYTHING.withShards()).withAllGuards().withUndo();
+        new CommandGenerator(1, Profile.EVERYTHING.withShards())
+            .withAllGuards()
+            .withUndo()
+            .withHandOvers();
     for (int i = 0; i < 40_000; i++) {
       commands.add(generator.next().command());
     }

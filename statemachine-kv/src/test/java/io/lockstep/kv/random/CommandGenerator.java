@@ -282,6 +282,14 @@ public final class CommandGenerator {
     return this;
   }
 
+  /**
+   * Adds giving back, draining and delays to the requests for shards. They need the fifth level.
+   */
+  public CommandGenerator withHandOvers() {
+    shards.addFifthLevel();
+    return this;
+  }
+
   /** Makes half of the undos steps, which need the fifth level. */
   public CommandGenerator withUndoInSteps() {
     undoesInSteps = true;

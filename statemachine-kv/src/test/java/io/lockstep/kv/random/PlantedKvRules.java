@@ -135,6 +135,14 @@ public final class PlantedKvRules {
     }
   }
 
+  /** A given-back shard stays with the worker on which it fails. */
+  public static final class FailedShardStays extends SmallShardSteps {
+    @Override
+    protected boolean offersFailedShards() {
+      return false;
+    }
+  }
+
   /** A fence accepts smaller tokens. */
   public static final class FenceGoesBack extends SafetyRules {
     @Override

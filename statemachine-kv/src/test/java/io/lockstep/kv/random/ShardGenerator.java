@@ -1,6 +1,7 @@
 package io.lockstep.kv.random;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.FailedShard;
 import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockGuard;
@@ -29,6 +30,7 @@ final class ShardGenerator {
   private final SplittableRandom random;
   private final LockGenerator.Names names;
   private final Remembered<ShardTable> tables;
+  private boolean fifthLevel;
 
   ShardGenerator(SplittableRandom random, LockGenerator.Names names) {
     this.random = random;
@@ -41,9 +43,16 @@ final class ShardGenerator {
     tables.add(table);
   }
 
+  void addFifthLevel() {
+    fifthLevel = true;
+  }
+
   Command next() {
     ShardGroup group = group();
     Bytes name = names.invalid() ? unusualName() : group.name();
+    if (fifthLevel && oneIn(4)) {
+      return oneIn(4) ? drain(name, group) : giveBack(name, group);
+    }
     return switch (random.nextInt(16)) {
       case 0, 1, 2, 3, 4 -> join(name, group.count());
       case 5 -> new Command.ResizeGroup(name, count());
@@ -59,9 +68,53 @@ final class ShardGenerator {
         new WorkerOptions(
             oneIn(2) ? 1 : random.nextInt(1, oneIn(10) ? 1_001 : 5),
             oneIn(4) ? random.nextInt(1, 6) : 0,
-            oneIn(2) ? random.nextInt(1, 5_000) : 0);
+            oneIn(2) ? random.nextInt(1, 5_000) : 0,
+            delay(),
+            delay());
     int count = oneIn(4) ? 0 : oneIn(10) ? count() : presentCount;
     return new Command.JoinGroup(name, count, worker(), options, names.ttl(), random.nextLong());
+  }
+
+  private long delay() {
+    return fifthLevel && oneIn(3) ? random.nextInt(1, 3_000) : 0;
+  }
+
+  private Command drain(Bytes name, ShardGroup group) {
+    List<String> workers = new ArrayList<>();
+    for (int left = random.nextInt(3); left >= 0; left--) {
+      workers.add(
+          group.workers().isEmpty() || oneIn(8) ? worker() : any(group.workerList()).name());
+    }
+    boolean cancel = group.drainingCount() > 0 ? !oneIn(3) : oneIn(8);
+    if (cancel) {
+      group.workerList().stream()
+          .filter(ShardWorker::draining)
+          .forEach(worker -> workers.add(worker.name()));
+    }
+    return new Command.DrainWorkers(name, workers, cancel);
+  }
+
+  /** Names shards of one worker, often those that it has borrowed, and often all of them. */
+  private Command giveBack(Bytes name, ShardGroup group) {
+    List<ShardWorker> owners =
+        group.workerList().stream().filter(worker -> worker.ownedCount() > 0).toList();
+    if (owners.isEmpty() || oneIn(10)) {
+      return new Command.GiveBackShards(name, lease(group), List.of(failed(anyShard(group))));
+    }
+    ShardWorker worker = any(owners);
+    boolean all = oneIn(3);
+    List<FailedShard> shards = new ArrayList<>();
+    for (int shard : worker.owned().list()) {
+      if (all || group.givenBack().shards().contains(shard)) {
+        shards.add(failed(withToken(group, shard)));
+      }
+    }
+    shards.add(failed(withToken(group, any(worker.owned().list()))));
+    return new Command.GiveBackShards(name, worker.requireLease(), shards);
+  }
+
+  private FailedShard failed(ShardToken grant) {
+    return new FailedShard(grant, any(List.of("", "exit status 1", "\u00e9".repeat(100))));
   }
 
   /** Mostly names moving shards of one worker, in any order and with repetitions. */
