@@ -144,3 +144,13 @@ groups:
         annotations:
           summary: "{{ $value }} shards in {{ $labels.job }} cannot move, because their owners do not release them"
           runbook: docs/how-to/respond-to-alerts.md#lockstepshardsoverdue
+
+      # A cluster without a schedule has no series, and so no alert.
+      - alert: LockstepBackupOverdue
+        expr: max by (job, schedule) (lockstep_backup_overdue and ignoring (schedule) lockstep_raft_role == 3) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The backup of the schedule {{ $labels.schedule }} in {{ $labels.job }} is overdue"
+          runbook: docs/how-to/respond-to-alerts.md#lockstepbackupoverdue

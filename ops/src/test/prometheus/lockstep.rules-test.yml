@@ -157,3 +157,20 @@ tests:
         eval_time: 5m
         exp_samples:
           - { labels: '{alertname="LockstepPredecessorRuns", job="a"}', value: 1 }
+
+  - name: an overdue backup on the leader causes an alert until its schedule is retired
+    interval: 1m
+    input_series:
+      - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x20' }
+      - { series: 'lockstep_backup_overdue{job="a", instance="n1", schedule="late"}', values: '0 0 1x8 stale' }
+      - { series: 'lockstep_backup_overdue{job="a", instance="n1", schedule="good"}', values: '0x20' }
+      - { series: 'lockstep_raft_role{job="a", instance="n2"}', values: '0x20' }
+      - { series: 'lockstep_backup_overdue{job="a", instance="n2", schedule="good"}', values: '1x20' }
+    alert_rule_test:
+      - { alertname: LockstepBackupOverdue, eval_time: 5m, exp_alerts: [] }
+      - { alertname: LockstepBackupOverdue, eval_time: 13m, exp_alerts: [] }
+    promql_expr_test:
+      - expr: 'count by (job, schedule) (ALERTS{alertname="LockstepBackupOverdue", alertstate="firing"})'
+        eval_time: 9m
+        exp_samples:
+          - { labels: '{job="a", schedule="late"}', value: 1 }

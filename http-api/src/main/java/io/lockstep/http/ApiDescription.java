@@ -35,7 +35,8 @@ public final class ApiDescription {
           "cluster",
           "users",
           "quotas",
-          "operations");
+          "operations",
+          "backups");
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
   private ApiDescription() {}

@@ -12,6 +12,7 @@ final class ConsoleFiles {
           "access.js",
           "api.js",
           "app.js",
+          "backups.js",
           "changes.js",
           "charts.js",
           "command.js",

@@ -1,6 +1,7 @@
 package io.lockstep.http;
 
 import io.lockstep.http.cluster.BackupResource;
+import io.lockstep.http.cluster.BackupSchedulesResource;
 import io.lockstep.http.cluster.Backups;
 import io.lockstep.http.cluster.ClusterResource;
 import io.lockstep.http.cluster.ClusterSettingsResource;
@@ -399,6 +400,7 @@ public final class HttpService {
         .prefix(ProblemsResource.PATH, new ProblemsResource())
         .exact(JwksResource.PATH, new JwksResource(reads))
         .exact(BackupResource.PATH, new BackupResource(backups, directory, reads))
+        .prefix(BackupSchedulesResource.PREFIX, new BackupSchedulesResource(mutations))
         .exact(HealthResource.LIVE, health)
         .exact(HealthResource.READY, health)
         .exact(MetricsResource.PATH, new MetricsResource(metrics));

@@ -60,6 +60,21 @@ class ConsoleOverviewTest extends ConsoleTestBase {
   }
 
   @Test
+  void overviewShowsAHintUntilAScheduleHasABackup() throws IOException {
+    open("");
+    page.awaitText("[aria-label=Backups]", "There is no schedule");
+    String schedule = "/v1/backup-schedules/hourly";
+    String token = post(schedule + ":claim", "{\"every\":\"1h\"}").path("token").asText();
+    String report = "{\"token\":" + token + ",\"state\":";
+    post(schedule + ":report", report + "\"retrying\",\"reason\":\"<b>full</b>\"}");
+    page.awaitText("[aria-label=Backups]", "hourly", "none yet", "failing", "<b>full</b>");
+    post(
+        schedule + ":report",
+        report + "\"saved\",\"revision\":77,\"time_ms\":0,\"place\":\"a:/b\"}");
+    page.awaitText("[aria-label=Backups]", "ago", "77", "a:/b");
+  }
+
+  @Test
   void overviewReportsTheReplacedClusterThatAnotherMemberHasNoticed() throws IOException {
     trio.network.dialFromPredecessor(
         trio.leader.id,

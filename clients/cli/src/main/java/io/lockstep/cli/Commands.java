@@ -2,6 +2,8 @@ package io.lockstep.cli;
 
 import io.lockstep.cli.admin.AuthCommands;
 import io.lockstep.cli.admin.BackupCommands;
+import io.lockstep.cli.admin.BackupRetireCommand;
+import io.lockstep.cli.admin.BackupRunCommand;
 import io.lockstep.cli.admin.DebugCommand;
 import io.lockstep.cli.admin.LimitCommands;
 import io.lockstep.cli.admin.MemberAddCommand;
@@ -125,8 +127,10 @@ final class Commands {
           command("limits set", LimitCommands.Change.class),
           command("compact", CompactCommand.class),
           command("debug", DebugCommand.class),
-          group("backup", "Save, check and read backups."),
+          group("backup", "Save, schedule, check and read backups."),
           command("backup save", BackupCommands.Save.class),
+          command("backup run", BackupRunCommand.class),
+          command("backup retire", BackupRetireCommand.class),
           command("backup verify", BackupCommands.Verify.class),
           command("backup extract", BackupCommands.Extract.class),
           command("import-etcd", ImportEtcdCommand.class),

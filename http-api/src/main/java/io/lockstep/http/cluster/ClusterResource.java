@@ -151,6 +151,7 @@ public final class ClusterResource implements Resource {
       json.field("oldest_time", Times.text(oldestTime));
     }
     writeLevel(json, view.level());
+    BackupFields.write(json, view, coordinator.wallMillis());
     String leaderZone = view.members().leaderZone();
     if (!leaderZone.isEmpty()) {
       json.field("leader_zone", leaderZone);
@@ -197,6 +198,7 @@ public final class ClusterResource implements Resource {
     warnings.forEach(json::value);
     CertificateWarnings.of(reports, now).forEach(json::value);
     ZoneWarnings.of(status.membership().voters(), zones, leaderZone).forEach(json::value);
+    BackupFields.warnings(coordinator.local().view(), now.toEpochMilli()).forEach(json::value);
     HistoryWarnings.of(coordinator.local().view(), reader).forEach(json::value);
     json.endArray();
   }

@@ -42,6 +42,7 @@ final class StateScript {
     elections();
     fencesAndLatches();
     periods();
+    backupSchedules();
     sequences();
     new ShardScript(contract, node).run();
     lists();
@@ -408,6 +409,20 @@ final class StateScript {
     request(409, "POST", "/v1/once/nightly:claim", claim);
     request(409, "POST", "/v1/once/nightly:done", "{\"token\":7}");
     request(200, "DELETE", "/v1/once/nightly", "");
+  }
+
+  private void backupSchedules() throws IOException {
+    String schedule = "/v1/backup-schedules/default";
+    Response claimed = request(200, "POST", schedule + ":claim", "{\"every\":\"366d\"}");
+    String report = "{\"token\":" + claimed.json().get("token") + ",\"state\":";
+    request(200, "POST", schedule + ":report", report + "\"retrying\",\"reason\":\"a\"}");
+    String saved = "\"saved\",\"revision\":1,\"time_ms\":1,\"place\":\"a\"}";
+    request(200, "POST", schedule + ":report", report + saved);
+    request(409, "POST", schedule + ":report", report + "\"working\"}");
+    request(422, "POST", schedule + ":claim", "{\"every\":\"1ms\"}");
+    request(200, "GET", "/v1/cluster", "");
+    request(200, "DELETE", schedule, "");
+    request(404, "DELETE", schedule, "");
   }
 
   private void sequences() throws IOException {

@@ -20,23 +20,31 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
  * The second half of {@code lockstep backup verify}: describes the state in a backup. The launcher
- * runs it after the command line has compared the checksums.
+ * runs it after the command line has compared the checksums; with {@code --full}, instead of that.
  */
 @Command(name = "backup verify", hidden = true)
 public final class BackupSummaryCommand implements Callable<Integer> {
   private static final int PREFIXES_MAX = 10;
 
+  /** The status with which the command line refuses a damaged backup. */
+  private static final int NOT_INTACT = 1;
+
   @Spec private @Nullable CommandSpec spec;
 
   @Parameters(paramLabel = "FILE")
   private String file = "";
+
+  @Option(names = "--full")
+  private boolean full;
 
   /** The keys with one prefix, and their size as the quota counts it. */
   private record Share(Bytes prefix, long keys, long bytes) {
@@ -47,8 +55,25 @@ public final class BackupSummaryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws StartupException {
-    State state = BackupReader.read(Path.of(file)).state();
-    PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+    CommandLine command = Objects.requireNonNull(spec).commandLine();
+    State state;
+    try {
+      state = BackupReader.read(Path.of(full && file.equals("-") ? "/dev/stdin" : file)).state();
+    } catch (StartupException e) {
+      if (e.exitCode() != ExitCode.DATA_REFUSED) {
+        throw e;
+      }
+      command.getErr().println("lockstep: " + Utf8.printable(String.valueOf(e.getMessage())));
+      command.getErr().flush();
+      return NOT_INTACT;
+    }
+    PrintWriter out = command.getOut();
+    if (full) {
+      out.println(
+          "The backup is intact, and its state matches its hash "
+              + Long.toHexString(state.digest())
+              + ".");
+    }
     long millis = state.log().latest().stamp().timeMillis();
     out.println("Revision  " + state.revision());
     out.println(

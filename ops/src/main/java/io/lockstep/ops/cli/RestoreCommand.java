@@ -1,19 +1,31 @@
 package io.lockstep.ops.cli;
 
+import io.lockstep.http.request.Utf8;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.StartupException;
+import io.lockstep.ops.node.BackupChoice;
 import io.lockstep.ops.node.BackupReader;
 import io.lockstep.ops.node.RecoveredState;
 import io.lockstep.raft.identity.ClusterId;
+import io.lockstep.time.PastPointParser;
+import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Creates the data directory for the first node of a new cluster from a backup. */
 @Command(
@@ -33,9 +45,26 @@ import picocli.CommandLine.Parameters;
     })
 public final class RestoreCommand implements Callable<Integer> {
   @Parameters(
-      paramLabel = "FILE",
-      description = "The backup, from GET /v1/backup. It may be compressed with gzip.")
+      paramLabel = "FILE|DIR",
+      description =
+          "The backup, which may be compressed with gzip. Of a folder, the command takes the"
+              + " newest intact backup.")
   private String file = "";
+
+  @Option(
+      names = "--before",
+      paramLabel = "TIME",
+      description =
+          "Takes the folder's last backup before this time: " + PastPointParser.TIME_FORMS + ".")
+  private @Nullable String before;
+
+  @Option(
+      names = "--from-cluster",
+      paramLabel = "CLUSTER",
+      description = "Takes only the folder's files with this cluster id in their names.")
+  private String fromCluster = "";
+
+  @Spec private @Nullable CommandSpec spec;
 
   @Option(
       names = "--without-tokens",
@@ -55,21 +84,58 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws StartupException {
     NewClusterOptions.Values wanted = options.values();
-    ClusterId replaced = predecessor();
-    RecoveredState backup = BackupReader.read(Path.of(file)).withPredecessor(replaced);
+    ClusterId replaced = clusterId("--predecessor", predecessor);
+    BackupChoice choice =
+        new BackupChoice(before(), clusterId("--from-cluster", fromCluster), this::warn);
+    RecoveredState backup;
+    String source = file;
+    if (Files.isDirectory(Path.of(file))) {
+      BackupChoice.Chosen chosen = choice.in(Path.of(file));
+      backup = chosen.backup();
+      source = chosen.file() + " of " + chosen.time().truncatedTo(ChronoUnit.SECONDS);
+    } else if (choice.before() != null || choice.cluster() != null) {
+      throw new StartupException(
+          ExitCode.USAGE, "--before and --from-cluster need a folder, but " + file + " is none");
+    } else {
+      backup = BackupReader.read(Path.of(file));
+    }
+    backup = backup.withPredecessor(replaced);
     wanted.create(
         withoutTokens ? backup.withoutTokens() : backup,
-        "restored revision " + backup.state().revision() + " from " + file,
+        "restored revision " + backup.state().revision() + " from " + Utf8.printable(source),
         null);
     return ExitCode.OK.status();
   }
 
-  private @Nullable ClusterId predecessor() throws StartupException {
+  private void warn(String warning) {
+    PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
+    err.println("lockstep: warning: " + Utf8.printable(warning));
+    err.flush();
+  }
+
+  private @Nullable Instant before() throws StartupException {
+    if (before == null) {
+      return null;
+    }
+    Instant now = Instant.now();
     try {
-      return predecessor.isBlank()
+      Duration age = PastPointParser.age(before);
+      Instant time =
+          age != null ? now.minus(age) : PastPointParser.time(before, ZoneId::systemDefault, now);
+      if (time == null) {
+        throw new IllegalArgumentException("give " + PastPointParser.TIME_FORMS);
+      }
+      return time;
+    } catch (IllegalArgumentException wrong) {
+      throw new StartupException(ExitCode.USAGE, "--before: " + ErrorMessage.of(wrong), wrong);
+    }
+  }
+
+  private static @Nullable ClusterId clusterId(String option, String id) throws StartupException {
+    try {
+      return id.isBlank()
           ? null
-          : OptionValues.parse(
-              "--predecessor", predecessor.toLowerCase(Locale.ROOT), ClusterId::new);
+          : OptionValues.parse(option, id.toLowerCase(Locale.ROOT), ClusterId::new);
     } catch (IllegalArgumentException wrong) {
       throw new StartupException(ExitCode.USAGE, ErrorMessage.of(wrong), wrong);
     }

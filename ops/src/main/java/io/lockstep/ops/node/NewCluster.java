@@ -102,7 +102,12 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
 
   /** Returns a term that is greater than any term that the old cluster can have reached. */
   private static long termAfter(long term) {
-    return ((term >>> TERM_BITS) + 2) << TERM_BITS;
+    return (epochOf(term) + 2) << TERM_BITS;
+  }
+
+  /** A number that grows with each restore or recovery in the history of a cluster. */
+  static long epochOf(long term) {
+    return term >>> TERM_BITS;
   }
 
   private static void requireEmpty(Path directory) throws IOException, StartupException {

@@ -8,6 +8,7 @@ import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.config.TlsFolders;
+import io.lockstep.ops.metrics.BackupMeters;
 import io.lockstep.ops.metrics.NodeMetrics;
 import io.lockstep.ops.metrics.QuotaMeters;
 import io.lockstep.ops.metrics.RaftMeters;
@@ -200,6 +201,7 @@ final class NodeAssembly {
       NodeMetrics metrics, Coordinator coordinator, PeerTransport transport) {
     ServiceMeters.bind(
         metrics, () -> coordinator.local().view(), transport::stats, coordinator::openRequests);
+    BackupMeters.bind(metrics, () -> coordinator.local().view(), coordinator::wallMillis);
     metrics.gauge(
         "lockstep.predecessor.members",
         "Nodes of a replaced cluster that still try to connect to this cluster",

@@ -82,6 +82,7 @@ class PackageIT {
             "README.md",
             "LICENSE",
             "CHANGELOG.md",
+            "systemd/lockstep-backup.service",
             "systemd/lockstep@.service",
             "prometheus/lockstep.rules.yml",
             "grafana/lockstep.json",

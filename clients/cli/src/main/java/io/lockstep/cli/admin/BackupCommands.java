@@ -41,6 +41,11 @@ public final class BackupCommands {
     }
   }
 
+  private static CommandException withoutServer() {
+    return CommandException.refused(
+        "the client's archive cannot read a backup: run this command with the server's package");
+  }
+
   /** {@code backup save}. */
   @Command(
       description = {
@@ -148,8 +153,7 @@ public final class BackupCommands {
 
     @Override
     protected int run() {
-      throw CommandException.refused(
-          "the client's archive cannot read a backup: run this command with the server's package");
+      throw withoutServer();
     }
   }
 
@@ -166,8 +170,18 @@ public final class BackupCommands {
     @Parameters(paramLabel = "FILE", description = "The file, or - for the standard input.")
     Path file = STANDARD_STREAM;
 
+    @Option(
+        names = "--full",
+        description =
+            "Load the whole state as 'lockstep restore' does, and fail unless it matches its hash."
+                + " This needs the server's package.")
+    boolean full;
+
     @Override
     protected int run() throws IOException {
+      if (full) { // bin/lockstep passes this option to the server's program
+        throw withoutServer();
+      }
       boolean piped = file.equals(STANDARD_STREAM);
       String name = piped ? "the standard input" : file.toString();
       if (!piped && Files.isDirectory(file)) {

@@ -98,6 +98,7 @@ public final class StatusCommand extends AdminCommand {
                     Text.size(state.number("used_bytes")))
                 + (quota == 0 ? "" : " of " + Text.size(quota)));
     output().line("History  from revision " + cluster.number("oldest_revision") + reach(cluster));
+    BackupStatus.lines(cluster).forEach(output()::line);
   }
 
   private String reach(Json cluster) {

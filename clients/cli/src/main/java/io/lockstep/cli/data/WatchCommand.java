@@ -4,6 +4,7 @@ import io.lockstep.cli.common.CallerBytes;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
+import io.lockstep.cli.common.ShellCommand;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiWatch;
 import io.lockstep.client.Bytes;

@@ -1,4 +1,5 @@
-// The first view: the members, the load, the longest waits and the latest changes.
+// The first view: the members, the load, the backups, the longest waits and the latest changes.
+import { Backups } from "./backups.js";
 import { LatestChanges } from "./changes.js";
 import { Charts } from "./charts.js";
 import { command } from "./command.js";
@@ -90,7 +91,7 @@ export function Overview() {
   const { cluster, may } = useSession();
   return html`
     <h1 class="unseen">Overview</h1>
-    ${cluster && html`<${Totals} state=${cluster.state} /><${Members} /><${Charts} />`}
+    ${cluster && html`<${Totals} state=${cluster.state} /><${Members} /><${Charts} /><${Backups} />`}
     <div class="columns wide">
       ${may.any("lock", "read") && html`<${LongestLocks} />`}
       ${may.any("key", "read") && html`<${LatestChanges} prefix="" limit=${5} />`}

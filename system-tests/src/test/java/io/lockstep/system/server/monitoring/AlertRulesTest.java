@@ -13,10 +13,12 @@ import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +67,10 @@ class AlertRulesTest {
   private static Scrape metrics(Path directory) throws Exception {
     try (MonitoredNode node = new MonitoredNode(directory)) {
       node.send(HttpMethod.GET, "/livez", "");
+      String claim = "/v1/backup-schedules/default:claim";
+      Awaitility.await("a schedule of backups, which needs a leader and the newest level")
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> node.send(HttpMethod.POST, claim, "{\"every\":\"1h\"}").contains("time_ms"));
       return node.scrape();
     }
   }

@@ -1,13 +1,12 @@
-package io.lockstep.cli.data;
+package io.lockstep.cli.common;
 
-import io.lockstep.cli.common.CallerBytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares {@code sh -c SCRIPT} with the caller's bytes and the caller's locale. */
-final class ShellCommand {
+public final class ShellCommand {
   /**
    * Java cannot pass bytes that its locale lacks, so the script and the variables come with
    * escapes. The x protects line ends at the end of a value.
@@ -24,7 +23,7 @@ final class ShellCommand {
 
   private ShellCommand() {}
 
-  static ProcessBuilder of(String script, Map<String, @Nullable String> variables) {
+  public static ProcessBuilder of(String script, Map<String, @Nullable String> variables) {
     ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", script);
     restoreLocale(builder.environment());
     List<String> encoded = new ArrayList<>();

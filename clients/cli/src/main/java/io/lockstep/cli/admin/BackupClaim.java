@@ -1,0 +1,30 @@
+package io.lockstep.cli.admin;
+
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.ExitStatus;
+import java.time.Instant;
+
+/** The right to take the backup of one period. It is renewed until it is closed. */
+interface BackupClaim extends AutoCloseable {
+  /** Throws {@link #lost} if another scheduler may have the period. Sends no request. */
+  void check();
+
+  /**
+   * Reports a failed attempt.
+   *
+   * @param retries whether this scheduler keeps the claim
+   */
+  void failed(String reason, boolean retries);
+
+  /** Reports the backup, and completes the period. */
+  void saved(long revision, Instant time, String place);
+
+  @Override
+  void close();
+
+  static CommandException lost() {
+    return new CommandException(
+        ExitStatus.LOST,
+        "this scheduler has lost its claim of the period, and has stopped its work");
+  }
+}

@@ -1,0 +1,21 @@
+package io.lockstep.cli.admin;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * The options of {@code backup run} that all its parts share.
+ *
+ * @param name the name of the schedule
+ * @param ttl the time after which another scheduler may take over from a silent one
+ */
+record BackupPlan(String name, Duration every, Duration ttl) {
+  /** The start of the period that contains this time. Periods count from 1970. */
+  Instant periodOf(Instant time) {
+    return time.minusMillis(Math.floorMod(time.toEpochMilli(), every.toMillis()));
+  }
+
+  Duration untilNextPeriod(Instant time) {
+    return Duration.between(time, periodOf(time).plus(every));
+  }
+}

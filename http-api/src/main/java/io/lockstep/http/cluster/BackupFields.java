@@ -1,0 +1,79 @@
+package io.lockstep.http.cluster;
+
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.Times;
+import io.lockstep.http.request.Utf8;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.primitive.BackupSchedule;
+import io.lockstep.kv.primitive.BackupSchedule.Backup;
+import io.lockstep.kv.primitive.BackupSchedule.FailedAttempt;
+import io.lockstep.kv.primitive.BackupSchedule.Moment;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Describes the schedules of backups in {@code /v1/cluster}. */
+final class BackupFields {
+  private BackupFields() {}
+
+  /** Writes the field {@code backups}, at the levels that record schedules. */
+  static void write(JsonWriter json, KvView view, long wallMillis) {
+    if (view.level() < Level.FIFTH) {
+      return;
+    }
+    Moment now = new Moment(wallMillis, view.clusterTimeMillis());
+    json.name("backups").beginArray();
+    MapCursor<String, BackupSchedule> cursor = view.backups().cursor();
+    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+      BackupSchedule schedule = entry.value();
+      json.begin()
+          .field("name", entry.key())
+          .field("every_ms", schedule.everyMillis())
+          .field("overdue", schedule.isOverdue(now))
+          .field("failing", schedule.isFailing());
+      Backup last = schedule.last();
+      if (last != null) {
+        json.name("last").begin().field("time", Times.text(schedule.since().wallMillis()));
+        json.field("age_ms", schedule.ageMillis(now));
+        json.field("revision", last.revision()).field("place", last.place()).end();
+      }
+      FailedAttempt failure = schedule.failure();
+      if (failure != null) {
+        json.name("last_failure").begin().field("time", Times.text(failure.wallMillis()));
+        json.field("reason", failure.reason()).end();
+      }
+      json.end();
+    }
+    json.endArray();
+  }
+
+  /** The warnings about schedules that are overdue, or whose last attempt has failed. */
+  static List<String> warnings(KvView view, long wallMillis) {
+    Moment now = new Moment(wallMillis, view.clusterTimeMillis());
+    List<String> warnings = new ArrayList<>();
+    MapCursor<String, BackupSchedule> cursor = view.backups().cursor();
+    for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+      String name = entry.key();
+      FailedAttempt failure = entry.value().failure();
+      if (entry.value().isOverdue(now)) {
+        warnings.add(
+            "The backup of the schedule '"
+                + name
+                + "' is overdue. Check that 'lockstep backup run' is running, or end the schedule"
+                + " with 'lockstep backup retire "
+                + name
+                + "'.");
+      }
+      if (failure != null && entry.value().isFailing()) {
+        warnings.add(
+            "The last backup of the schedule '"
+                + name
+                + "' has failed: "
+                + Utf8.printable(failure.reason())
+                + ".");
+      }
+    }
+    return warnings;
+  }
+}

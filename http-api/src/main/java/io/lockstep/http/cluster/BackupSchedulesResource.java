@@ -1,0 +1,164 @@
+package io.lockstep.http.cluster;
+
+import io.lockstep.http.locks.BodyFields;
+import io.lockstep.http.request.Durations;
+import io.lockstep.http.request.JsonBody;
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.Problem;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Mutations;
+import io.lockstep.http.resource.PathVerb;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.resource.TimeToLive;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.BackupLimits;
+import io.lockstep.kv.command.BackupReport;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.FieldCodec;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Result.BackupPeriod;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.Locale;
+import java.util.function.Function;
+
+/** {@code /v1/backup-schedules/{name}}: the calls of {@code lockstep backup run}. */
+public final class BackupSchedulesResource implements Resource {
+  /** The part of a path before the name. */
+  public static final String PREFIX = "/v1/backup-schedules/";
+
+  /** JSON numbers are exact up to here. */
+  private static final long NUMBER_MAX = 1L << 53;
+
+  private final Mutations mutations;
+
+  public BackupSchedulesResource(Mutations mutations) {
+    this.mutations = mutations;
+  }
+
+  @Override
+  public void serve(Exchange exchange) {
+    AcceptHeader.json(exchange);
+    exchange.route("/v1/backup-schedules/{name}");
+    switch (exchange.method()) {
+      case "DELETE" -> retire(exchange);
+      case "POST" -> post(exchange);
+      default -> AllowedMethods.notAllowed(exchange, "POST, DELETE");
+    }
+  }
+
+  private void retire(Exchange exchange) {
+    exchange.route("DELETE /v1/backup-schedules/{name}");
+    String name = checked(exchange.target().bytesFrom(PREFIX.length()));
+    exchange.refuseBody();
+    exchange.query().finish();
+    mutations.submit(
+        exchange,
+        new Command.RetireBackups(name),
+        Bytes.EMPTY,
+        (x, applied, _) ->
+            x.answer(200, applied.revision(), x.json().begin().field("deleted", 1).end()));
+  }
+
+  private void post(Exchange exchange) {
+    PathVerb target = PathVerb.of(exchange, PREFIX);
+    switch (target.verb()) {
+      case "claim" -> {
+        exchange.route("POST /v1/backup-schedules/{name}:claim");
+        String name = checked(target.name());
+        submit(exchange, json -> claim(name, json), BackupSchedulesResource::claimed);
+      }
+      case "report" -> {
+        exchange.route("POST /v1/backup-schedules/{name}:report");
+        String name = checked(target.name());
+        submit(
+            exchange,
+            json -> new Command.ReportBackup(name, number(json, "token"), report(json)),
+            (x, applied, _) ->
+                x.answer(200, applied.revision(), x.json().begin().field("recorded", true).end()));
+      }
+      default -> throw target.refuse("claim", "report");
+    }
+  }
+
+  private void submit(
+      Exchange exchange, Function<JsonBody, Command> reader, Mutations.Rendering rendering) {
+    exchange.query().finish();
+    exchange.body(
+        body -> {
+          JsonBody json = JsonBody.parse(body);
+          Command command = reader.apply(json);
+          json.finish();
+          mutations.submit(exchange, command, json, rendering);
+        });
+  }
+
+  private static String checked(Bytes name) {
+    if (!BackupLimits.isName(name.utf8())) {
+      throw new ProblemException(
+          Problem.of(
+              ProblemCode.NOT_ALLOWED,
+              "the name of a schedule has 1 to 63 of a-z, 0-9, _ and -, and begins with a letter"
+                  + " or a digit"));
+    }
+    return name.utf8();
+  }
+
+  private static Command claim(String name, JsonBody json) {
+    if (!json.has("every")) {
+      throw JsonBody.missing("every");
+    }
+    return new Command.ClaimBackup(
+        name,
+        duration(json, "every", 0, BackupLimits.EVERY_MILLIS_MAX),
+        duration(json, "ttl", TimeToLive.TTL_MILLIS_DEFAULT, BackupLimits.TTL_MILLIS_MAX));
+  }
+
+  private static BackupReport report(JsonBody json) {
+    return switch (text(json, "state")) {
+      case "working" -> new BackupReport.Working();
+      case "retrying" -> new BackupReport.Failed(text(json, "reason"), true);
+      case "failed" -> new BackupReport.Failed(text(json, "reason"), false);
+      case "saved" ->
+          new BackupReport.Saved(
+              number(json, "revision"), number(json, "time_ms"), text(json, "place"));
+      default -> throw json.refuse("state", "must be working, retrying, failed or saved");
+    };
+  }
+
+  private static long duration(JsonBody json, String name, long absent, long max) {
+    long millis = json.duration(name, absent);
+    if (millis < BackupLimits.MILLIS_MIN || millis > max) {
+      throw Durations.outOfRange(name, BackupLimits.MILLIS_MIN, max);
+    }
+    return millis;
+  }
+
+  private static long number(JsonBody json, String name) {
+    long number = json.number(name, 0);
+    if (number > NUMBER_MAX) {
+      throw json.refuse(name, "must be at most " + NUMBER_MAX);
+    }
+    return number;
+  }
+
+  private static String text(JsonBody json, String name) {
+    return BodyFields.requiredText(json, name, FieldCodec.TEXT_BYTES_MAX).utf8();
+  }
+
+  private static void claimed(Exchange exchange, AppliedResult applied, Result.Success result) {
+    BackupPeriod period = Mutations.expect(BackupPeriod.class, result);
+    JsonWriter json = exchange.json().begin();
+    json.field("state", period.status().name().toLowerCase(Locale.ROOT))
+        .field("time_ms", period.timeMillis());
+    if (period.status() == BackupPeriod.Status.CLAIMED) {
+      json.field("token", period.token());
+    } else {
+      json.field("wait_ms", period.waitMillis());
+    }
+    exchange.answer(200, applied.revision(), json.end());
+  }
+}

@@ -1,0 +1,118 @@
+package io.lockstep.ops.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.kv.TestMachine;
+import io.lockstep.kv.snapshot.KvSnapshot;
+import io.lockstep.ops.config.StartupException;
+import io.lockstep.raft.EntryId;
+import io.lockstep.raft.Membership;
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.SnapshotMeta;
+import io.lockstep.raft.identity.ClusterId;
+import io.lockstep.raft.storage.Disk;
+import io.lockstep.raft.storage.LocalSnapshotDirectory;
+import io.lockstep.raft.storage.SnapshotFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The backup that {@code restore} takes from a folder. */
+class BackupChoiceTest {
+  private static final String A = "a".repeat(32);
+  private static final String B = "b".repeat(32);
+  private static final long RESTORED_TERM = 2 << 20;
+
+  @TempDir private Path folder;
+  private final TestMachine machine = TestMachine.newest();
+  private final List<String> warnings = new ArrayList<>();
+
+  private static Instant at(String time) {
+    return Instant.parse("2026-12-30T" + time + ":00Z");
+  }
+
+  /** Writes the backup of an hourly schedule that was taken at this time. */
+  private Path backup(String cluster, long term, String time) throws IOException {
+    machine.leaderWallMillis = at(time).toEpochMilli();
+    machine.apply(TestMachine.put("time", time));
+    Path work = Files.createTempDirectory(folder, "work");
+    EntryId last = new EntryId(term, machine.view().appliedIndex());
+    try (SnapshotFiles files =
+        SnapshotFiles.open(new LocalSnapshotDirectory(work, Disk.LOCAL), damaged -> {})) {
+      files.save(
+          new SnapshotMeta(last, machine.now, new Membership(List.of(new NodeId("n1")))),
+          (KvSnapshot) machine.machine.snapshot());
+    }
+    String period = "20261230T" + time.substring(0, 2) + "0000Z";
+    try (Stream<Path> written = Files.list(work)) {
+      return Files.move(
+          written.findFirst().orElseThrow(),
+          folder.resolve("lockstep-default-" + cluster + "-" + period + ".backup"));
+    }
+  }
+
+  private Path choose(@Nullable String before, @Nullable String cluster) throws StartupException {
+    return new BackupChoice(
+            before == null ? null : at(before),
+            cluster == null ? null : new ClusterId(cluster),
+            warnings::add)
+        .in(folder)
+        .file();
+  }
+
+  @Test
+  void newestIntactBackupIsChosenAndTheDamagedOneIsNamed() throws Exception {
+    backup(A, 1, "10:00");
+    Path intact = backup(A, 1, "11:00");
+    Path cut = backup(A, 1, "12:00");
+    Files.write(cut, Arrays.copyOf(Files.readAllBytes(cut), (int) Files.size(cut) - 1));
+    Files.move(backup(A, 1, "13:00"), folder.resolve(".lockstep-1.partial"));
+    Files.writeString(folder.resolve("README"), "text");
+
+    assertEquals(intact, choose(null, null));
+    assertEquals(1, warnings.size(), warnings::toString);
+    assertTrue(warnings.getFirst().startsWith("skipped " + cut.getFileName()));
+  }
+
+  @Test
+  void logOrdersTheBackupsWhateverTheClockAndTheNamesSay() throws Exception {
+    backup(A, 1, "23:00");
+    Path later = Files.move(backup(A, 2, "10:00"), folder.resolve("by hand"));
+    assertEquals(later, choose(null, null));
+  }
+
+  @Test
+  void beforeUsesTheTimeOfTheStateAndNotThatOfItsPeriod() throws Exception {
+    Path early = backup(A, 1, "10:00");
+    Path late = backup(A, 1, "11:30");
+    assertEquals(early, choose("11:10", null));
+    assertEquals(late, choose("11:31", null));
+    String refusal = assertThrows(StartupException.class, () -> choose("10:00", null)).getMessage();
+    assertTrue(String.valueOf(refusal).contains("has no intact backup from before"), refusal);
+  }
+
+  @Test
+  void clusterThatHasReplacedAnotherIsChosen() throws Exception {
+    backup(B, 1, "10:00");
+    assertEquals(backup(A, RESTORED_TERM, "11:00"), choose(null, null));
+  }
+
+  @Test
+  void clustersThatRanSideBySideNeedAChoice() throws Exception {
+    backup(A, RESTORED_TERM, "10:00");
+    Path ofB = backup(B, 1, "11:00");
+    String refusal = assertThrows(StartupException.class, () -> choose(null, null)).getMessage();
+    assertTrue(String.valueOf(refusal).endsWith("--from-cluster: " + A + ", " + B), refusal);
+    assertEquals(ofB, choose(null, B));
+  }
+}
