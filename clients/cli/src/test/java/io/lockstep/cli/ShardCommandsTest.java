@@ -109,6 +109,18 @@ class ShardCommandsTest {
   }
 
   @Test
+  void statusWarnsAboutAGroupAndStillSucceeds() {
+    String cluster =
+        "{'node':'n1','leader':'n1','term':1,'revision':1,'oldest_revision':1,"
+            + "'state':{'keys':0,'leases':0,'locks_held':0,'used_bytes':0}}";
+
+    String said = run(0, "status", cluster, list(group("g", 1, "'overdue':1")));
+
+    assertHas("Warning: The group 'g' has 1 overdue shard.", said);
+    assertFalse(said.contains("No warnings"), said);
+  }
+
+  @Test
   void drainWithoutWaitSendsOneRequest() {
     assertHas("Draining 'a', 'b', with 2 shards to go.", run(0, "shards drain g a b", DRAINING));
     assertHas("\"owned\":2", run(0, "shards drain g a -o json", DRAINING));

@@ -80,7 +80,7 @@ final class ShardWarnings {
     return warnings;
   }
 
-  /** A stale read needs no leader, as the rest of the status. */
+  /** The status is one node's view, so a stale read is enough. */
   private Json page(String target, @Nullable String after) {
     ApiRequest request = ApiRequest.get(target).query("consistency", "stale");
     return api.call(request.query("after", after).timeout(timeout)).json();

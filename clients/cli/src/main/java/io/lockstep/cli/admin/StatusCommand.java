@@ -11,6 +11,7 @@ import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -18,6 +19,8 @@ import picocli.CommandLine.Command;
 @Command(
     description = {
       "Show the members, the leader and the problems of the cluster.",
+      "If you may list the groups of shards, it also names up to ten with shards that are"
+          + " unowned, overdue, failing, given back or long reserved.",
       "The first node that responds gives its view. The exit status is 69 if it knows no leader,"
           + " and 1 if the endpoints belong to more than one cluster."
     })
@@ -35,7 +38,10 @@ public final class StatusCommand extends AdminCommand {
       throw failure;
     }
     requireOneCluster(cluster);
-    List<String> warnings = ClusterWarnings.of(cluster);
+    List<String> warnings = new ArrayList<>(ClusterWarnings.of(cluster));
+    if (cluster.has("leader")) {
+      warnings.addAll(new ShardWarnings(api(), settings().timeout()).read());
+    }
     if (output().isJson()) {
       output().json(cluster.put("warnings", warnings));
     } else {
