@@ -128,7 +128,7 @@ public final class ReplayedAnswer {
   }
 
   /**
-   * Updates the times and queue positions in a stored result. Returns a different result if the
+   * Updates the times and queue positions in a stored answer. Returns a different result if the
    * stored one is no longer true, for example a failure if its lease has ended.
    */
   private Result current(Result stored) {
