@@ -65,6 +65,20 @@ class AioShardsTest(AioTestCase):
         await self.cancel(run)
         self.assertEqual(set(), self.running)
 
+    async def test_group_is_read_and_drains_on_after_a_cancelled_wait(self) -> None:
+        run, group = self.start(1), self.aio.shards(self.name)
+        await until(lambda: self.running)
+        (shard,) = self.running
+        await self.aio.kv.guarded_by(shard).put(self.name, "")
+        self.assertRegex(await self.aio.signed_grant(shard), r".+\..+\..+")
+        self.assertEqual("acquired", (await group.history()).entries[-1].type)
+        wait = asyncio.create_task(group.drain_and_wait(shard.worker, wait=TTL))
+        await until(lambda: self.ls.shards(self.name).status().draining)
+        await self.cancel(wait)
+        self.assertEqual([1], [each.draining async for each in self.aio.shard_groups(self.name)])
+        self.may_return.set()
+        await self.cancel(run)
+
     async def test_shard_is_held_until_its_task_ends_after_two_cancellations(self) -> None:
         run = self.start(1)
         await until(lambda: self.running)

@@ -1,5 +1,7 @@
 """Workers on threads. The conformance suite has the faults of the network."""
 
+import base64
+import json
 import queue
 import sys
 import threading
@@ -82,6 +84,59 @@ class ShardsTest(LeasesTestCase):
         run.result(BOUND)
         wait_until(lambda: group.status().shards[0].state == "reserved")
         self.assertEqual([True, False], [group.delete(), group.delete()])
+
+    def test_groups_are_listed_and_a_failing_shard_is_a_problem(self) -> None:
+        prefix = self.name
+        self.start(2)
+        self.take(2)
+        self.name += "-broken"
+        self.start(1, lambda _: 1 / 0, worker="a")
+        wait_until(lambda: any(g.failing for g in self.ls.shard_groups(prefix, problems=True)))
+        (problem,) = self.ls.shard_groups(prefix, problems=True)
+        healthy, broken = self.ls.shard_groups(prefix)
+        self.assertEqual((self.name, False), (problem.name, broken.balanced))
+        self.assertEqual((prefix, 2, 1), (healthy.name, healthy.owned, healthy.worker_count))
+        (shard,) = self.ls.shards(self.name).status().shards
+        self.assertEqual((True, "a"), (shard.failing, shard.failed_worker))
+        self.assertEqual("ZeroDivisionError: division by zero", shard.last_error)
+        changes = self.ls.shards(self.name).history().entries
+        self.assertIn(("given_back", shard.last_error), [(c.type, c.reason) for c in changes])
+
+    def test_status_shows_delays_and_drains(self) -> None:
+        self.start(1, worker="a", initial_delay=600, rebalance_delay=600)
+        wait_until(self.group.status)
+        self.assertGreater(self.group.status().starts_in, 0)
+        self.assertGreater(self.group.status().workers[0].waits, 0)
+        self.group.drain("a")
+        status = self.group.status()
+        self.assertEqual((1, True), (status.draining, status.workers[0].draining))
+        self.group.cancel_drain("a")
+        self.assertEqual(0, self.group.status().draining)
+
+    def test_history_has_the_changes_of_the_group(self) -> None:
+        self.start(2, worker="a")
+        first, _ = self.take(2)
+        history = self.group.history(newest_first=True, limit=1)
+        (last,) = history.entries
+        self.assertEqual(("acquired", "a", (0, 1)), (last.type, last.worker, last.shards))
+        self.assertEqual((first.token, True), (last.token, history.more))
+        self.group.resize(1)
+        resized = self.group.history(since=last.revision).entries[0]
+        self.assertEqual(("resized", 1, None), (resized.type, resized.count, resized.worker))
+
+    def test_grant_is_signed_until_the_shard_is_released(self) -> None:
+        self.may_return.clear()
+        self.start(2)
+        _, shard = self.take(2)
+        self.group.resize(1)
+        self.assertTrue(shard.stop.wait(BOUND))
+        wait_until(lambda: self.ls.signed_grant(shard))
+        claims = self.ls.signed_grant(shard).split(".")[1]
+        claims = json.loads(base64.urlsafe_b64decode(claims + "=="))
+        self.assertEqual((shard.name, shard.token), (claims["name"], int(claims["token"])))
+        self.may_return.set()
+        wait_until(lambda: shard.state is GrantState.RELEASED)
+        self.assertRaises(GrantLostError, self.ls.signed_grant, shard)
 
     def test_removed_worker_fails_and_leaves(self) -> None:
         run = self.start(1)

@@ -15,6 +15,7 @@ class GroupChange:
         count: the number of shards in the group.
         shards: the numbers of the shards that the change concerns.
         token: the token of acquired shards.
+        reason: the error with which the worker gave the shards back.
     """
 
     revision: int
@@ -25,6 +26,7 @@ class GroupChange:
     worker: str | None
     shards: tuple[int, ...]
     token: int | None
+    reason: str | None
 
 
 @dataclass(frozen=True)
@@ -47,4 +49,5 @@ def read_group_change(body: Json) -> GroupChange:
         body.get("worker"),
         tuple(body.get("shards", ())),
         body.get("token"),
+        body.get("reason"),
     )

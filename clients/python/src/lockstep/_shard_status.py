@@ -11,7 +11,7 @@ class ShardStatus:
     """One shard. It has `token` and `held_for` unless it is reserved or unowned. Times are seconds.
 
     Attributes:
-        failing: a worker has given it back, and no other worker can run it.
+        failing: several workers have given it back, or no other worker can take it.
         last_error: the reason with which `failed_worker` gave it back, `failed_ago` seconds ago.
     """
 
@@ -78,11 +78,11 @@ class GroupSummary:
 
     Attributes:
         owned: includes `moving`, which includes `overdue`.
-        balanced: no move or reservation is open, no shard is failing or given back, and the group
-            has a worker. Shards beyond the workers' `maximum` stay unowned.
-        failing: workers have given them back, and no other worker can run them.
+        balanced: the group has workers, each owns its share, and no shard is failing or given
+            back. Shards beyond the workers' `maximum` stay unowned.
+        failing: several workers have given them back, or no other worker can take them.
         given_back: a worker has given them back, and they are not failing.
-        long_reserved: they have waited unusually long for a worker that is away.
+        long_reserved: they have been reserved for more than a minute in all.
         starts_in: the seconds that are left of the initial delay.
     """
 
