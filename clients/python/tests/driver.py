@@ -93,7 +93,9 @@ class DrivenClient(ClientBase):
 
     def do_shards(self, command: Json) -> Json:
         def task(shard: lockstep.Shard) -> None:
-            with self.shard_task(command, shard):
+            with self.shard_task(command, shard) as works:
+                if not works:
+                    return
                 shard.stop.wait()
                 self.report_shard(command, "shard_interrupted", shard)
                 if command.get("hold"):
@@ -102,6 +104,15 @@ class DrivenClient(ClientBase):
 
         self.shard_group(self.ls, command).run(task, cancel=self.cancels[command["handle"]])
         return {"error": "cancelled"}
+
+    def do_drain(self, command: Json) -> Json:
+        group, workers = self.ls.shards(command["name"]), command["workers"]
+        if "wait_ms" in command:
+            return {"drained": group.drain_and_wait(*workers, wait=command["wait_ms"] / 1000)}
+        return {"owned": group.drain(*workers)}
+
+    def do_cancel_drain(self, command: Json) -> None:
+        self.ls.shards(command["name"]).cancel_drain(*command["workers"])
 
     def do_finish_work(self, command):
         self.work_finished.set()

@@ -95,7 +95,9 @@ class DrivenClient(ClientBase):
 
     async def do_shards(self, command: Json) -> None:
         async def task(shard: lockstep.Shard) -> None:
-            with self.shard_task(command, shard):
+            with self.shard_task(command, shard) as works:
+                if not works:
+                    return
                 with contextlib.suppress(asyncio.CancelledError):
                     await asyncio.Future()
                 self.report_shard(command, "shard_interrupted", shard)
@@ -111,6 +113,15 @@ class DrivenClient(ClientBase):
 
         self.allow_cancel(command)
         await self.shard_group(self.ls, command).run(task)
+
+    async def do_drain(self, command: Json) -> Json:
+        group, workers = self.ls.shards(command["name"]), command["workers"]
+        if "wait_ms" in command:
+            return {"drained": await group.drain_and_wait(*workers, wait=command["wait_ms"] / 1000)}
+        return {"owned": await group.drain(*workers)}
+
+    async def do_cancel_drain(self, command: Json) -> None:
+        await self.ls.shards(command["name"]).cancel_drain(*command["workers"])
 
     def do_finish_work(self, command: Json) -> None:
         self.work_finished.set()

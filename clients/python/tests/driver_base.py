@@ -139,23 +139,34 @@ class ClientBase:
         grant.on_lost(lambda: self.report(handle, "lost"))
 
     def shard_group(self, ls: Any, command: Json) -> Any:
-        ttl = command["ttl_ms"] / 1000
-        return ls.shards(command["name"], command["count"], ttl=ttl, worker=command.get("worker"))
+        return ls.shards(
+            command["name"],
+            command["count"],
+            worker=command.get("worker"),
+            ttl=command["ttl_ms"] / 1000,
+            initial_delay=command.get("initial_delay_ms", 0) / 1000,
+            rebalance_delay=command.get("rebalance_delay_ms", 0) / 1000,
+        )
 
     @contextlib.contextmanager
-    def shard_task(self, command: Json, shard: lockstep.Shard) -> Iterator[None]:
-        """Reports the start and the end of a task."""
-        self.report_shard(command, "shard_started", shard)
+    def shard_task(self, command: Json, shard: lockstep.Shard) -> Iterator[bool]:
+        """Reports the start and the end of a task. Yields whether the task works."""
+        end = "throw" if shard.number in command.get("failing", ()) else None
+        if shard.number == 0 and command.get("first_ends"):
+            end = command["first_ends"].pop(0)
+        self.report_shard(command, "shard_started", shard, works=end is None)
         try:
-            if command.pop("fail_first", False):
-                raise ValueError("from the task")
-            yield
+            if end == "throw":
+                raise ValueError("the scenario asks for this failure")
+            yield end is None
         finally:
             self.report_shard(command, "shard_stopped", shard)
 
-    def report_shard(self, command: Json, event: str, shard: lockstep.Shard) -> None:
+    def report_shard(
+        self, command: Json, event: str, shard: lockstep.Shard, **more: object
+    ) -> None:
         fields = {"shard": shard.number, "token": shard.token, "lease": shard.lease_id}
-        self.report(command["handle"], event, **fields)
+        self.report(command["handle"], event, **fields, **more)
 
     def report_watch_event(self, handle: str, event: object) -> None:
         match event:

@@ -11,7 +11,6 @@ import io.lockstep.client.Grant;
 import io.lockstep.client.LockBuilder;
 import io.lockstep.client.Lockstep;
 import io.lockstep.client.LockstepException;
-import io.lockstep.client.ShardGroup;
 import io.lockstep.client.Watch;
 import io.lockstep.client.WatchEvent;
 import io.lockstep.client.internal.Client;
@@ -87,6 +86,7 @@ final class JavaDriverClient {
       }
       case "lead" -> lead(handle, command);
       case "shards" -> shards(handle, command);
+      case "drain", "cancel_drain" -> JavaDriverShards.drain(lockstep, command, result);
       case "finish_work" -> workFinished.countDown();
       case "cancel" -> find(callers, handle).interrupt();
       case "use" -> task(handle).run(command, ways, result);
@@ -242,14 +242,7 @@ final class JavaDriverClient {
 
   private void shards(String handle, JsonNode command) throws InterruptedException {
     callers.put(handle, Thread.currentThread());
-    ShardGroup group =
-        lockstep
-            .shards(command.required("name").asText(), command.required("count").asInt())
-            .ttl(duration(command, "ttl_ms"));
-    if (command.has("worker")) {
-      group = group.worker(command.get("worker").asText());
-    }
-    group.run(new JavaDriverShards(this, command, workFinished));
+    new JavaDriverShards(this, command, workFinished).runWorker();
   }
 
   private void putMany(String key, int count) {
@@ -305,7 +298,7 @@ final class JavaDriverClient {
     return grant.state().name().toLowerCase(Locale.ROOT);
   }
 
-  private static Duration duration(JsonNode command, String field) {
+  static Duration duration(JsonNode command, String field) {
     return Duration.ofMillis(command.required(field).asLong());
   }
 

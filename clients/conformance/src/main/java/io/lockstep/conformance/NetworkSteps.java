@@ -64,7 +64,7 @@ record NetworkSteps(FaultProxy proxy, JsonNode step) {
 
   private void checkRequests() {
     List<ProxiedRequest> requests = requests();
-    require(!requests.isEmpty(), "no request matches");
+    require(step.has("count") || !requests.isEmpty(), "no request matches");
     int count = requests.size();
     require(step.path("count").asInt(count) == count, count + " requests match");
     for (ProxiedRequest request : requests) {

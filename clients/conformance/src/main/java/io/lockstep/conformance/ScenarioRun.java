@@ -75,6 +75,7 @@ final class ScenarioRun implements AutoCloseable {
       case "replace_certificate" -> new CredentialSteps(cluster, step).replaceCertificate();
       case "await_free" -> awaitFree(step);
       case "await_balance" -> shards().awaitBalance();
+      case "await_work" -> shards().awaitWork(step);
       case "revoke_workers" -> shards().revokeWorkers();
       case "sleep" -> Thread.sleep(step.required("ms").asLong());
       case "result" -> Expectation.check(step, await(startedCommand(step)));

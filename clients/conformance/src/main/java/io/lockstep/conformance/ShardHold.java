@@ -9,8 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The time for which one task worked on a shard, on {@code CLOCK_BOOTTIME}. */
-record ShardHold(int shard, long token, String lease, long fromMs, long untilMs) {
+/**
+ * The time for which one task ran for a shard, on {@code CLOCK_BOOTTIME}.
+ *
+ * @param works false for a task that throws or returns at once
+ */
+record ShardHold(int shard, long token, String lease, boolean works, long fromMs, long untilMs) {
   private static final long RUNNING = Long.MAX_VALUE;
 
   /** Derives the times from the events of one client. */
@@ -44,8 +48,8 @@ record ShardHold(int shard, long token, String lease, long fromMs, long untilMs)
     }
   }
 
-  boolean isRunning() {
-    return untilMs == RUNNING;
+  boolean isWorking() {
+    return works && untilMs == RUNNING;
   }
 
   private static ShardHold startedBy(JsonNode event, long untilMs) {
@@ -53,6 +57,7 @@ record ShardHold(int shard, long token, String lease, long fromMs, long untilMs)
         event.required("shard").asInt(),
         event.required("token").asLong(),
         event.required("lease").asText(),
+        event.path("works").asBoolean(true),
         event.required("at_ms").asLong(),
         untilMs);
   }

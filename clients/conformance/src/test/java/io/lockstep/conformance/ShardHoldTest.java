@@ -23,7 +23,15 @@ class ShardHoldTest {
     add("b", "started", 0, 6, 400);
 
     ShardHold.checkOrder(ShardHold.of(events));
-    assertEquals(2, ShardHold.of(events).stream().filter(ShardHold::isRunning).count());
+    assertEquals(2, ShardHold.of(events).stream().filter(ShardHold::isWorking).count());
+  }
+
+  @Test
+  void taskThatIsAboutToFailDoesNotCountAsWork() {
+    add("a", "started", 0, 5, 100);
+    ((ObjectNode) events.getLast()).put("works", false);
+
+    assertEquals(List.of(false), ShardHold.of(events).stream().map(ShardHold::isWorking).toList());
   }
 
   @Test
