@@ -372,6 +372,10 @@ public final class Coordinator {
             };
         yield lease != null && endsWithin(view, lease, millis);
       }
+      case Renewal.OfSession renewed -> {
+        long left = view.sessionMillisLeft(renewed.session());
+        yield left >= 0 && left <= millis;
+      }
       case Renewal.OfTicket(LockName name, TicketId ticket) ->
           view.ticket(ticket) instanceof Result.LockQueued queued
               && queued.remainingWaitMillis() <= millis;

@@ -57,6 +57,7 @@ final class LeaseEvents {
     return switch (event) {
       case Event.OfKey key -> null;
       case Event.OfNumber number -> null;
+      case Event.OfNode node -> null;
       case Event.OfOnce once -> null;
       case Event.OfShard shard -> null;
       case Event.OfMember member -> null;

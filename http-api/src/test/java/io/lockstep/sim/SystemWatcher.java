@@ -106,6 +106,7 @@ final class SystemWatcher implements WatchConnection.Client {
           once(once.name().utf8(), once.change().name(), once.period().utf8(), once.token());
       case Event.OfShard shard ->
           "shard " + shard.group().utf8() + " " + lower(shard.change().name());
+      case Event.OfNode _ -> throw new AssertionError("a watch has reported a node");
       case Event.OfMember member ->
           "member " + member.member() + " " + lower(member.change().name()) + " " + member.role();
       case Event.OfElection election ->

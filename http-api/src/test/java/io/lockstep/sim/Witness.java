@@ -273,7 +273,7 @@ final class Witness {
         case Event.OfElection election -> holders.election(election, command, stamp);
         case Event.OfSemaphore semaphore -> holders.semaphore(semaphore, stamp);
         case Event.OfLease lease -> {}
-        case Event.OfMember member -> {}
+        case Event.OfMember _, Event.OfNode _ -> {}
         case Event.OfShard shard -> shards.observe(shard);
         case Event.OfOnce once -> periods.observe(once);
         case Event.OfNumber rise ->

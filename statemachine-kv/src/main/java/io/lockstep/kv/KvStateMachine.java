@@ -57,7 +57,8 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
   @Override
   public long nextDueMillis() {
     long step = state.shards().nextStepMillis();
-    if (state.overdueMillis() > 0 || step <= state.clusterTimeMillis()) {
+    boolean hasDueNode = state.tree().firstDueMillis() < state.clusterTimeMillis();
+    if (state.overdueMillis() > 0 || step <= state.clusterTimeMillis() || hasDueNode) {
       return Input.Applied.OVERDUE;
     }
     return state.nextChangeMillis();

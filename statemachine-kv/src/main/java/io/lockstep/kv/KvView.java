@@ -38,6 +38,8 @@ import io.lockstep.kv.primitive.OncePeriods;
 import io.lockstep.kv.primitive.StoredAnswer;
 import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.snapshot.EpochOffset;
+import io.lockstep.kv.tree.Session;
+import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.InitialStateCursor;
 import io.lockstep.kv.watch.RevisionClock;
@@ -334,6 +336,19 @@ public final class KvView {
     return state.backups();
   }
 
+  /** ZooKeeper's nodes and sessions. */
+  public Tree tree() {
+    return state.tree();
+  }
+
+  /** The time that a ZooKeeper session has left; -1 if it has ended. */
+  public long sessionMillisLeft(long id) {
+    Session session = tree().session(id);
+    return session == null
+        ? -1
+        : state.leases().require(session.lease()).expiresInMillis(latestMillis);
+  }
+
   /** The groups of shards. */
   public ShardTable shards() {
     return state.shards();
@@ -401,7 +416,7 @@ public final class KvView {
   public KvMetrics metrics() {
     return new KvMetrics(
         state.keys().size(),
-        state.leases().size(),
+        state.leases().size() - state.tree().sessions().size(),
         state.locks().held(),
         state.workers().leased(),
         state.locks().idle(),

@@ -102,7 +102,7 @@ record LeaseViews(State state, long latestMillis) {
       if (items.size() == limit || scanned == scannedMax) {
         return new LeaseListing(items, last);
       }
-      if (labels.test(lease.labels())) {
+      if (!lease.isForSession() && labels.test(lease.labels())) {
         items.add(view(lease, reader, List.of(), List.of(), List.of()));
       }
       last = lease.id();

@@ -97,6 +97,7 @@ class ContractRestoreTest {
         empty.members(),
         empty.access(),
         empty.backups(),
+        empty.tree(),
         0);
   }
 

@@ -114,6 +114,9 @@ class RandomRunTest {
       if (subtype == Result.OfGroup.class || subtype == Failure.OfShards.class) {
         continue; // Only the runs with shards have them.
       }
+      if (subtype == Result.OfTree.class || subtype == Failure.SessionRefused.class) {
+        continue; // Only the runs with the tree have them.
+      }
       if (subtype == Failure.TooManyGroups.class || subtype == Failure.TooManyWorkers.class) {
         continue; // They need a thousand joins or more.
       }

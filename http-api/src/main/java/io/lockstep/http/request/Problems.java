@@ -126,6 +126,8 @@ public final class Problems {
           Problem.of(ProblemCode.KEY_NOT_FOUND, "the key does not exist");
       case Failure.NoLeaseToKeep none -> noLeaseToKeep();
       case Failure.ConditionFailed failed -> ofCondition(failed, condition);
+      case Failure.SessionRefused _ ->
+          throw new IllegalArgumentException("no route submits the command of a session");
       case Failure.KeyWithoutLease none ->
           Problem.of(ProblemCode.KEY_WITHOUT_LEASE, "the key has no lease, and never expires");
       case Failure.LeaseNotFound none ->

@@ -146,6 +146,7 @@ final class WatchFrameWriter {
       case Event.OfSemaphore semaphore -> writeSemaphore(out, semaphore);
       case Event.OfLease lease -> writeLease(out, lease);
       case Event.OfNumber number -> writeNumber(out, number);
+      case Event.OfNode _ -> throw new IllegalArgumentException("no watch selects a node");
       case Event.OfOnce once -> writeOnce(out, once);
       case Event.OfShard shard -> ShardFields.write(out.begin(), shard).end();
       case Event.OfMember member -> writeMember(out, member);

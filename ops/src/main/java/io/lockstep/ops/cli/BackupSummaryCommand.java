@@ -80,7 +80,7 @@ public final class BackupSummaryCommand implements Callable<Integer> {
         "Time      " + (millis == 0 ? "unknown" : Times.text(millis) + " (the last change)"));
     out.println("Level     " + state.level());
     out.println("Keys      " + state.keys().size() + " (" + size(state.keys().weightBytes()) + ")");
-    out.println("Leases    " + state.leases().size());
+    out.println("Leases    " + (state.leases().size() - state.tree().sessions().size()));
     out.println("Locks     " + state.locks().held() + " held");
     out.println("Users     " + state.access().table().userCount());
     out.println("Roles     " + state.access().table().roleCount());

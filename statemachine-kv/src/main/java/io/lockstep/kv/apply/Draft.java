@@ -34,6 +34,8 @@ import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardSet;
 import io.lockstep.kv.shard.ShardTable;
 import io.lockstep.kv.shard.ShardWorker;
+import io.lockstep.kv.tree.NodeEvent;
+import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Event.ElectionChange;
 import io.lockstep.kv.watch.Event.KeyChange;
@@ -88,6 +90,7 @@ final class Draft {
   MemberTable members;
   AccessState access;
   OrderedMap<String, BackupSchedule> backups;
+  Tree tree;
 
   /** How long after its deadline the last expired lease was ended. */
   long expiryLagMillis;
@@ -116,7 +119,7 @@ final class Draft {
   private EventLog log;
   private List<Event> events = new ArrayList<>(1);
 
-  /** The size of the key changes since the last revision, as the quota counts it. */
+  /** The size of the changes of keys and nodes since the last revision, as the quota counts it. */
   private long pendingBytes;
 
   Draft(State state, SafetyRules rules, long index, long term, long clusterTimeMillis) {
@@ -145,6 +148,7 @@ final class Draft {
     members = state.members();
     access = state.access();
     backups = state.backups();
+    tree = state.tree();
     expiryLagMillis = state.expiryLagMillis();
     log = state.log();
     stamp = log.latest().stamp();
@@ -187,6 +191,7 @@ final class Draft {
         members,
         access,
         backups,
+        tree,
         expiryLagMillis);
   }
 
@@ -387,6 +392,16 @@ final class Draft {
     events.add(ShardEvents.givenBack(nextRevision(), events.size(), group, worker, failed, reason));
   }
 
+  void nodeChanged(NodeEvent change) {
+    pendingBytes += EventLog.weightOfChange(change.weightBytes());
+    events.add(new Event.OfNode(nextRevision(), events.size(), change));
+  }
+
+  /** The last pending event, if it is the change of a node. */
+  @Nullable NodeEvent lastNodeEvent() {
+    return !events.isEmpty() && events.getLast() instanceof Event.OfNode last ? last.node() : null;
+  }
+
   void onceChanged(OnceChange change, Bytes name, Bytes period, long token) {
     events.add(new Event.OfOnce(nextRevision(), events.size(), change, name, period, token));
   }
@@ -487,6 +502,7 @@ final class Draft {
         + workers.weightBytes()
         + latchesAndPeriods.weightBytes()
         + shards.weightBytes()
+        + tree.weightBytes()
         + access.table().weightBytes();
   }
 }

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Leases, ordered by (deadline, id), with one revision for each lease that holds something.
  *   <li>Lock delays, ordered by (end, name), with one revision for each lock that is granted.
  *   <li>Replaced public keys, once all grants signed with them must have ended.
+ *   <li>Containers and nodes with a TTL, with one revision for each. No request depends on them, so
+ *       commands leave them to the leader's empty entries unless they are long overdue.
  * </ol>
  *
  * <p>Before these steps, idle locks and old stored answers are removed. No watch reports these
@@ -83,6 +85,9 @@ final class Expiry {
     endDelays(draft, ExpiryStep.ofWaits(draft, waits));
     draft.skipped = null;
     MemberCommands.removeExpiredKeys(draft);
+    if (kind != EntryKind.COMMAND || draft.tree.firstDueMillis() < draft.now - OVERDUE_MILLIS_MAX) {
+      NodeChanges.removeDue(draft, new ExpiryStep(draft, size));
+    }
   }
 
   /** Whether an entry leaves a backlog of this age to the leader's empty entries. */
@@ -267,6 +272,7 @@ final class Expiry {
     for (LeaseId id = byDeadline.nextValue(); id != null; id = byDeadline.nextValue()) {
       Lease lease = draft.leases.require(id);
       long items = 1L + lease.keys().size() + lease.locks().size() + lease.waitingFor().size();
+      items += SessionCommands.nodesOf(draft, lease);
       if (!draft.rules.due(draft.now, lease.deadlineMillis()) || !step.take(items)) {
         return;
       }

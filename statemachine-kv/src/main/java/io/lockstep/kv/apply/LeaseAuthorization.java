@@ -106,7 +106,7 @@ final class LeaseAuthorization {
             lock == null || lock.ambiguous(token) ? null : lock.grants().firstByToken(token);
         yield grant == null ? null : grant.lease();
       }
-      case Renewal.OfLease _, Renewal.OfTicket _ -> null;
+      case Renewal.OfLease _, Renewal.OfTicket _, Renewal.OfSession _ -> null;
     };
   }
 

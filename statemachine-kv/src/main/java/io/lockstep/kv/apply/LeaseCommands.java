@@ -93,6 +93,7 @@ final class LeaseCommands {
             case OfGrant(LockName name, GrantReference reference) ->
                 LockCommands.renew(draft, name, reference);
             case OfKey(Bytes key) -> renewKey(draft, key);
+            case Renewal.OfSession session -> SessionCommands.renew(draft, session);
             case OfTicket(LockName name, TicketId ticket) ->
                 LockCommands.polled(draft, name, ticket);
           });
@@ -129,7 +130,9 @@ final class LeaseCommands {
    * Then grants the locks to their next waiters.
    */
   static void end(Draft draft, Lease lease, LeaseEnd leaseEnd) {
-    if (lease.holdsOrAwaitsLock()) {
+    if (lease.isForSession()) {
+      SessionCommands.end(draft, lease);
+    } else if (lease.holdsOrAwaitsLock()) {
       GrantEnd grantEnd =
           switch (leaseEnd) {
             case EXPIRED -> GrantEnd.EXPIRED;

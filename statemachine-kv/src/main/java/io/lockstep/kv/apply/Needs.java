@@ -9,6 +9,7 @@ import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.ClaimBackup;
 import io.lockstep.kv.command.Command.ClaimOnce;
+import io.lockstep.kv.command.Command.CloseSession;
 import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.Delete;
@@ -25,6 +26,7 @@ import io.lockstep.kv.command.Command.LockRelease;
 import io.lockstep.kv.command.Command.NamedLeaseGrant;
 import io.lockstep.kv.command.Command.OfIds;
 import io.lockstep.kv.command.Command.OfLatchesAndPeriods;
+import io.lockstep.kv.command.Command.OpenSession;
 import io.lockstep.kv.command.Command.Proclaim;
 import io.lockstep.kv.command.Command.PublishKey;
 import io.lockstep.kv.command.Command.Put;
@@ -38,6 +40,7 @@ import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.ReportBackup;
 import io.lockstep.kv.command.Command.ReserveIds;
+import io.lockstep.kv.command.Command.ResumeSession;
 import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
@@ -46,6 +49,7 @@ import io.lockstep.kv.command.Command.SetLimits;
 import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
+import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.KeyRange;
@@ -170,6 +174,8 @@ public final class Needs {
       case OfLatchesAndPeriods latchOrPeriod -> latchOrPeriod(latchOrPeriod);
       case Compact _, EtcdCompact _, SetLimits _, RaiseLevel _, RaiseRevision _, SetLeaderZone _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
+      // Roles do not cover the tree. SessionCommands serves no session while they are enforced.
+      case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> {}
       case ClaimBackup _, ReportBackup _ -> out.accept(Need.on(ObjectKind.BACKUP, Verb.READ));
       case Command.SetQuota _, RetireBackups _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
@@ -219,6 +225,7 @@ public final class Needs {
       case Renewal.OfLease lease -> out.accept(new Need.OnLease(lease.lease(), Verb.WRITE));
       case Renewal.OfGrant grant -> lock(Verb.WRITE, grant.lock());
       case Renewal.OfKey key -> key(Verb.WRITE, key.key());
+      case Renewal.OfSession _ -> {}
       case Renewal.OfTicket ticket -> lock(Verb.WRITE, ticket.lock());
     }
   }

@@ -1,6 +1,10 @@
 package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.CloseSession;
+import io.lockstep.kv.command.Command.OpenSession;
+import io.lockstep.kv.command.Command.ResumeSession;
+import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.GuardKind;
@@ -35,6 +39,7 @@ import io.lockstep.kv.primitive.WorkerPool;
 import io.lockstep.kv.shard.ShardGrant;
 import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardWorker;
+import io.lockstep.kv.tree.Session;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -136,6 +141,7 @@ final class OverdueDependencies {
       case Command.FinishOnce finish -> periods(finish.name());
       case Command.RemoveOnce remove -> periods(remove.name());
       case Command.OfShards shards -> group(shards);
+      case Command.OfTree tree -> sessionOf(tree);
       case Command.LeaseGrant _,
           Command.ReserveIds _,
           Command.TakeIds _,
@@ -250,6 +256,7 @@ final class OverdueDependencies {
         }
       }
       case Renewal.OfKey(Bytes key) -> key(key);
+      case Renewal.OfSession renewed -> session(renewed.session());
       case Renewal.OfTicket(LockName _, TicketId ticket) -> ticket(ticket);
     }
   }
@@ -398,6 +405,25 @@ final class OverdueDependencies {
   private boolean mayExamine(long count) {
     examined += count;
     return examined <= EXAMINED_MAX;
+  }
+
+  /** A command depends only on its own session: it is safe that other nodes end late. */
+  private void sessionOf(Command.OfTree command) {
+    switch (command) {
+      case OpenSession _ -> {}
+      case ResumeSession resume -> session(resume.session());
+      case CloseSession close -> session(close.session());
+      case WriteTree write -> session(write.session());
+    }
+  }
+
+  private void session(long id) {
+    draft.meter.search(2);
+    Session session = draft.tree.session(id);
+    Lease lease = session == null ? null : draft.leases.require(session.lease());
+    if (lease != null && draft.rules.due(draft.now, lease.deadlineMillis())) {
+      leases.add(lease);
+    }
   }
 
   private void lease(@Nullable LeaseId id) {

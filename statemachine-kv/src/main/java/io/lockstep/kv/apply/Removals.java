@@ -9,6 +9,7 @@ import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.ClaimBackup;
 import io.lockstep.kv.command.Command.ClaimOnce;
+import io.lockstep.kv.command.Command.CloseSession;
 import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.Delete;
@@ -27,6 +28,7 @@ import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Command.LockForce;
 import io.lockstep.kv.command.Command.LockRelease;
 import io.lockstep.kv.command.Command.NamedLeaseGrant;
+import io.lockstep.kv.command.Command.OpenSession;
 import io.lockstep.kv.command.Command.Proclaim;
 import io.lockstep.kv.command.Command.PublishKey;
 import io.lockstep.kv.command.Command.Put;
@@ -43,6 +45,7 @@ import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.ReportBackup;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.ResizeGroup;
+import io.lockstep.kv.command.Command.ResumeSession;
 import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Command.Revert;
 import io.lockstep.kv.command.Command.ServerAlive;
@@ -54,12 +57,14 @@ import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
 import io.lockstep.kv.command.Command.Undo;
+import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.GrantReference;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockName;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.QuotaExemption;
 import io.lockstep.kv.command.Transaction;
+import io.lockstep.kv.command.TreeStep;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lock.Lock;
@@ -110,10 +115,22 @@ public final class Removals {
       case ArriveLatch _, ClaimOnce _ -> false;
       case JoinGroup _, ResizeGroup _ -> false;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> false;
+      case CloseSession close -> state.tree().session(close.session()) != null;
+      case WriteTree write -> deletesNode(state, write);
+      case OpenSession _, ResumeSession _ -> false;
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> false;
       case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> false;
       case SetLeaderZone _, ChangeAccess _, RaiseRevision _, RaiseLevel _ -> false;
     };
+  }
+
+  /** Looks only at the first write, because the command may stop after it. */
+  private static boolean deletesNode(State state, WriteTree command) {
+    return command.onlyRemoves()
+        && command.writes().getFirst().steps().stream()
+            .filter(TreeStep.Delete.class::isInstance)
+            .limit(1)
+            .anyMatch(step -> state.tree().node(step.path()) != null);
   }
 
   private static boolean deletesKeys(KeySpace keys, Transaction transaction) {

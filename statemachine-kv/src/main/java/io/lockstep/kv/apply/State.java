@@ -17,6 +17,7 @@ import io.lockstep.kv.primitive.SequenceFenceTable;
 import io.lockstep.kv.primitive.WorkerTable;
 import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardTable;
+import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.kv.watch.Revision;
 
@@ -48,6 +49,7 @@ public record State(
     MemberTable members,
     AccessState access,
     OrderedMap<String, BackupSchedule> backups,
+    Tree tree,
     long expiryLagMillis) {
   /**
    * The version of the hash function {@link #digest}. A node refuses a snapshot that has a
@@ -89,6 +91,7 @@ public record State(
           MemberTable.EMPTY,
           AccessState.EMPTY,
           BackupSchedule.NONE,
+          Tree.INITIAL,
           0);
 
   public long revision() {
@@ -118,6 +121,7 @@ public record State(
         members,
         changed,
         backups,
+        tree,
         expiryLagMillis);
   }
 
@@ -132,6 +136,7 @@ public record State(
         + workers.weightBytes()
         + latchesAndPeriods.weightBytes()
         + shards.weightBytes()
+        + tree.weightBytes()
         + access.table().weightBytes();
   }
 
@@ -151,12 +156,13 @@ public record State(
   }
 
   /**
-   * The cluster time after which the state changes without a command: something expires, or a group
-   * needs a step, for example at the end of a grace time.
+   * The cluster time after which the state changes without a command: something expires, a node of
+   * the tree is due, or a group needs a step, for example at the end of a grace time.
    */
   public long nextChangeMillis() {
     long step = shards.nextStepMillis();
-    return Math.min(nextDueMillis(), step == ShardGroup.NEVER ? step : step - 1);
+    long due = Math.min(nextDueMillis(), tree.firstDueMillis());
+    return Math.min(due, step == ShardGroup.NEVER ? step : step - 1);
   }
 
   /** How long ago a deadline has passed that {@link Expiry} has not reached yet; 0 if none has. */
@@ -301,6 +307,9 @@ public record State(
     }
     if (!shards.groups().isEmpty()) {
       digest.add(shards.groups().digest());
+    }
+    if (!tree.isUnused()) {
+      digest.add(tree.digest());
     }
     if (!backups.isEmpty()) {
       digest.add(backups.digest());

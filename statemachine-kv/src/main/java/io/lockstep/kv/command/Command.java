@@ -416,6 +416,54 @@ public sealed interface Command {
   /** Forgets a schedule. The next claim creates it again. */
   record RetireBackups(String schedule) implements OfBackups {}
 
+  /** Commands of ZooKeeper's clients. Each can fail with {@link Failure.SessionRefused}. */
+  sealed interface OfTree extends Command {}
+
+  /**
+   * Opens a session, whose id is the log index. The result is {@link TreeResult.Connected}.
+   *
+   * @param timeoutMillis 1 to {@link TreeLimits#TIMEOUT_MILLIS_MAX}
+   * @param passwordHash {@link TreeLimits#PASSWORD_HASH_BYTES} bytes. The log never has a password
+   */
+  record OpenSession(int timeoutMillis, Bytes passwordHash, SessionOrigin origin)
+      implements OfTree {}
+
+  /**
+   * Gives a session to a new connection, and renews it with a new timeout. Later commands of
+   * earlier connections fail. The result is {@link TreeResult.Connected}.
+   *
+   * @param session any number that the client has sent
+   */
+  record ResumeSession(long session, int timeoutMillis, Bytes passwordHash, SessionOrigin origin)
+      implements OfTree {}
+
+  /**
+   * Ends a session, and deletes its ephemeral nodes in one revision. The result is {@link
+   * Result.Done}.
+   */
+  record CloseSession(long session, long connection) implements OfTree {}
+
+  /**
+   * Applies consecutive writes of one connection, in order. It does not renew the session. The
+   * result is {@link TreeResult.Written}, or {@link Failure.QuotaReached} if the user's budget for
+   * history admits not even the first write yet.
+   *
+   * @param identities of the connection; at most {@link TreeLimits#IDENTITIES_MAX}
+   * @param writes 1 to {@link TreeLimits#WRITES_MAX}
+   */
+  record WriteTree(long session, long connection, List<Identity> identities, List<TreeWrite> writes)
+      implements OfTree {
+    public WriteTree {
+      identities = List.copyOf(identities);
+      writes = List.copyOf(writes);
+    }
+
+    /** Whether no write can make the tree grow. */
+    public boolean onlyRemoves() {
+      return writes.stream().allMatch(TreeWrite::onlyRemoves);
+    }
+  }
+
   /** Commands for a group of shards. */
   sealed interface OfShards extends Command {
     Bytes group();

@@ -92,12 +92,7 @@ final class CommandCodec {
           FieldCodec.write(out, labels);
         }
       }
-      case Renew renew -> {
-        writeRenewals(out.u8(renew.guards().isEmpty() ? 5 : RENEW_GUARDED), renew);
-        if (!renew.guards().isEmpty()) {
-          GuardCodec.write(out, renew.guards());
-        }
-      }
+      case Renew renew -> writeRenew(out, renew);
       case LeaseRevoke revoke -> FieldCodec.write(out.u8(6), revoke.lease());
       case LockAcquire acquire -> LockRequestCodec.write(out, acquire);
       case LockRelease release -> LockCodec.write(out, release);
@@ -127,6 +122,7 @@ final class CommandCodec {
       case Add add -> writeAdd(out.u8(add.bounds().isNone() ? 13 : ADD_BOUNDED), add);
       case OfIds ids -> IdCommandCodec.write(out, ids);
       case Command.OfBackups backups -> BackupCodec.write(out, backups);
+      case Command.OfTree tree -> TreeCodec.write(out, tree);
       case Command.OfShards shards -> ShardCodec.write(out, shards);
       case OfLatchesAndPeriods latchesAndPeriods -> LatchOnceCodec.write(out, latchesAndPeriods);
       case Txn(Transaction transaction, List<LockGuard> guards) -> {
@@ -192,6 +188,9 @@ final class CommandCodec {
   private static Command readOfFamily(int tag, ByteReader in) {
     if (tag < IdCommandCodec.FIRST_TAG) {
       throw new Malformed("unknown command " + tag);
+    }
+    if (tag >= TreeCodec.OPEN) {
+      return TreeCodec.read(tag, in);
     }
     if (tag >= ShardCodec.FIRST_COMMAND) {
       return ShardCodec.readCommand(tag, in);
@@ -322,6 +321,7 @@ final class CommandCodec {
                 case OfGrant grant -> isLockByToken(grant) ? 1 : 3;
                 case OfKey key -> 2;
                 case OfTicket ticket -> 3;
+                case Renewal.OfSession session -> 15;
               });
     }
     return format;
@@ -332,6 +332,13 @@ final class CommandCodec {
    */
   private static boolean isLockByToken(OfGrant grant) {
     return grant.lock().kind() == LockKind.LOCK && grant.grant() instanceof ByToken;
+  }
+
+  private static void writeRenew(ByteWriter out, Renew renew) {
+    writeRenewals(out.u8(renew.guards().isEmpty() ? 5 : RENEW_GUARDED), renew);
+    if (!renew.guards().isEmpty()) {
+      GuardCodec.write(out, renew.guards());
+    }
   }
 
   private static void writeRenewals(ByteWriter out, Renew renew) {
@@ -348,6 +355,7 @@ final class CommandCodec {
           }
         }
         case OfKey(Bytes key) -> out.u8(2).bytes(key);
+        case Renewal.OfSession(long id, long connection) -> out.u8(5).varint(id).varint(connection);
         case OfTicket(LockName lock, TicketId ticket) -> {
           FieldCodec.write(out.u8(4), lock);
           FieldCodec.write(out, ticket);
@@ -376,6 +384,7 @@ final class CommandCodec {
             case 2 -> new OfKey(in.bytes());
             case 3 -> new OfGrant(FieldCodec.lockName(in), LockCodec.readGrantReference(in));
             case 4 -> new OfTicket(FieldCodec.lockName(in), FieldCodec.ticketId(in));
+            case 5 -> new Renewal.OfSession(in.varint(), in.varint());
             default -> throw new Malformed("unknown renewal " + tag);
           });
     }

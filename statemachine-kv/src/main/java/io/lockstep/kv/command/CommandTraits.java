@@ -27,6 +27,7 @@ import io.lockstep.kv.command.Command.CancelWait;
 import io.lockstep.kv.command.Command.ChangeAccess;
 import io.lockstep.kv.command.Command.ClaimBackup;
 import io.lockstep.kv.command.Command.ClaimOnce;
+import io.lockstep.kv.command.Command.CloseSession;
 import io.lockstep.kv.command.Command.Compact;
 import io.lockstep.kv.command.Command.ConfirmWaiter;
 import io.lockstep.kv.command.Command.Delete;
@@ -45,6 +46,7 @@ import io.lockstep.kv.command.Command.LockAcquire;
 import io.lockstep.kv.command.Command.LockForce;
 import io.lockstep.kv.command.Command.LockRelease;
 import io.lockstep.kv.command.Command.NamedLeaseGrant;
+import io.lockstep.kv.command.Command.OpenSession;
 import io.lockstep.kv.command.Command.Proclaim;
 import io.lockstep.kv.command.Command.PublishKey;
 import io.lockstep.kv.command.Command.Put;
@@ -61,6 +63,7 @@ import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.ReportBackup;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.ResizeGroup;
+import io.lockstep.kv.command.Command.ResumeSession;
 import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Command.Revert;
 import io.lockstep.kv.command.Command.ServerAlive;
@@ -72,6 +75,7 @@ import io.lockstep.kv.command.Command.TakeIds;
 import io.lockstep.kv.command.Command.Transfer;
 import io.lockstep.kv.command.Command.Txn;
 import io.lockstep.kv.command.Command.Undo;
+import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.LeaseBinding.OwnTtl;
 
 /**
@@ -139,6 +143,7 @@ public record CommandTraits(
       case LeaseGrant c when !c.labels().isEmpty() -> row(2, FIRST, ACQUIRE, GROWS, BY_MODE);
       case LeaseGrant _ -> row(1, FIRST, ACQUIRE, GROWS, BY_MODE);
       case NamedLeaseGrant _ -> row(3, FIRST, ACQUIRE, GROWS, BY_MODE);
+      case Renew c when renewsSession(c) -> row(15, FIFTH, RENEW, RENEWS, BY_MODE);
       case Renew c when !c.guards().isEmpty() -> row(9, FIRST, RENEW, RENEWS, BY_MODE);
       case Renew c -> row(CommandCodec.formatOf(c.renewals()), FIRST, RENEW, RENEWS, BY_MODE);
       case LeaseRevoke _ -> row(1, FIRST, RENEW, RELEASES, BY_MODE);
@@ -156,6 +161,7 @@ public record CommandTraits(
       case Command.OfIds c -> ofIds(c);
       case Command.OfLatchesAndPeriods c -> ofLatchesAndPeriods(c);
       case Command.OfShards c -> ofShards(c);
+      case Command.OfTree c -> ofTree(c);
       case ClaimBackup _, ReportBackup _ -> row(15, FIFTH, RENEW, RENEWS, BY_MODE);
       case RetireBackups _ -> row(15, FIFTH, SERVICE, ADMINISTERS, BY_MODE);
       case SetLimits c when !c.changesAll() -> row(8, FIRST, SERVICE, ADMINISTERS, BY_MODE);
@@ -216,6 +222,20 @@ public record CommandTraits(
       case DrainWorkers c when c.cancel() -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
       case DrainWorkers _ -> row(15, FIFTH, RENEW, RELEASES, BY_MODE);
     };
+  }
+
+  private static CommandTraits ofTree(Command.OfTree command) {
+    return switch (command) {
+      case OpenSession _ -> row(15, FIFTH, ACQUIRE, GROWS, BY_MODE);
+      case ResumeSession _ -> row(15, FIFTH, RENEW, RENEWS, BY_MODE);
+      case CloseSession _ -> row(15, FIFTH, RENEW, RELEASES, BY_MODE);
+      case WriteTree c when c.onlyRemoves() -> row(15, FIFTH, REMOVE, DELETES, BY_MODE);
+      case WriteTree _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
+    };
+  }
+
+  private static boolean renewsSession(Renew renew) {
+    return CommandCodec.formatOf(renew.renewals()) == Level.formatMax(FIFTH);
   }
 
   private static boolean isLock(LockName name) {

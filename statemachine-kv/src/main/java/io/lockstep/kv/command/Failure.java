@@ -362,6 +362,9 @@ public sealed interface Failure extends Result {
   /** The maximum number of users, of roles, or of tokens for one user has been reached. */
   record TooManyAccessNames(long limit) implements OfAccess {}
 
+  /** A command or a renewal of a ZooKeeper session has had no effect. */
+  record SessionRefused(SessionRefusal reason) implements Failure {}
+
   /** The minimum {@code lower} would be greater than the corresponding maximum. */
   record LimitsContradict(Limit lower) implements Failure {}
 

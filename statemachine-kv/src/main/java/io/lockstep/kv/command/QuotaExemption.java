@@ -39,6 +39,9 @@ public enum QuotaExemption {
     if (result instanceof Result.TxnDone done) {
       return done.results().stream().anyMatch(QuotaExemption::hasDeleted);
     }
+    if (result instanceof TreeResult.Written written) {
+      return written.outcomes().stream().anyMatch(WriteOutcome.Applied.class::isInstance);
+    }
     return result instanceof Result.KeysDeleted keys
         ? keys.deleted() > 0
         : result instanceof Result.Done;

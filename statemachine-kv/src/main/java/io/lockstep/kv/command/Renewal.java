@@ -10,6 +10,9 @@ public sealed interface Renewal {
   /** This lease. */
   record OfLease(LeaseId lease) implements Renewal {}
 
+  /** This ZooKeeper session, if {@code connection} is the number of its latest connection. */
+  record OfSession(long session, long connection) implements Renewal {}
+
   /** This ticket for {@code lock}. The poll extends the wait of the ticket, and renews no lease. */
   record OfTicket(LockName lock, TicketId ticket) implements Renewal {}
 

@@ -8,6 +8,9 @@ public sealed interface Result permits Result.Success, Result.OutcomeOnly, Failu
   /** The command was applied. */
   sealed interface Success extends Result {}
 
+  /** The results of the commands of ZooKeeper's clients. */
+  sealed interface OfTree extends Success permits TreeResult {}
+
   /** The key has its new value. {@code created} is true if the key did not exist before. */
   record KeyPut(KeyMeta meta, boolean created) implements Success {}
 

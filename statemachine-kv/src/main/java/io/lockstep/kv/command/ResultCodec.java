@@ -140,6 +140,7 @@ public final class ResultCodec {
           ShardCodec.GIVEN_BACK,
           ShardCodec.DRAINED ->
           ShardCodec.readSuccess(tag, in);
+      case TreeCodec.CONNECTED, TreeCodec.WRITTEN -> TreeCodec.readResult(tag, in);
       default -> FailureCodec.read(tag, in);
     };
   }
@@ -189,6 +190,7 @@ public final class ResultCodec {
         out.bool(created).varint(ttl).varint(expiresIn);
       }
       case OfPrimitives ids -> IdResultCodec.write(out, ids);
+      case Result.OfTree tree -> TreeCodec.write(out, tree);
       case Result.OfGroup group -> ShardCodec.write(out, group);
       case RecordsFound found -> writeFound(out.u8(13), found);
       case TxnDone(boolean then, List<Success> results) -> {

@@ -93,6 +93,11 @@ public record Lease(
     return kind == LeaseKind.OF_WORKER || kind == LeaseKind.OF_REMOVED_WORKER;
   }
 
+  /** Whether the lease is the deadline of a ZooKeeper session. */
+  public boolean isForSession() {
+    return kind == LeaseKind.OF_SESSION;
+  }
+
   /** The time left until the lease expires, as of {@code clusterTimeMillis}. */
   public long expiresInMillis(long clusterTimeMillis) {
     return Math.max(0, deadlineMillis - clusterTimeMillis);
@@ -119,9 +124,9 @@ public record Lease(
     return start >= 0 && key.slice(start, key.length()).equals(suffix);
   }
 
-  /** Whether other clients may wait for the end of this lease, through either API. */
+  /** Whether other clients may wait for the end of this lease, through any API. */
   boolean mayBlockOthers() {
-    return lockKeys > 0 || holdsOrAwaitsLock() || isForWorker();
+    return lockKeys > 0 || holdsOrAwaitsLock() || isForWorker() || isForSession();
   }
 
   /** Whether the lease holds a lock or waits for one. */

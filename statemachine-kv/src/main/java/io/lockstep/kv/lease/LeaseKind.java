@@ -18,7 +18,12 @@ public enum LeaseKind {
   /** The lease of a worker in a group of shards. Exists from the fourth level on. */
   OF_WORKER(4),
   /** The lease of a worker that an operator has removed. Renewals do not change it. */
-  OF_REMOVED_WORKER(5);
+  OF_REMOVED_WORKER(5),
+  /**
+   * The deadline of a ZooKeeper session. No command for leases finds it. Exists from the fifth
+   * level on.
+   */
+  OF_SESSION(6);
 
   private final int code;
 

@@ -138,9 +138,13 @@ public final class LeaseTable {
     return new Digest(live.digest()).add(ended.digest()).value();
   }
 
-  /** Returns the lease if it is alive, else null. */
+  /**
+   * Returns the lease if it is alive, else null. The lease of a session counts as missing, so that
+   * no client can renew it, attach to it or revoke it. {@link #require} finds it.
+   */
   public @Nullable Lease get(LeaseId id) {
-    return live.get(id);
+    Lease lease = live.get(id);
+    return lease == null || lease.isForSession() ? null : lease;
   }
 
   /** Returns a lease that must be alive. */

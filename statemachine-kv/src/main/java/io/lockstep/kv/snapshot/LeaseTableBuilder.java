@@ -13,6 +13,7 @@ import io.lockstep.kv.lease.LeaseTable.Ended;
 import io.lockstep.kv.lease.SharedGrant;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.map.OrderedMapBuilder;
+import io.lockstep.kv.tree.Tree;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -103,6 +104,16 @@ final class LeaseTableBuilder {
   /** Throws {@code Malformed} unless the snapshot contains this lease as a live lease. */
   void requireLive(LeaseId lease) {
     holdings(lease);
+  }
+
+  /** Throws {@code Malformed} unless the sessions and their leases belong together in pairs. */
+  void requireSessions(Tree tree) {
+    List<LeaseId> ids =
+        live.keySet().stream().filter(id -> holdings(id).empty.isForSession()).toList();
+    if (ids.size() != tree.sessions().size()
+        || !ids.stream().allMatch(id -> id.nonce() == 0 && tree.session(id.index()) != null)) {
+      throw new Malformed("a session has no lease, or the lease of a session has no session");
+    }
   }
 
   LeaseTable build() {

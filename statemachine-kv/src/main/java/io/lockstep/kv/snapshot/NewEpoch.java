@@ -57,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Grants of locks, semaphores and elections are forced to end, and all waiters are removed. A
  *       lease that was made for a grant ends too, unless keys are attached to it. The workers of
  *       shard groups and their leases end in the same way. The groups stay.
+ *   <li>ZooKeeper's sessions end, and their ephemeral nodes are deleted. The other nodes stay.
  *   <li>Every other lease gets its full TTL again, counted from the cluster time of the state.
  *       Cluster time advances only while the new cluster has a leader. The lease keeps its keys,
  *       worker ids and claims of once-per-period work. Its renewals report the grants that it has
@@ -159,6 +160,7 @@ public final class NewEpoch {
         MemberTable.EMPTY,
         access(leases),
         backups(),
+        before.tree().inNewEpoch(offset.revision(), committed, now),
         0);
   }
 
@@ -257,7 +259,7 @@ public final class NewEpoch {
   }
 
   private static boolean endsWithGrants(Lease lease) {
-    return lease.isForOneGrant() || lease.isForWorker();
+    return lease.isForOneGrant() || lease.isForWorker() || lease.isForSession();
   }
 
   private LostGrants withShards(LostGrants others, LeaseId lease) {

@@ -18,6 +18,7 @@ import io.lockstep.kv.primitive.RequestTableCodec;
 import io.lockstep.kv.primitive.SequenceFenceTableCodec;
 import io.lockstep.kv.primitive.WorkerTableCodec;
 import io.lockstep.kv.shard.ShardTableCodec;
+import io.lockstep.kv.tree.TreeTableCodec;
 import io.lockstep.kv.watch.EventLogCodec;
 import io.lockstep.kv.watch.RevisionClock;
 import io.lockstep.raft.bytes.ByteReader;
@@ -154,7 +155,14 @@ record Section(int id, String title, int format, int level, Writer writer, Reade
               1,
               Level.FIFTH,
               BackupsSection::write,
-              BackupsSection::read));
+              BackupsSection::read),
+          new Section(
+              22,
+              "ZooKeeper's tree",
+              1,
+              Level.FIFTH,
+              (state, out) -> TreeTableCodec.write(out, state.tree()),
+              (in, state) -> state.tree = TreeTableCodec.read(in)));
 
   /** The parts of a state at {@code level}. */
   static List<Section> at(int level) {

@@ -15,6 +15,7 @@ import io.lockstep.kv.primitive.RequestTable;
 import io.lockstep.kv.primitive.SequenceFenceTable;
 import io.lockstep.kv.primitive.WorkerTable;
 import io.lockstep.kv.shard.ShardTable;
+import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.watch.EventLog;
 
 /** Builds a state from the parts of a snapshot. Each section sets its own fields. */
@@ -33,6 +34,7 @@ final class StateBuilder {
   MemberTable members = MemberTable.EMPTY;
   AccessState access = AccessState.EMPTY;
   OrderedMap<String, BackupSchedule> backups = BackupSchedule.NONE;
+  Tree tree = Tree.INITIAL;
 
   /** The keys at the oldest revision in {@link #log}. */
   KeySpace oldestKeys = KeySpace.EMPTY;
@@ -57,6 +59,7 @@ final class StateBuilder {
     requireLive(workers.leases());
     requireLive(latchesAndPeriods.leases());
     requireLive(shards.leases().cursor());
+    leases.requireSessions(tree);
     return new State(
         appliedIndex,
         clusterTimeMillis,
@@ -74,6 +77,7 @@ final class StateBuilder {
         members,
         access,
         backups,
+        tree,
         0);
   }
 

@@ -5,6 +5,7 @@ import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.member.MemberRole;
+import io.lockstep.kv.tree.NodeEvent;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
@@ -276,6 +277,19 @@ public sealed interface Event {
     @Override
     public long weightBytes() {
       return 96L + group.length() + worker.length() + reason.length() + 20L * shards.size();
+    }
+  }
+
+  /** A node of ZooKeeper's tree changed. Only ZooKeeper's watches report this. */
+  record OfNode(long revision, int ordinal, NodeEvent node) implements Event {
+    @Override
+    public long digest() {
+      return node.addTo(new Digest(11).add(revision).add(ordinal)).value();
+    }
+
+    @Override
+    public long weightBytes() {
+      return node.weightBytes();
     }
   }
 

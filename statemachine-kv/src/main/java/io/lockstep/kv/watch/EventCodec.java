@@ -6,6 +6,7 @@ import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.ShardCodec;
 import io.lockstep.kv.member.MemberTableCodec;
+import io.lockstep.kv.tree.TreeTableCodec;
 import io.lockstep.kv.watch.Event.ElectionChange;
 import io.lockstep.kv.watch.Event.LeaseEnd;
 import io.lockstep.kv.watch.Event.LockChange;
@@ -24,6 +25,7 @@ import java.util.List;
  */
 final class EventCodec {
   static final int KEY = 1;
+  static final int NODE = 20;
   private static final int LOCK = 2;
   private static final int LEASE = 3;
   private static final int SHARED_LOCK = 4;
@@ -65,6 +67,7 @@ final class EventCodec {
   static void write(ByteWriter out, Event event) {
     switch (event) {
       case Event.OfKey _ -> out.u8(KEY);
+      case Event.OfNode change -> TreeTableCodec.write(out.u8(NODE), change.node());
       case Event.OfLock lock ->
           writeOfLock(out.u8(lock.mode() == LockMode.SHARED ? SHARED_LOCK : LOCK), lock);
       case Event.OfNumber number ->
@@ -92,7 +95,7 @@ final class EventCodec {
     }
   }
 
-  /** Reads an event after its first byte, which is {@code kind} and not {@link #KEY}. */
+  /** Reads an event after its first byte, which is neither {@link #KEY} nor {@link #NODE}. */
   static Event read(ByteReader in, int kind, long revision, int ordinal) {
     return switch (kind) {
       case LOCK -> readOfLock(in, revision, ordinal, LockMode.EXCLUSIVE);

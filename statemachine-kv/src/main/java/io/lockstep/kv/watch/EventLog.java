@@ -351,6 +351,7 @@ public final class EventLog {
       case Event.OfSemaphore change -> change.weightBytes();
       case Event.OfLease change -> change.weightBytes();
       case Event.OfNumber change -> change.weightBytes();
+      case Event.OfNode change -> change.weightBytes();
       case Event.OfOnce change -> change.weightBytes();
       case Event.OfShard change -> change.weightBytes();
       case Event.OfMember change -> change.weightBytes();

@@ -6,6 +6,8 @@ import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.key.KeySpace;
 import io.lockstep.kv.key.KeySpaceCodec;
 import io.lockstep.kv.key.StampCodec;
+import io.lockstep.kv.tree.NodeEvent;
+import io.lockstep.kv.tree.TreeTableCodec;
 import io.lockstep.kv.watch.Event.KeyChange;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
@@ -121,14 +123,22 @@ public final class EventLogCodec {
       ByteReader item = in.next();
       int kind = item.u8();
       events.add(
-          kind == EventCodec.KEY
-              ? readChange(item, number, i, stamp)
-              : EventCodec.read(item, kind, number, i));
+          switch (kind) {
+            case EventCodec.KEY -> readChange(item, number, i, stamp);
+            case EventCodec.NODE -> readOfNode(item, number, events);
+            default -> EventCodec.read(item, kind, number, i);
+          });
       item.end();
     }
     return number == oldest
         ? EventLog.startingAt(number, clusterTimeMillis, stamp, keys, events)
         : log.append(clusterTimeMillis, stamp, keys, events);
+  }
+
+  private static Event readOfNode(ByteReader item, long revision, List<Event> earlier) {
+    NodeEvent before =
+        !earlier.isEmpty() && earlier.getLast() instanceof Event.OfNode last ? last.node() : null;
+    return new Event.OfNode(revision, earlier.size(), TreeTableCodec.readEvent(item, before));
   }
 
   private Event readChange(ByteReader item, long revision, int ordinal, Stamp stamp) {

@@ -29,6 +29,7 @@ public enum Topic {
   public static @Nullable Topic of(Event event) {
     return switch (event) {
       case Event.OfKey change -> null;
+      case Event.OfNode change -> null;
       case Event.OfLock change -> LOCK;
       case Event.OfElection election ->
           election.change() == ElectionChange.CANDIDATES ? null : ELECTION;
@@ -49,6 +50,7 @@ public enum Topic {
   public static Bytes name(Event event) {
     return switch (event) {
       case Event.OfKey change -> change.key();
+      case Event.OfNode change -> Bytes.utf8(change.node().path());
       case Event.OfLock change -> change.name();
       case Event.OfElection change -> change.name();
       case Event.OfSemaphore change -> change.name();

@@ -204,6 +204,17 @@ class ResultCodecTest {
           new KeyNotFound(),
           new TtlKeyPut(META, true, 30_000, 29_000),
           new KeyWithoutLease(),
+          new Failure.SessionRefused(SessionRefusal.MOVED),
+          new TreeResult.Connected(7, 2, 30_000),
+          new TreeResult.Written(
+              List.of(
+                  new WriteOutcome.Refused(8, 1, TreeError.NO_NODE),
+                  new WriteOutcome.Applied(
+                      9,
+                      List.of(
+                          WriteOutcome.StepResult.NONE,
+                          new WriteOutcome.StepResult(
+                              "/a", new Stat(1, 2, 3, 4, 5, -1, 7, 8, 9, 10, 11)))))),
           new NoLeaseToKeep(),
           new NotANumber(),
           new CounterOverflow(Long.MIN_VALUE),

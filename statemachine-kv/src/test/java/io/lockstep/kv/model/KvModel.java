@@ -165,6 +165,7 @@ public final class KvModel {
       case OfLatchesAndPeriods ofGates -> latchesAndPeriods.execute(ofGates);
       case Command.OfBackups _ ->
           throw new IllegalArgumentException("ContractBackupsTest has the model of schedules");
+      case Command.OfTree _ -> throw new IllegalArgumentException("the model has no tree");
       case Command.OfShards ofShards -> shards.execute(ofShards);
       case AnnounceAddress announce -> members.announce(announce);
       case PublishKey publish -> members.publish(publish);

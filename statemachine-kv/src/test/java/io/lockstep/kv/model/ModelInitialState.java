@@ -153,7 +153,7 @@ public final class ModelInitialState {
       case Event.OfShard e -> shards.apply(e);
       case Event.OfKey e -> {}
       case Event.OfLease e -> {}
-      case Event.OfMember e -> {}
+      case Event.OfMember _, Event.OfNode _ -> {}
     }
   }
 

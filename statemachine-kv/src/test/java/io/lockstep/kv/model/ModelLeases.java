@@ -198,6 +198,7 @@ public final class ModelLeases {
                     ? renewById(of.lease())
                     : new Refused(missingLeaseFailure(of.lease()));
             case OfGrant of -> renewGrant(of.lock(), of.grant());
+            case Renewal.OfSession _ -> throw new IllegalArgumentException("the model has no tree");
             case OfKey of -> renewKey(of.key());
             case OfTicket of ->
                 switch (model.waiters.poll(of.lock(), of.ticket(), new TreeSet<>())) {

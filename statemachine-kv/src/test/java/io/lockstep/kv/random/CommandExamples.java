@@ -48,6 +48,10 @@ public final class CommandExamples {
     commands.add(new Command.ReportBackup("default", 9, new BackupReport.Failed("upload", true)));
     commands.add(new Command.ReportBackup("default", 9, new BackupReport.Saved(7, 1, "a:/b")));
     commands.add(new Command.RetireBackups("default"));
+    TreeGenerator tree = new TreeGenerator(new SplittableRandom(1));
+    for (int i = 0; i < 1_000; i++) {
+      commands.add(tree.next());
+    }
     return commands;
   }
 }

@@ -143,6 +143,7 @@ class DivergenceIT {
             wrong.members(),
             wrong.access(),
             wrong.backups(),
+            wrong.tree(),
             0);
     files.save(meta, new KvSnapshot(wrongAtOnce));
   }

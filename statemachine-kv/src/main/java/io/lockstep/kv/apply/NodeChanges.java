@@ -1,0 +1,69 @@
+package io.lockstep.kv.apply;
+
+import io.lockstep.kv.tree.Acl;
+import io.lockstep.kv.tree.NodeChange;
+import io.lockstep.kv.tree.NodeEvent;
+import io.lockstep.kv.tree.Session;
+import io.lockstep.kv.tree.Znode;
+import org.jspecify.annotations.Nullable;
+
+/** Changes nodes without any check, and adds the event of each change. */
+final class NodeChanges {
+  private NodeChanges() {}
+
+  static void add(Draft draft, Znode parent, Znode node, Session writer) {
+    draft.meter.change(parent.key());
+    draft.tree = draft.tree.withChild(parent, node);
+    report(draft, NodeChange.CREATED, node, parent.acl(), null, writer);
+  }
+
+  static void replace(Draft draft, NodeChange change, Znode before, Znode after, Session writer) {
+    draft.tree = draft.tree.replace(before, after);
+    Znode previous = change == NodeChange.ACL_SET ? before.withoutData() : before;
+    report(draft, change, after, Acl.OPEN, previous, writer);
+  }
+
+  /** Removes a node without children. {@code session} is null if the node was due. */
+  static void remove(Draft draft, Znode node, NodeChange change, @Nullable Session session) {
+    Znode parent = draft.tree.parentOf(node.path());
+    draft.meter.change(parent.key());
+    draft.tree = draft.tree.withoutChild(parent, node, draft.nextRevision(), draft.now);
+    report(draft, change, node, parent.acl(), node, session);
+  }
+
+  /** Removes a step of the containers and the nodes with a TTL that are due, a revision each. */
+  static void removeDue(Draft draft, ExpiryStep step) {
+    Znode node = draft.tree.firstDue();
+    while (node != null && draft.rules.due(draft.now, node.dueMillis()) && step.take(1)) {
+      remove(draft, node, NodeChange.ENDED, null);
+      draft.closeRevision();
+      node = draft.tree.firstDue();
+    }
+  }
+
+  private static void report(
+      Draft draft,
+      NodeChange change,
+      Znode node,
+      Acl parentAcl,
+      @Nullable Znode previous,
+      @Nullable Session session) {
+    NodeEvent before = draft.lastNodeEvent();
+    boolean repeats = before != null && before.parentAcl().equals(parentAcl);
+    draft.meter.change(node.key());
+    draft.meter.change(1);
+    // Each snapshot copies the ACLs of the event.
+    draft.meter.visit((node.acl().weightBytes() + (repeats ? 0 : parentAcl.weightBytes())) / 32);
+    draft.nodeChanged(
+        new NodeEvent(
+            change,
+            node.path(),
+            node.kind(),
+            node.acl(),
+            parentAcl,
+            repeats,
+            previous,
+            session == null ? 0 : session.id(),
+            session == null ? "" : session.connection().origin().address()));
+  }
+}

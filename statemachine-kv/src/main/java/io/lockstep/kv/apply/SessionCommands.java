@@ -1,0 +1,148 @@
+package io.lockstep.kv.apply;
+
+import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.CloseSession;
+import io.lockstep.kv.command.Command.OpenSession;
+import io.lockstep.kv.command.Command.ResumeSession;
+import io.lockstep.kv.command.Command.WriteTree;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Failure.SessionRefused;
+import io.lockstep.kv.command.Renewal;
+import io.lockstep.kv.command.RenewalResult;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.SessionRefusal;
+import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.kv.command.TreeResult.Connected;
+import io.lockstep.kv.lease.Lease;
+import io.lockstep.kv.lease.LeaseKind;
+import io.lockstep.kv.tree.NodeChange;
+import io.lockstep.kv.tree.Session;
+import io.lockstep.kv.tree.Znode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Opens, resumes, renews and ends the sessions of ZooKeeper's clients. */
+final class SessionCommands {
+  private SessionCommands() {}
+
+  static Result execute(Draft draft, Command.OfTree command) {
+    return switch (command) {
+      case OpenSession open -> open(draft, open);
+      case ResumeSession resume -> resume(draft, resume);
+      case CloseSession close -> close(draft, close);
+      case WriteTree write -> {
+        Failure refusal = refusalToServe(draft, write.session(), write.connection());
+        yield refusal == null ? TreeWrites.apply(draft, write) : refusal;
+      }
+    };
+  }
+
+  private static Result open(Draft draft, OpenSession open) {
+    if (isEnforced(draft)) {
+      return new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
+    }
+    if (draft.tree.sessions().size() >= TreeLimits.SESSIONS_MAX) {
+      return new SessionRefused(SessionRefusal.TOO_MANY_SESSIONS);
+    }
+    Failure refusal = draft.growthRefusal(Lease.WEIGHT_BYTES + Session.WEIGHT_BYTES);
+    if (refusal != null) {
+      return refusal;
+    }
+    int timeout = open.timeoutMillis();
+    Session.Connection first = new Session.Connection(1, timeout, open.origin(), draft.author);
+    Session session = new Session(draft.index, open.passwordHash(), first);
+    long ttl = TreeLimits.ttlMillis(timeout);
+    draft.meter.change(2);
+    draft.tree = draft.tree.with(session);
+    draft.leases =
+        draft.leases.with(draft.newLease(session.lease(), ttl, LeaseKind.OF_SESSION, List.of()));
+    return new Connected(session.id(), first.number(), timeout);
+  }
+
+  private static Result resume(Draft draft, ResumeSession resume) {
+    Session session = draft.tree.session(resume.session());
+    if (isEnforced(draft)) {
+      return new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
+    }
+    if (session == null) {
+      return new SessionRefused(SessionRefusal.ENDED);
+    }
+    if (!session.passwordHash().equals(resume.passwordHash())) {
+      return new SessionRefused(SessionRefusal.WRONG_PASSWORD);
+    }
+    long number = session.connection().number() + 1;
+    int timeout = resume.timeoutMillis();
+    Session resumed =
+        session.with(new Session.Connection(number, timeout, resume.origin(), draft.author));
+    draft.meter.change(1);
+    draft.tree = draft.tree.with(resumed);
+    extend(draft, resumed);
+    return new Connected(session.id(), number, timeout);
+  }
+
+  static RenewalResult renew(Draft draft, Renewal.OfSession renewal) {
+    Failure refusal = refusalToServe(draft, renewal.session(), renewal.connection());
+    if (refusal != null) {
+      return new RenewalResult.Refused(refusal);
+    }
+    Lease lease = extend(draft, draft.tree.sessions().require(renewal.session()));
+    return new RenewalResult.Alive(lease.id(), lease.ttlMillis(), lease.expiresInMillis(draft.now));
+  }
+
+  /** An earlier connection may rely on a later deadline, so the deadline never moves backward. */
+  private static Lease extend(Draft draft, Session session) {
+    Lease lease = draft.leases.require(session.lease());
+    long ttl = TreeLimits.ttlMillis(session.connection().timeoutMillis());
+    Lease renewed = lease.renewed(Math.max(draft.now, lease.deadlineMillis() - ttl), ttl);
+    draft.meter.change(1);
+    draft.leases = draft.leases.with(renewed);
+    return renewed;
+  }
+
+  private static Result close(Draft draft, CloseSession close) {
+    Failure refusal = refusalOfConnection(draft, close.session(), close.connection());
+    if (refusal != null) {
+      return refusal;
+    }
+    end(draft, draft.leases.require(Session.leaseOf(close.session())));
+    return new Result.Done();
+  }
+
+  /** Ends the session of a lease, and deletes its nodes. The caller closes the revision. */
+  static void end(Draft draft, Lease lease) {
+    Session session = draft.tree.sessions().require(lease.id().index());
+    for (Znode node : draft.tree.ephemeralsOf(session)) {
+      NodeChanges.remove(draft, node, NodeChange.ENDED, session);
+    }
+    draft.tree = draft.tree.withoutSession(session.id());
+    draft.endLease(lease, draft.currentRevision());
+  }
+
+  /** The number of nodes that end with a lease. */
+  static int nodesOf(Draft draft, Lease lease) {
+    return lease.isForSession()
+        ? draft.tree.sessions().require(lease.id().index()).ephemerals().size()
+        : 0;
+  }
+
+  private static @Nullable Failure refusalToServe(Draft draft, long id, long connection) {
+    return isEnforced(draft)
+        ? new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED)
+        : refusalOfConnection(draft, id, connection);
+  }
+
+  private static @Nullable Failure refusalOfConnection(Draft draft, long id, long connection) {
+    Session session = draft.tree.session(id);
+    if (session == null) {
+      return new SessionRefused(SessionRefusal.ENDED);
+    }
+    return session.connection().number() == connection
+        ? null
+        : new SessionRefused(SessionRefusal.MOVED);
+  }
+
+  private static boolean isEnforced(Draft draft) {
+    return draft.access.table().mode() == AuthMode.ENFORCE;
+  }
+}

@@ -1,0 +1,187 @@
+package io.lockstep.kv.apply;
+
+import static io.lockstep.kv.command.TreeError.BAD_ARGUMENTS;
+
+import io.lockstep.kv.command.AclEntry;
+import io.lockstep.kv.command.Identity;
+import io.lockstep.kv.command.TreeError;
+import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.kv.command.TreeStep;
+import io.lockstep.kv.command.TreeStep.Create;
+import io.lockstep.kv.command.WriteOutcome.StepResult;
+import io.lockstep.kv.tree.Acl;
+import io.lockstep.kv.tree.NodeChange;
+import io.lockstep.kv.tree.NodeKind;
+import io.lockstep.kv.tree.NodePaths;
+import io.lockstep.kv.tree.Session;
+import io.lockstep.kv.tree.Znode;
+import io.lockstep.kv.tree.Znode.Lifetime;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the steps of one client. The checks are in ZooKeeper's order, so a step with several
+ * faults gets the same error as there.
+ */
+final class TreeSteps {
+  private static final int SEQUENCE_DIGITS = 10;
+
+  /** A step has failed. The caller must undo the steps before it. */
+  static final class Refusal extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    final TreeError error;
+
+    private Refusal(TreeError error) {
+      super(null, null, false, false);
+      this.error = error;
+    }
+  }
+
+  private final Draft draft;
+  private final long sessionId;
+  private final List<Identity> identities;
+
+  TreeSteps(Draft draft, long sessionId, List<Identity> identities) {
+    this.draft = draft;
+    this.sessionId = sessionId;
+    this.identities = identities;
+  }
+
+  StepResult apply(TreeStep step) throws Refusal {
+    require(!NodePaths.isTooLong(step.path()), BAD_ARGUMENTS);
+    // A step reads each character of its path several times.
+    draft.meter.visit(10L + step.path().length() / 8);
+    return switch (step) {
+      case Create create -> create(create);
+      case TreeStep.Delete delete -> delete(delete);
+      case TreeStep.SetData set -> setData(set);
+      case TreeStep.SetAcl set -> setAcl(set);
+      case TreeStep.Check check -> {
+        require(NodePaths.isValid(check.path()), BAD_ARGUMENTS);
+        requireVersion(node(check.path(), AclEntry.READ).content().version(), check.version());
+        yield StepResult.NONE;
+      }
+    };
+  }
+
+  private StepResult create(Create create) throws Refusal {
+    Session session = session();
+    Lifetime lifetime = lifetime(create, session);
+    require(NodePaths.hasParent(create.path()) && fits(create.data()), BAD_ARGUMENTS);
+    Acl acl = acl(create.acl());
+    Znode parent = node(NodePaths.parentOf(create.path()), AclEntry.CREATE);
+    String path = create.isSequential() ? create.path() + sequenceNumber(parent) : create.path();
+    require(NodePaths.isValid(path), BAD_ARGUMENTS);
+    require(draft.tree.node(path) == null, TreeError.NODE_EXISTS);
+    require(parent.kind() != NodeKind.EPHEMERAL, TreeError.NO_CHILDREN_FOR_EPHEMERALS);
+    require(
+        lifetime.kind() != NodeKind.EPHEMERAL || session.hasRoomFor(path),
+        TreeError.QUOTA_EXCEEDED);
+    Acl shared = acl.equals(parent.acl()) ? parent.acl() : acl;
+    Znode node = Znode.create(path, create.data(), shared, lifetime, draft.nextRevision(), time());
+    NodeChanges.add(draft, parent, node, session);
+    return new StepResult(path, node.stat());
+  }
+
+  private Lifetime lifetime(Create create, Session session) throws Refusal {
+    long ttl = create.ttlMillis();
+    if (create.flags() == Create.WITH_TTL || create.flags() == Create.SEQUENTIAL_WITH_TTL) {
+      require(ttl > 0 && ttl <= TreeLimits.NODE_TTL_MILLIS_MAX, BAD_ARGUMENTS);
+      return Lifetime.ofTtl(ttl, draft.now);
+    }
+    require(ttl < 0, BAD_ARGUMENTS);
+    return switch (create.flags()) {
+      case Create.PERSISTENT, Create.PERSISTENT_SEQUENTIAL -> Lifetime.PERSISTENT;
+      case Create.EPHEMERAL, Create.EPHEMERAL_SEQUENTIAL -> Lifetime.of(session);
+      case Create.CONTAINER -> Lifetime.CONTAINER;
+      default -> throw new Refusal(BAD_ARGUMENTS);
+    };
+  }
+
+  /** Ten characters, or eleven for some numbers after the counter has overflowed. */
+  private static String sequenceNumber(Znode parent) {
+    long number = parent.children().created();
+    String sign = number < 0 ? "-" : "";
+    String digits = Long.toString(Math.abs(number));
+    int zeros = Math.max(0, SEQUENCE_DIGITS - sign.length() - digits.length());
+    return sign + "0".repeat(zeros) + digits;
+  }
+
+  private StepResult delete(TreeStep.Delete delete) throws Refusal {
+    String path = delete.path();
+    require(NodePaths.hasParent(path) && !NodePaths.isBuiltIn(path), BAD_ARGUMENTS);
+    node(NodePaths.parentOf(path), AclEntry.DELETE);
+    Znode node = node(path);
+    requireVersion(node.content().version(), delete.version());
+    require(node.children().count() == 0, TreeError.NOT_EMPTY);
+    NodeChanges.remove(draft, node, NodeChange.DELETED, session());
+    return StepResult.NONE;
+  }
+
+  private StepResult setData(TreeStep.SetData set) throws Refusal {
+    require(NodePaths.isValid(set.path()) && fits(set.data()), BAD_ARGUMENTS);
+    Znode node = node(set.path(), AclEntry.WRITE);
+    requireVersion(node.content().version(), set.version());
+    Znode changed = node.withData(set.data(), draft.nextRevision(), time(), draft.now);
+    NodeChanges.replace(draft, NodeChange.DATA_SET, node, changed, session());
+    return new StepResult("", changed.stat());
+  }
+
+  private StepResult setAcl(TreeStep.SetAcl set) throws Refusal {
+    require(NodePaths.isValid(set.path()), BAD_ARGUMENTS);
+    Acl acl = acl(set.acl());
+    Znode node = node(set.path(), AclEntry.ADMIN);
+    requireVersion(node.aversion(), set.version());
+    Znode changed = node.withAcl(acl);
+    NodeChanges.replace(draft, NodeChange.ACL_SET, node, changed, session());
+    return new StepResult("", changed.stat());
+  }
+
+  private Acl acl(List<AclEntry> entries) throws Refusal {
+    Acl acl = Acl.requested(entries, identities, draft.meter);
+    if (acl == null) {
+      throw new Refusal(TreeError.INVALID_ACL);
+    }
+    return acl;
+  }
+
+  /** An existing node on which the client has this right. */
+  private Znode node(String path, int right) throws Refusal {
+    Znode node = node(path);
+    require(node.acl().allows(right, identities, draft.meter), TreeError.NO_AUTH);
+    return node;
+  }
+
+  private Znode node(String path) throws Refusal {
+    draft.meter.search(1);
+    Znode node = draft.tree.node(path);
+    if (node == null) {
+      throw new Refusal(TreeError.NO_NODE);
+    }
+    return node;
+  }
+
+  private Session session() {
+    return draft.tree.sessions().require(sessionId);
+  }
+
+  private long time() {
+    return draft.stamp().timeMillis();
+  }
+
+  private static boolean fits(@Nullable Bytes data) {
+    return data == null || data.length() <= TreeLimits.DATA_BYTES_MAX;
+  }
+
+  private static void requireVersion(int version, int expected) throws Refusal {
+    require(expected == TreeStep.ANY_VERSION || expected == version, TreeError.BAD_VERSION);
+  }
+
+  private static void require(boolean condition, TreeError error) throws Refusal {
+    if (!condition) {
+      throw new Refusal(error);
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.lockstep.kv.command;
+
+/**
+ * A client, or the clients that an entry of an ACL names.
+ *
+ * @param id for a connection at most {@link TreeLimits#ID_BYTES_MAX} bytes of UTF-8. With {@link
+ *     #IP} it is the address without port, with {@link #X509} the subject of the certificate, and
+ *     with {@link #DIGEST} the user, a colon, and the SHA-1 of {@code user:password} in Base64
+ */
+public record Identity(String scheme, String id) {
+  public static final String WORLD = "world";
+  public static final String DIGEST = "digest";
+  public static final String IP = "ip";
+  public static final String X509 = "x509";
+
+  /** In a request, this scheme stands for the identities that the connection has proved. */
+  public static final String AUTH = "auth";
+
+  public static final Identity ANYONE = new Identity(WORLD, "anyone");
+
+  /** This identity with {@code x} in place of a digest, from which a password can be guessed. */
+  public Identity withoutDigest() {
+    int colon = id.indexOf(':');
+    return scheme.equals(DIGEST) && colon >= 0
+        ? new Identity(scheme, id.substring(0, colon) + ":x")
+        : this;
+  }
+
+  /** Has no digest, so that no log gets one. */
+  @Override
+  public String toString() {
+    return scheme + ":" + withoutDigest().id;
+  }
+}

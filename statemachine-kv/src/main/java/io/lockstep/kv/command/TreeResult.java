@@ -1,0 +1,24 @@
+package io.lockstep.kv.command;
+
+import java.util.List;
+
+/** The results of a {@link Command.OfTree}. */
+public sealed interface TreeResult extends Result.OfTree {
+  /**
+   * The session belongs to the new connection. It lives for at least {@link TreeLimits#ttlMillis}
+   * from the moment at which the command was submitted.
+   *
+   * @param connection the number for the later commands of this connection; 1 for the first
+   */
+  record Connected(long session, long connection, int timeoutMillis) implements TreeResult {}
+
+  /**
+   * The outcomes of the first writes of a command, at least of one. The writes behind them have had
+   * no effect: submit them again.
+   */
+  record Written(List<WriteOutcome> outcomes) implements TreeResult {
+    public Written {
+      outcomes = List.copyOf(outcomes);
+    }
+  }
+}

@@ -1,0 +1,182 @@
+package io.lockstep.kv.tree;
+
+import io.lockstep.kv.command.AclEntry;
+import io.lockstep.kv.command.Identity;
+import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.kv.map.Digest;
+import io.lockstep.kv.work.WorkMeter;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The valid ACL of a node. Immutable. Children do not inherit it. */
+public final class Acl {
+  /** Everyone may do everything. */
+  public static final Acl OPEN = new Acl(List.of(new AclEntry(AclEntry.ALL, Identity.ANYONE)));
+
+  static final Acl READ_ONLY = new Acl(List.of(new AclEntry(AclEntry.READ, Identity.ANYONE)));
+
+  private static final long ENTRY_BYTES = 120;
+
+  private final List<AclEntry> entries;
+
+  /** The networks of the entries with the scheme {@code ip}, so that no check parses them. */
+  private final List<Network> networks;
+
+  private final long weightBytes;
+  private final long digest;
+
+  private record Network(int rights, IpRange range) {}
+
+  private Acl(List<AclEntry> entries) {
+    this.entries = List.copyOf(entries);
+    List<Network> parsed = new ArrayList<>();
+    Digest hash = new Digest(entries.size());
+    long bytes = 0;
+    for (AclEntry entry : entries) {
+      Identity named = entry.identity();
+      IpRange range = named.scheme().equals(Identity.IP) ? IpRange.parse(named.id()) : null;
+      if (range != null) {
+        parsed.add(new Network(entry.rights(), range));
+      }
+      hash.add(entry.rights()).add(named.scheme()).add(named.id());
+      bytes += ENTRY_BYTES + named.id().length();
+    }
+    networks = List.copyOf(parsed);
+    weightBytes = bytes;
+    digest = hash.value();
+  }
+
+  /** The ACL with these entries, which must be valid. */
+  static Acl of(List<AclEntry> entries) {
+    return entries.equals(OPEN.entries) ? OPEN : new Acl(entries);
+  }
+
+  /**
+   * The ACL that a client asks for; null if it is invalid. As in ZooKeeper, repeated entries are
+   * dropped first, and then each entry with the scheme {@code auth} becomes one entry for each
+   * identity that the client has proved.
+   */
+  public static @Nullable Acl requested(
+      List<AclEntry> entries, List<Identity> identities, WorkMeter meter) {
+    if (entries.equals(OPEN.entries)) {
+      return OPEN;
+    }
+    if (entries.isEmpty() || entries.size() > TreeLimits.ACL_ENTRIES_MAX) {
+      return null;
+    }
+    List<AclEntry> result = new ArrayList<>();
+    for (int i = 0; i < entries.size(); i++) {
+      AclEntry entry = entries.get(i);
+      meter.visit(i + 1L);
+      if (entries.indexOf(entry) < i) {
+        continue;
+      }
+      List<Identity> named =
+          entry.identity().scheme().equals(Identity.AUTH)
+              ? identities.stream().filter(Acl::isProved).toList()
+              : isValid(entry.identity()) ? List.of(entry.identity()) : List.of();
+      if (named.isEmpty() || result.size() + named.size() > TreeLimits.ACL_ENTRIES_MAX) {
+        return null;
+      }
+      for (Identity identity : named) {
+        // The hash reads each character, and each snapshot copies it for each node.
+        meter.visit(10L + identity.id().length() / 8);
+        result.add(new AclEntry(entry.rights(), identity));
+      }
+    }
+    return of(result);
+  }
+
+  private static boolean isProved(Identity identity) {
+    return identity.scheme().equals(Identity.DIGEST) || identity.scheme().equals(Identity.X509);
+  }
+
+  private static boolean isValid(Identity identity) {
+    String id = identity.id();
+    return Bytes.utf8(id).length() <= TreeLimits.ID_BYTES_MAX
+        && switch (identity.scheme()) {
+          case Identity.WORLD -> identity.equals(Identity.ANYONE);
+          case Identity.DIGEST -> hasTwoParts(id);
+          case Identity.IP -> IpRange.parse(id) != null;
+          case Identity.X509 -> SubjectNames.isValid(id);
+          default -> false;
+        };
+  }
+
+  /** ZooKeeper ignores colons at the end. */
+  private static boolean hasTwoParts(String id) {
+    int end = id.length();
+    while (end > 0 && id.charAt(end - 1) == ':') {
+      end--;
+    }
+    int colon = id.indexOf(':');
+    return colon >= 0 && colon == id.lastIndexOf(':', end - 1);
+  }
+
+  public List<AclEntry> entries() {
+    return entries;
+  }
+
+  /** The entries as a client may see them: without digests, unless it may change the ACL. */
+  public List<AclEntry> entriesFor(List<Identity> identities) {
+    return allows(AclEntry.ADMIN, identities)
+        ? entries
+        : entries.stream()
+            .map(entry -> new AclEntry(entry.rights(), entry.identity().withoutDigest()))
+            .toList();
+  }
+
+  /** Whether a client with these identities has at least one of {@code rights}. */
+  public boolean allows(int rights, List<Identity> identities) {
+    for (AclEntry entry : entries) {
+      Identity named = entry.identity();
+      if ((entry.rights() & rights) != 0
+          && (named.equals(Identity.ANYONE) || isProved(named) && identities.contains(named))) {
+        return true;
+      }
+    }
+    return !networks.isEmpty() && identities.stream().anyMatch(one -> allowsAddress(rights, one));
+  }
+
+  /** As {@link #allows(int, List)}, and charges for the most comparisons that this can take. */
+  public boolean allows(int rights, List<Identity> identities, WorkMeter meter) {
+    if (!equals(OPEN)) {
+      meter.visit((entries.size() + 4L) * (identities.size() + 1L));
+    }
+    return allows(rights, identities);
+  }
+
+  private boolean allowsAddress(int rights, Identity identity) {
+    IpRange address =
+        identity.scheme().equals(Identity.IP) ? IpRange.ofClient(identity.id()) : null;
+    return address != null
+        && networks.stream()
+            .anyMatch(one -> (one.rights & rights) != 0 && one.range.contains(address));
+  }
+
+  /** The size that counts against the quota; 0 for {@link #OPEN}, which all nodes share. */
+  public long weightBytes() {
+    return equals(OPEN) ? 0 : weightBytes;
+  }
+
+  public long digest() {
+    return digest;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Acl acl && digest == acl.digest && entries.equals(acl.entries);
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(digest);
+  }
+
+  @Override
+  public String toString() {
+    return entries.toString();
+  }
+}

@@ -1,0 +1,5 @@
+/** ZooKeeper's tree of nodes, their ACLs, and the sessions of its clients (ADR 41). */
+@NullMarked
+package io.lockstep.kv.tree;
+
+import org.jspecify.annotations.NullMarked;
