@@ -16,8 +16,10 @@ import io.lockstep.kv.command.QuotaLimit;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.ShardToken;
 import io.lockstep.kv.command.WorkerOptions;
+import io.lockstep.kv.shard.ShardWorker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Contract (Shards): workers give back the shards whose tasks keep failing. */
@@ -83,6 +85,22 @@ class ContractGiveBackTest {
   }
 
   @Test
+  void drainingWorkerThatCouldRunTheShardGetsItAgainInTheSameRound() {
+    start(1, "a");
+    group.giveBack("a", List.of(0));
+    group.join(1, "b", new WorkerOptions(1, 0, 0, 0, 600_000));
+    group.drain("b");
+    group.settle();
+    assertEquals("b", group.owner(0));
+    group.join(1, "c", new WorkerOptions(1, 0, 0, 0, 600_000));
+    group.settle();
+    assertEquals("c", group.owner(0));
+    assertEquals(1, group.giveBack("c", List.of(0)));
+    group.settle();
+    assertEquals("b", group.owner(0));
+  }
+
+  @Test
   void loneWorkerKeepsItsShardUntilAnotherJoins() {
     start(1, "a");
     long token = group.token(0);
@@ -128,6 +146,30 @@ class ContractGiveBackTest {
     group.leave("a");
     assertEquals(0, group.settle());
     assertTrue(group.state().isBalanced());
+  }
+
+  @Test
+  void largestGroupPassesItsGivenBackShardsOnInBoundedSteps() {
+    start(10_000, "broken");
+    WorkerOptions delayed = new WorkerOptions(1, 0, 0, 0, 600_000);
+    IntStream.range(1, 1_000).forEach(i -> group.join(10_000, "w" + i, delayed));
+    for (int from = 0; from < 10_000; from += 1_000) {
+      List<Integer> shards = IntStream.range(from, from + 1_000).boxed().toList();
+      assertEquals(1_000, group.giveBack("broken", shards));
+    }
+    assertEquals(10_000, group.settle());
+    assertEquals(List.of(0, 10_000), problems());
+    assertEquals(List.of(0, 10, 11), group.counts().stream().distinct().sorted().toList());
+
+    // All pauses end together, but each step asks for only 1,000 shards.
+    List<ShardWorker> workers = group.state().workerList();
+    for (int i = 0; i < 6; i++) {
+      group.cluster.after(5_000);
+      workers.forEach(worker -> group.cluster.renewLease(worker.lease()));
+    }
+    group.cluster.after(1_000).tick();
+    assertEquals(1_000, group.state().moves().size());
+    assertEquals(9, group.runSteps());
   }
 
   @Test

@@ -85,7 +85,7 @@ class QuotaRandomTest {
     Run(long seed, Profile profile) {
       this.seed = seed;
       random = new SplittableRandom(~seed);
-      generator = new CommandGenerator(seed, profile).withAllGuards();
+      generator = new CommandGenerator(seed, profile).withHandOvers().withAllGuards();
     }
 
     void play() throws IOException {

@@ -24,6 +24,8 @@ import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
@@ -35,11 +37,27 @@ import org.junit.jupiter.api.Test;
  * and drain at random, and then stay as they are. A run lasts long enough for several rounds.
  */
 class ShardLivenessRandomTest {
-  private static final int SEEDS = Integer.getInteger("shard.seeds", 40);
+  private static final int SEEDS = Integer.getInteger("shard.seeds", 100);
+  private static final int FEW_SEEDS = 10;
 
   @Test
+  void firstSeedsGetEachShardWorkedOn() {
+    run(FEW_SEEDS);
+  }
+
+  @Test
+  void shardsThatReturnTogetherEachGetTheLastRoomAtTheirHome() {
+    new Run(205, new SmallShardSteps(), true).play();
+  }
+
+  @InGroup(Group.SIMULATION)
+  @Test
   void eachShardThatAWorkerCanRunIsWorkedOn() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    run(SEEDS);
+  }
+
+  private static void run(int seeds) {
+    for (int seed = 0; seed < seeds; seed++) {
       new Run(seed, new SmallShardSteps(), true).play();
     }
   }

@@ -4,6 +4,7 @@ import io.lockstep.kv.shard.GivenBack;
 import io.lockstep.kv.shard.Round;
 import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardPlan;
+import io.lockstep.kv.shard.ShardSet;
 import io.lockstep.kv.shard.ShardWorker;
 import io.lockstep.raft.Invariant;
 import java.util.Collection;
@@ -34,10 +35,15 @@ final class Borrowers {
     /** The shards that it owns or will get, including {@link #awaited}. */
     int load;
 
+    /** Whether it owns or will get a shard that it has given back. */
+    boolean retries;
+
     Borrower(ShardGroup group, ShardWorker worker, int target, long now) {
       this.worker = worker;
       lastResort = worker.isLastResort(now);
-      hasGivenBack = !group.givenBack().ofHome(worker.name()).isEmpty();
+      ShardSet givenBack = group.givenBack().ofHome(worker.name());
+      hasGivenBack = !givenBack.isEmpty();
+      retries = !givenBack.common(worker.owned()).isEmpty();
       awaited = worker.reserved().size() + Math.max(0, target - group.assignedCount(worker));
       load = worker.ownedCount() + awaited;
     }
@@ -81,6 +87,12 @@ final class Borrowers {
     return home != null && home.hasRoom() ? home.worker : null;
   }
 
+  /** Whether the home of a shard tries one of its given-back shards, and so may have room soon. */
+  boolean isHomeRetrying(GivenBack given) {
+    Borrower home = byName.get(given.home());
+    return home != null && home.retries;
+  }
+
   /** The next worker in the round of a shard; null if all have had their turn. */
   @Nullable ShardWorker next(GivenBack given) {
     Round round = given.round();
@@ -100,12 +112,13 @@ final class Borrowers {
   }
 
   /** Counts one more shard for a worker. */
-  void book(ShardWorker worker) {
+  void book(ShardWorker worker, GivenBack given) {
     Borrower borrower = Invariant.present(byName.get(worker.name()), "the worker is present");
     byLoad.remove(borrower);
     belowMax.remove(borrower);
     (borrower.lastResort ? lastResort : regular).remove(borrower.index());
     borrower.load++;
+    borrower.retries |= worker.name().equals(given.home());
     add(borrower);
   }
 

@@ -56,9 +56,10 @@ final class GivenBackRounds {
     }
     // Moves that have begun need their room first.
     for (int shard : moving) {
-      Turn turn = nextTurn(group.givenBack().require(shard));
+      GivenBack given = group.givenBack().require(shard);
+      Turn turn = nextTurn(given);
       if (turn != null) {
-        borrowers.book(turn.worker());
+        borrowers.book(turn.worker(), given);
       }
     }
     for (int shard : kept) {
@@ -84,7 +85,7 @@ final class GivenBackRounds {
       return;
     }
     GivenBack granted = given.granted(turn == null ? given.round() : turn.round(), now);
-    borrowers.book(worker);
+    borrowers.book(worker, given);
     grants.computeIfAbsent(worker.name(), _ -> new ArrayList<>()).add(shard);
     step.update(shard, granted);
     boolean isHome = worker.name().equals(given.home());
@@ -111,7 +112,7 @@ final class GivenBackRounds {
     boolean isHome = owner.name().equals(given.home());
     ShardWorker next = fails || !isHome && owner.isLastResort(now) ? borrowers.next(given) : null;
     if (next != null && (fails || !next.isLastResort(now))) {
-      move(shard, owner, given.offered(), next);
+      move(shard, owner, fails ? given.offered() : given.handedOverBy(owner), next);
       return;
     }
     if (now < given.pauseEndMillis()) {
@@ -121,7 +122,8 @@ final class GivenBackRounds {
     ShardWorker home = isHome ? null : borrowers.home(given);
     if (home != null && (fails || !home.isLastResort(now))) {
       move(shard, owner, given.returning(), home);
-    } else if (fails && given.round().hasBegun()) {
+    } else if (fails && given.round().hasBegun() && (isHome || !borrowers.isHomeRetrying(given))) {
+      // The shard waits for a retrying home, or the same shards would always win the room there.
       step.update(shard, given.inNextRound());
       step.stepAgainAt(now);
     }
@@ -132,7 +134,7 @@ final class GivenBackRounds {
       return;
     }
     if (next != null) {
-      borrowers.book(next);
+      borrowers.book(next, moving);
     }
     moves.computeIfAbsent(owner.name(), _ -> new ArrayList<>()).add(shard);
     step.update(shard, moving);

@@ -59,6 +59,11 @@ public record GivenBack(
     return new GivenBack(home, report, Phase.OFFERED, round, pauseEndMillis);
   }
 
+  /** This record when the shard leaves an owner on which it works. That owner may get it again. */
+  public GivenBack handedOverBy(ShardWorker owner) {
+    return new GivenBack(home, report, Phase.OFFERED, round.before(owner), pauseEndMillis);
+  }
+
   public GivenBack returning() {
     return new GivenBack(home, report, Phase.RETURNING, round.next(), pauseEndMillis);
   }

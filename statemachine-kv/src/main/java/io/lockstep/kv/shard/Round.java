@@ -31,6 +31,12 @@ public record Round(int number, long first, long regular, long lastResort) {
         : new Round(number, first, index, lastResort);
   }
 
+  /** This round with the last turn undone, if {@code worker} had it as a worker of last resort. */
+  Round before(ShardWorker worker) {
+    long index = worker.requireLease().index();
+    return lastResort == index ? new Round(number, first, regular, index - 1) : this;
+  }
+
   Round next() {
     return new Round(Math.min(number + 1, NUMBER_MAX), 0, 0, 0);
   }

@@ -72,7 +72,8 @@ class OverdueDependenciesRandomTest {
   }
 
   private void run(int seed, Profile profile) {
-    CommandGenerator generator = new CommandGenerator(seed, profile).withAllGuards().withUndo();
+    CommandGenerator generator =
+        new CommandGenerator(seed, profile).withHandOvers().withAllGuards().withUndo();
     State state = State.EMPTY;
     for (Command setUp :
         List.of(new Command.RaiseLevel(Level.NEWEST), new Command.RaiseRevision(FIRST_REVISION))) {

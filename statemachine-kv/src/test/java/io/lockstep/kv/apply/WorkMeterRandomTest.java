@@ -50,7 +50,7 @@ class WorkMeterRandomTest {
       for (Profile profile :
           List.of(Profile.EVERYTHING, Profile.LOCKS, Profile.LOCKS.withShards())) {
         run(
-            new CommandGenerator(seed, profile).withAllGuards().withUndo(),
+            new CommandGenerator(seed, profile).withHandOvers().withAllGuards().withUndo(),
             "seed " + seed + " of " + profile);
       }
     }

@@ -24,7 +24,10 @@ class RequestCodecTest {
   @Test
   void decodedRequestEqualsTheOriginal() {
     CommandGenerator generator =
-        new CommandGenerator(3, Profile.EVERYTHING.withShards()).withAllGuards().withUndo();
+        new CommandGenerator(3, Profile.EVERYTHING.withShards())
+            .withAllGuards()
+            .withHandOvers()
+            .withUndo();
     for (int i = 0; i < REQUESTS; i++) {
       Request request = generator.next();
       assertEquals(request, RequestCodec.decode(RequestCodec.encode(request)));
@@ -34,7 +37,7 @@ class RequestCodecTest {
   @Test
   void requestOfAWrongLengthIsMalformed() {
     CommandGenerator generator =
-        new CommandGenerator(4, Profile.EVERYTHING.withShards()).withAllGuards();
+        new CommandGenerator(4, Profile.EVERYTHING.withShards()).withAllGuards().withHandOvers();
     for (int i = 0; i < 600; i++) {
       byte[] whole = RequestCodec.encode(generator.next()).toArray();
       for (int length = 0; length < whole.length; length++) {
@@ -50,7 +53,7 @@ class RequestCodecTest {
   @Test
   void damagedRequestIsRefusedOrCanonical() {
     CommandGenerator generator =
-        new CommandGenerator(5, Profile.EVERYTHING.withShards()).withAllGuards();
+        new CommandGenerator(5, Profile.EVERYTHING.withShards()).withAllGuards().withHandOvers();
     SplittableRandom random = new SplittableRandom(5);
     int refused = 0;
     for (int i = 0; i < REQUESTS; i++) {

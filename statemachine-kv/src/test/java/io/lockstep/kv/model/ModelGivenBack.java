@@ -52,6 +52,15 @@ final class ModelGivenBack {
     turns.add(new Turn(worker.lease.index(), worker.isLastResort(now)));
   }
 
+  /** A worker of last resort that has not failed may get the shard again. */
+  void undoTurn(Worker worker) {
+    long index = worker.lease.index();
+    if (turns.stream().noneMatch(turn -> turn.lastResort() && turn.index() > index)) {
+      turns.replaceAll(
+          turn -> turn.equals(new Turn(index, true)) ? new Turn(index - 1, true) : turn);
+    }
+  }
+
   boolean hasTurns() {
     return !turns.isEmpty();
   }

@@ -7,9 +7,11 @@ import io.lockstep.kv.watch.Event.ShardChange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -21,6 +23,9 @@ final class ModelRounds {
   private final Map<Worker, Integer> owned = new HashMap<>();
   private final Map<Worker, Integer> awaited = new HashMap<>();
 
+  /** The workers that own or will get a shard that they have given back. */
+  private final Set<Worker> retrying = new HashSet<>();
+
   ModelRounds(ModelRebalance step, ModelGroup group, Map<Worker, Integer> targets, long now) {
     this.step = step;
     this.group = group;
@@ -28,6 +33,9 @@ final class ModelRounds {
     for (Worker worker : group.workers.values()) {
       int lacking = Math.max(0, targets.get(worker) - group.assignedTo(worker));
       owned.put(worker, group.ownedBy(worker).size());
+      if (group.givenBackBy(worker).stream().anyMatch(group.ownedBy(worker)::contains)) {
+        retrying.add(worker);
+      }
       awaited.put(worker, lacking + group.shardsOf(worker, Status.RESERVED).size());
     }
   }
@@ -46,7 +54,7 @@ final class ModelRounds {
         (shard, grant) -> {
           ModelGivenBack given = group.givenBack.get(shard);
           if (grant.status() == Status.MOVING) {
-            returnsTo(given).or(() -> next(given)).ifPresent(this::book);
+            returnsTo(given).or(() -> next(given)).ifPresent(one -> book(one, given));
           }
         });
     before.forEach(
@@ -73,7 +81,7 @@ final class ModelRounds {
       return false;
     }
     turn.ifPresent(one -> given.addTurn(one, now));
-    book(worker.get());
+    book(worker.get(), given);
     step.assign(shard, worker.get());
     given.granted(now);
     setTimer(worker.get() == given.home ? now + ModelGivenBack.REPORT_MILLIS : given.pauseEnd);
@@ -92,7 +100,11 @@ final class ModelRounds {
     Predicate<Worker> isBetter = other -> fails || !other.isLastResort(now);
     Optional<Worker> next = next(given).filter(isBetter);
     if (next.isPresent() && (fails || owner != given.home && owner.isLastResort(now))) {
-      return beginMove(given, next);
+      boolean moves = beginMove(given, next);
+      if (moves && !fails) {
+        given.undoTurn(owner);
+      }
+      return moves;
     }
     Optional<Worker> home = home(given).filter(isBetter).filter(one -> one != owner);
     if (now < given.pauseEnd) {
@@ -103,7 +115,9 @@ final class ModelRounds {
         given.returning = true;
         return true;
       }
-    } else if (fails && given.hasTurns()) {
+    } else if (fails
+        && given.hasTurns()
+        && (owner == given.home || !retrying.contains(given.home))) {
       given.nextRound();
       group.stepAt(now);
     }
@@ -114,7 +128,7 @@ final class ModelRounds {
     if (!step.fitsIntoStep()) {
       return false;
     }
-    next.ifPresent(this::book);
+    next.ifPresent(one -> book(one, given));
     given.ownerReported = false;
     return true;
   }
@@ -155,7 +169,10 @@ final class ModelRounds {
     return owned.get(worker) + awaited.get(worker);
   }
 
-  private void book(Worker worker) {
+  private void book(Worker worker, ModelGivenBack given) {
+    if (worker == given.home) {
+      retrying.add(worker);
+    }
     owned.merge(worker, 1, Integer::sum);
   }
 
