@@ -1,6 +1,7 @@
 package io.lockstep.sim;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.FailedShard;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.GuardKind;
 import io.lockstep.kv.command.KeyCondition;
@@ -21,14 +22,16 @@ import io.lockstep.sim.ShardTasks.Task;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A worker of the group. It works on its shards while its lease is safe, and releases a moving
- * shard after the task has ended. While faults occur, it also crashes, pauses, leaves, and delays
- * its releases. It does not wait for responses, but repeats its requests on a timer.
+ * shard after the task has ended. It gives back the shards that it cannot run. While faults occur,
+ * it also crashes, pauses, leaves, and delays its releases. It does not wait for responses, but
+ * repeats its requests on a timer.
  */
 final class ShardWorkerClient {
   private static final long MILLI = 1_000_000;
@@ -46,6 +49,7 @@ final class ShardWorkerClient {
 
   private final ShardWorkload group;
   private final ClientCalls calls;
+  private final Set<Integer> failing;
   private long ttlMillis;
   private final Map<Integer, Task> tasks = new TreeMap<>();
 
@@ -59,6 +63,7 @@ final class ShardWorkerClient {
   private long stuckUntil;
   private long nextLeaseRequest;
   private long nextRelease;
+  private long nextReport;
 
   ShardWorkerClient(SystemWorkload workload, ShardWorkload group, int index) {
     this.workload = workload;
@@ -71,7 +76,10 @@ final class ShardWorkerClient {
         new WorkerOptions(
             1 + chance.below(3),
             chance.oneIn(4) ? 1 + chance.below(4) : 0,
-            chance.oneIn(2) ? chance.between(1, 1_000) : 0);
+            chance.oneIn(2) ? chance.between(1, 2_500) : 0,
+            chance.oneIn(3) ? chance.between(1, 500) : 0,
+            chance.oneIn(3) ? chance.between(1, 1_500) : 0);
+    failing = group.failingShards(chance);
   }
 
   long now() {
@@ -87,6 +95,13 @@ final class ShardWorkerClient {
     return tasks.keySet().stream().filter(shard -> tasks.get(shard).until > now()).toList();
   }
 
+  /** Whether the task of a shard would work here, and the worker has room for it. */
+  boolean couldRun(int shard) {
+    return !failing.contains(shard)
+        && watch != null
+        && (watch.grants.containsKey(shard) || watch.grants.size() < options.capacity());
+  }
+
   /** The count of the group as the worker knows it; 0 without a safe lease. */
   int count() {
     return watch == null || now() >= safeUntil ? 0 : watch.count;
@@ -98,13 +113,18 @@ final class ShardWorkerClient {
     }
     if (watch == null) {
       join();
-    } else if (watch.ended || watch.removed && watch.grants.isEmpty()) {
+    } else if (watch.ended || watch.removed && watch.grants.isEmpty() || stopsAfterDrain(watch)) {
       leave(watch.lease);
     } else {
       work(watch);
     }
     long delay = chance.between(1, 2 * TURN_NANOS);
     workload.simulation().at(Math.max(pausedUntil, now() + delay), this::turn);
+  }
+
+  /** Where tasks fail, a draining worker stays, because it may be the last that can run one. */
+  private boolean stopsAfterDrain(ShardWatch known) {
+    return known.draining && !group.hasFailingTasks() && workload.cluster().isHealed();
   }
 
   private void work(ShardWatch known) {
@@ -116,6 +136,7 @@ final class ShardWorkerClient {
     stopTasks(known);
     startTasks(known);
     release(known);
+    giveBack(known);
     renew(known);
     if (!workload.cluster().isHealed() && chance.oneIn(80)) {
       injectFault(known.lease);
@@ -145,7 +166,9 @@ final class ShardWorkerClient {
   private void startTasks(ShardWatch known) {
     for (ShardToken grant : known.grants.values()) {
       if (now() < safeUntil && !known.moving.contains(grant) && !tasks.containsKey(grant.shard())) {
-        Task task = new Task(grant, known.lease, safeUntil);
+        // A failing task ends at once, but it too must never overlap with another.
+        boolean fails = failing.contains(grant.shard());
+        Task task = new Task(grant, known.lease, fails ? now() : safeUntil);
         tasks.put(grant.shard(), task);
         group.started(task);
       }
@@ -168,6 +191,18 @@ final class ShardWorkerClient {
               workload.cluster().fail("a worker can release its moving shards", result.toString());
             }
           });
+    }
+  }
+
+  private void giveBack(ShardWatch known) {
+    List<FailedShard> failed =
+        known.grants.values().stream()
+            .filter(grant -> failing.contains(grant.shard()) && !known.moving.contains(grant))
+            .map(grant -> new FailedShard(grant, "fails on " + name))
+            .toList();
+    if (!failed.isEmpty() && now() >= nextReport) {
+      nextReport = now() + TIMEOUT_NANOS / 2;
+      send(null, new Command.GiveBackShards(ShardWorkload.GROUP, known.lease, failed), _ -> {});
     }
   }
 

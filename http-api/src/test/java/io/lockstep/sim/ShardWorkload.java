@@ -7,10 +7,14 @@ import io.lockstep.raft.sim.Chance;
 import io.lockstep.raft.sim.check.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * One group of shards with its workers, and an operator who resizes it and removes workers. After
- * the faults have ended, the workers run until the group is balanced.
+ * One group of shards with its workers, and an operator who resizes it, and drains and removes
+ * workers. After the faults have ended, the workers run until the group is balanced. In every
+ * second run some tasks fail for good; there each shard must be worked on if a worker can run it.
  */
 final class ShardWorkload {
   static final Bytes GROUP = Bytes.utf8("orders");
@@ -21,8 +25,13 @@ final class ShardWorkload {
   private static final long OPERATOR_PAUSE_NANOS = 2_000_000_000;
   private static final long CHECK_NANOS = 50_000_000;
 
-  /** The slowest clusters commit only about twenty entries in a second. */
-  static final long BALANCE_NANOS = 30_000_000_000L;
+  /**
+   * The slowest clusters commit only about twenty entries in a second. A given-back shard may also
+   * wait for the pauses before its second and third round.
+   */
+  static final long BALANCE_NANOS = 120_000_000_000L;
+
+  static final String WORKED_ON = "each shard is worked on if a worker can run it";
 
   private final SystemWorkload workload;
   private final Chance chance;
@@ -47,14 +56,33 @@ final class ShardWorkload {
 
   private void operate() {
     if (!workload.cluster().isHealed()) {
+      String worker = workers.get(chance.below(WORKERS)).name;
       Command command =
-          chance.oneIn(3)
-              ? new Command.RemoveWorker(GROUP, workers.get(chance.below(WORKERS)).name)
-              : new Command.ResizeGroup(GROUP, 1 + chance.below(COUNT_MAX));
+          switch (chance.below(6)) {
+            case 0 -> new Command.RemoveWorker(GROUP, worker);
+            case 1, 2 -> new Command.DrainWorkers(GROUP, List.of(worker), false);
+            case 3 ->
+                new Command.DrainWorkers(
+                    GROUP, workers.stream().map(one -> one.name).toList(), true);
+            default -> new Command.ResizeGroup(GROUP, 1 + chance.below(COUNT_MAX));
+          };
       calls.otherNode();
       calls.submit(null, command, _ -> {});
       workload.simulation().after(chance.below(OPERATOR_PAUSE_NANOS), this::operate);
     }
+  }
+
+  boolean hasFailingTasks() {
+    return workload.cluster().settings().seed() % 16 == 14;
+  }
+
+  /** Chooses the shards that a worker cannot run: none, some or all. */
+  Set<Integer> failingShards(Chance ofWorker) {
+    int inFour = hasFailingTasks() ? List.of(0, 1, 2, 4).get(ofWorker.below(4)) : 0;
+    return IntStream.range(0, COUNT_MAX)
+        .filter(_ -> ofWorker.below(4) < inFour)
+        .boxed()
+        .collect(Collectors.toSet());
   }
 
   /** Workers state a count only until the group exists. */
@@ -71,7 +99,7 @@ final class ShardWorkload {
     }
   }
 
-  /** Stops the workers as soon as the group is balanced. Fails the run if that takes too long. */
+  /** Stops the workers as soon as the group has settled. Fails the run if that takes too long. */
   void finish() {
     finishBy(workload.simulation().now() + BALANCE_NANOS);
   }
@@ -81,7 +109,7 @@ final class ShardWorkload {
   }
 
   private void finishBy(long deadline) {
-    if (isBalanced()) {
+    if (hasFailingTasks() ? isWorkedOn() : isBalanced()) {
       finished = true;
       workload.tally().shardChanges.addAll(workload.witness().shards().changes());
     } else if (workload.simulation().now() < deadline) {
@@ -90,12 +118,24 @@ final class ShardWorkload {
       workload
           .cluster()
           .fail(
-              "a healed group becomes balanced",
+              hasFailingTasks() ? WORKED_ON : "a healed group becomes balanced",
               workers.stream()
                   .map(one -> one.options + " has " + one.shards() + " of " + one.count())
                   .toList()
                   .toString());
     }
+  }
+
+  /** Whether each shard has a running task, unless no worker with room can run it. */
+  private boolean isWorkedOn() {
+    ShardGroup group = workload.witness().group(GROUP);
+    return group != null
+        && workers.stream().allMatch(worker -> worker.count() == group.count())
+        && IntStream.range(0, group.count())
+            .allMatch(
+                shard ->
+                    workers.stream().anyMatch(worker -> worker.shards().contains(shard))
+                        || workers.stream().noneMatch(worker -> worker.couldRun(shard)));
   }
 
   /** Whether the cluster reports a balanced group, and the workers' tasks confirm it. */

@@ -97,6 +97,7 @@ enum SystemBug implements PlantedBug {
   /** Requests for a single lock always overtake a request for several locks. */
   TOGETHER_STARVES(18, "the first waiter gets its locks when all are free"),
   SHARD_GRANTED_BEFORE_RELEASE(6, ShardTasks.ONE_WORKER),
+  FAILED_SHARD_STAYS(30, ShardWorkload.WORKED_ON),
   DELAY_IGNORED(9, "nobody is granted a lock in its delay"),
   /**
    * Voters that learn that the leader is gone elect a new one, while the old leader can still serve
@@ -131,6 +132,7 @@ enum SystemBug implements PlantedBug {
     return switch (bug) {
       case null -> new SmallShardSteps();
       case SHARD_GRANTED_BEFORE_RELEASE -> new PlantedKvRules.ShardGrantedBeforeRelease();
+      case FAILED_SHARD_STAYS -> new PlantedKvRules.FailedShardStays();
       case LEASE_DUE_EARLY -> new PlantedKvRules.LeaseDueEarly();
       case RETRY_EXECUTED -> new PlantedKvRules.RetryExecuted();
       case GUARD_IGNORED -> new PlantedKvRules.GuardIgnored();

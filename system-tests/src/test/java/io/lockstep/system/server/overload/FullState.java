@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.ops.node.Curl;
 import io.lockstep.system.harness.Http;
@@ -195,26 +194,39 @@ final class FullState {
     many(
         999,
         i -> post("/v1/shards/moving:join", join.formatted(MOST, longName(i + "-", 256), MOST)));
-    JsonNode shards =
-        Http.send(
-                "GET",
-                leader.uri("/v1/shards/moving?worker=first"),
-                "",
-                Duration.ofMillis(ANSWER_MILLIS),
-                "Authorization",
-                "Bearer " + token)
-            .json()
-            .get("shards");
+    values.put("movingShards", grantsOfFirst("moving", "moving", ""));
     values.put(
-        "movingShards",
-        shards
-            .valueStream()
-            .filter(shard -> shard.get("state").asText().equals("moving"))
-            .limit(1_000)
-            .map(
-                shard ->
-                    "{\"shard\":" + shard.get("shard") + ",\"token\":" + shard.get("token") + "}")
+        "movingWorkers",
+        IntStream.range(0, 999)
+            .mapToObj(i -> "\"" + longName(i + "-", 256) + "\"")
             .collect(joining(",")));
+    values.put(
+        "failingLease",
+        one(post("/v1/shards/failing:join", join.formatted(1_000, "first", MOST))).text("lease"));
+    values.put(
+        "failingShards",
+        grantsOfFirst("failing", "owned", ",\"reason\":\"" + "r".repeat(200) + "\""));
+  }
+
+  /** Up to 1,000 grants of the worker "first" in this state, each with further {@code fields}. */
+  private String grantsOfFirst(String group, String state, String fields) throws IOException {
+    return Http.send(
+            "GET",
+            leader.uri("/v1/shards/" + group + "?worker=first"),
+            "",
+            Duration.ofMillis(ANSWER_MILLIS),
+            "Authorization",
+            "Bearer " + token)
+        .json()
+        .get("shards")
+        .valueStream()
+        .filter(shard -> shard.get("state").asText().equals(state))
+        .limit(1_000)
+        .map(
+            shard ->
+                "{\"shard\":%s,\"token\":%s%s}"
+                    .formatted(shard.get("shard"), shard.get("token"), fields))
+        .collect(joining(","));
   }
 
   /** Writes values until the quota is used up. */
