@@ -1,15 +1,19 @@
 """Sends a request once."""
 
+import contextlib
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from typing import TypeVar
 
 from ._answers import ForeignResponseError, read_answer
 from ._channel import TIMED_OUT, NetworkError
+from ._cluster import ReplacedClusterError
 from ._connection import Connection
 from ._credentials import Credentials
 from ._deadline import Deadline
+from ._encoding import Json
 from ._errors import LockstepError
 from ._problem import read_problem
 from ._request import Receipt, Request, Response
@@ -24,6 +28,12 @@ _LIMIT_MIN = 0.1
 _LIMIT_MAX = 60.0
 # The client gives up a little later than the node, so that the node's reason arrives.
 _GRACE = 0.1
+# A node refuses the parameter `cluster` with these. Versions before 0.5.0 do not know it.
+_DEMAND_REFUSALS = ("cluster-mismatch", "unknown-parameter")
+
+
+class _SendAgainError(Exception):
+    """The node has applied nothing, and the request needs a new connection."""
 
 
 @dataclass
@@ -35,6 +45,7 @@ class Attempt:
         wait_end: the end of the request's wait, on the client's clock.
         end: the end of the call, on the client's clock. Nothing is sent after it.
         check: raises an exception to end the call.
+        gone: a cluster for which no endpoint responds.
     """
 
     transport: Transport
@@ -45,9 +56,16 @@ class Attempt:
     wait_end: float
     end: float
     check: Callable[[], None]
+    gone: str | None = None
+    _demands_cluster: bool = True
 
     def run(self, read: Reader[T]) -> T | LockstepError:
         """Returns the result or the node's refusal, or raises NetworkError."""
+        while True:
+            with contextlib.suppress(_SendAgainError):
+                return self._run_on_connection(read)
+
+    def _run_on_connection(self, read: Reader[T]) -> T | LockstepError:
         request, routes, now = self.request, self.transport.routes, time.monotonic()
         timeout = request.timeout or self.transport.settings.timeout
         left = self.end - self.transport.clock()
@@ -65,7 +83,8 @@ class Attempt:
             result = self._exchange(connection, self._headers(limit), wait, read)
         except BaseException as error:
             connection.close(discard_unsent=True)
-            if isinstance(error, NetworkError) and not isinstance(error, ForeignResponseError):
+            has_responded = isinstance(error, ForeignResponseError | ReplacedClusterError)
+            if isinstance(error, NetworkError) and not has_responded:
                 pool.discard_idle()
             raise
         if result is not connection:
@@ -77,8 +96,7 @@ class Attempt:
     ) -> T | LockstepError:
         request, applied_before = self.request, self.receipt.maybe_applied
         sent_at = self.transport.clock()
-        status = connection.send(request.method, request.target(wait), headers, request.content())
-        body = read_answer(connection, status, request)
+        status, body = self._send_to_current_cluster(connection, headers, wait)
         node, leader = connection.header("Lockstep-Node"), connection.header("Lockstep-Leader")
         self.transport.leader.responded(self.route, request.method != "GET", node, leader)
         if status < 300:
@@ -86,6 +104,37 @@ class Attempt:
         problem = read_problem(status, body)
         self.receipt.maybe_applied = applied_before or problem.outcome != "not_applied"
         return problem
+
+    def _send_to_current_cluster(
+        self, connection: Connection, headers: dict[str, str], wait: float
+    ) -> tuple[int, Json]:
+        request, known, receipt = self.request, self.transport.cluster, self.receipt
+        applied_before = receipt.maybe_applied
+        while True:
+            demands = self._demands_cluster and request.may_demand_cluster
+            demanded = known.id_for_writes() if demands else None
+            target = request.target(wait, demanded)
+            status = connection.send(request.method, target, headers, request.content())
+            body = read_answer(connection, status, request)
+            is_refused = demanded and status >= 400 and body["code"] in _DEMAND_REFUSALS
+            if is_refused:
+                receipt.maybe_applied = applied_before
+            cluster = connection.header("Lockstep-Cluster") or ""
+            try:
+                known.observe(cluster, connection.header("Lockstep-Epoch") or "", self.gone)
+            except ReplacedClusterError:
+                receipt.discarded |= not is_refused
+                raise
+            if not is_refused:
+                connection.check_line = partial(known.refuse_replaced, cluster)
+                return status, body
+            if demanded == known.id:
+                if body["code"] == "cluster-mismatch":
+                    raise ReplacedClusterError  # A proxy hides the header of this node.
+                self._demands_cluster = False
+            # The same connection comes first, because a new one may reach another node.
+            if not connection.is_reusable():
+                raise _SendAgainError
 
     def _headers(self, limit: float) -> dict[str, str]:
         headers = {**self.request.headers, "Request-Timeout": f"{round(limit * 1000)}ms"}

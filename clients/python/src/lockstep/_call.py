@@ -3,11 +3,13 @@
 import math
 import random
 import time
+from dataclasses import replace
 from typing import TypeVar
 
 from ._answers import ForeignResponseError
 from ._attempt import Attempt, Reader
 from ._channel import NO_SOCKET, TIMED_OUT, UNTRUSTED, NetworkError
+from ._cluster import REPLACED, OlderClusterError
 from ._credentials import Credentials
 from ._deadline import Deadline
 from ._errors import (
@@ -32,6 +34,7 @@ _STORED_REFUSALS = (404, 409, 410, 412, 423)
 # After a 401, a file may be only half written.
 _CREDENTIALS_WAIT = 1.0
 _CREDENTIALS_PAUSE = 0.25
+_PROBE = Request("GET", "/livez", attempt_timeout=1.0)
 
 
 class Call:
@@ -58,6 +61,7 @@ class Call:
         self._failures: dict[str, str] = {}
         self._last_problem: LockstepError | None = None
         self._foreign_status = self._shortages = 0
+        self._first_cluster = transport.cluster.id
 
     def run(self, read: Reader[T]) -> T:
         while True:
@@ -70,7 +74,7 @@ class Call:
             self._receipt.attempts += 1
             result: T | LockstepError | str
             try:
-                result = attempt.run(read)
+                result = self._run_attempt(attempt, read)
             except NetworkError as error:
                 result = str(error)
                 if isinstance(error, ForeignResponseError):
@@ -87,6 +91,29 @@ class Call:
                 return result
             if self._request.single_attempt:
                 raise self._unavailable()
+
+    def _run_attempt(self, attempt: Attempt, read: Reader[T]) -> T | LockstepError:
+        """Accepts a cluster with a lower epoch if no endpoint responds as the current one."""
+        try:
+            return attempt.run(read)
+        except OlderClusterError:
+            current = self._transport.cluster.id
+            routes = self._transport.routes.all()
+            if any(self._cluster_at(route, attempt) == current for route in routes):
+                raise
+            if self._clock() >= self._end:
+                raise
+        attempt.gone = current
+        return attempt.run(read)
+
+    def _cluster_at(self, route: Route, attempt: Attempt) -> str | LockstepError | None:
+        probe = replace(attempt, request=_PROBE, receipt=Receipt(), route=route, wait_end=0)
+        try:
+            return probe.run(lambda connection, _: connection.header("Lockstep-Cluster"))
+        except NetworkError as error:
+            if str(error) == NO_SOCKET:
+                raise
+            return None
 
     def _next_attempt(self) -> Attempt:
         source = self._transport.credentials
@@ -188,7 +215,10 @@ class Call:
         return "unknown" if is_write and self._receipt.maybe_applied else "not_applied"
 
     def _with_outcome(self, problem: LockstepError) -> LockstepError:
-        if self._request.needs_key and problem.status in _STORED_REFUSALS:
+        # A cluster has no stored response to an attempt that another cluster got.
+        cluster = self._transport.cluster.id
+        one_cluster = self._first_cluster in ("", cluster) and not self._receipt.discarded
+        if self._request.needs_key and problem.status in _STORED_REFUSALS and one_cluster:
             self._receipt.maybe_applied = False
         elif problem.outcome != "applied":
             problem.outcome = self._outcome()
@@ -205,6 +235,13 @@ class Call:
         if last := self._last_problem:
             message = f"No node could serve the call: {tried}. {last.message}"
             return kind(last.code, message, self._outcome(), last.status, last.problem)
+        if REPLACED in self._failures.values():
+            message = (
+                f"Only a cluster that a restore or a recovery has replaced responded: {tried}."
+                " Start the nodes of the new cluster. If the recovery was a mistake, restart this"
+                " program: it then accepts the old cluster."
+            )
+            return kind("unreachable", message, self._outcome())
         if self._foreign_status:
             message = f"No node responded: {tried}. Check that each endpoint leads to Lockstep."
             return kind("bad-response", message, self._outcome(), self._foreign_status)

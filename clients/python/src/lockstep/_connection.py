@@ -52,6 +52,7 @@ class Connection:
         assert route.address is not None
         self.route = route
         self.tls = tls
+        self.check_line: Callable[[], None] = lambda: None
         self._response: http.client.HTTPResponse | None = None
         self._sockets = sockets
         self._channel = Channel(sockets.open(route.address.family, purpose), deadline)
@@ -109,6 +110,7 @@ class Connection:
         line = _receive(self._response.readline)
         if not line.endswith(b"\n"):
             raise NetworkError(BROKEN)
+        self.check_line()
         return line
 
     def is_reusable(self) -> bool:

@@ -57,12 +57,20 @@ class Request:
         """The poll of a ticket goes through the log, as a write does."""
         return self.method != "GET" or "ticket" in self.query
 
-    def target(self, wait: float) -> str:
-        """`wait` is the part of the request's wait that is left for this attempt."""
+    @property
+    def may_demand_cluster(self) -> bool:
+        return self.needs_leader and self.path.startswith("/v1/") and "cluster" not in self.query
+
+    def target(self, wait: float, cluster: str | None = None) -> str:
+        """`wait` is the part of the request's wait that is left for this attempt.
+
+        With `cluster`, only a node of that cluster may apply the request.
+        """
         waiting = {"wait": _wait_text(wait) if self.body is None else None}
+        demand = {"cluster": cluster} if cluster else {}
         query = {
             name: str(value).lower() if isinstance(value, bool) else value
-            for name, value in without_none({**self.query, **waiting}).items()
+            for name, value in without_none({**self.query, **waiting, **demand}).items()
         }
         return f"{self.path}?{urlencode(query, quote_via=quote)}" if query else self.path
 
@@ -99,9 +107,11 @@ class Receipt:
     Attributes:
         key: the Idempotency-Key, if the call has one.
         maybe_applied: an attempt may have changed the cluster.
+        discarded: an attempt may have changed a replaced cluster.
     """
 
     key: str = ""
     maybe_applied: bool = False
     response: Response | None = None
     attempts: int = 0
+    discarded: bool = False

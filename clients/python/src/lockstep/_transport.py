@@ -5,6 +5,7 @@ import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable
 
+from ._cluster import KnownCluster
 from ._connection import ConnectionPool
 from ._credentials import CredentialSource
 from ._deadline import Deadline
@@ -30,6 +31,7 @@ class Transport(ABC):
         self.log = Log()
         self.closed = False
         self.written_at = -math.inf
+        self.cluster = KnownCluster()
         self.routes = Routes(settings.endpoints, self.log)
         self.leader = LeaderRoute(self.routes, self.clock, self.ask_if_leader)
         self.credentials = CredentialSource(settings, self.log)

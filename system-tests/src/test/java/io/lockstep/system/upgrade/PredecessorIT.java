@@ -2,8 +2,13 @@ package io.lockstep.system.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.client.ApiRequest;
+import io.lockstep.client.Lockstep;
+import io.lockstep.client.LockstepException;
+import io.lockstep.client.Outcome;
 import io.lockstep.system.harness.Figures;
 import io.lockstep.system.harness.Http;
 import io.lockstep.system.harness.Kv;
@@ -49,6 +54,7 @@ class PredecessorIT {
       first.release(null).start().awaitReady(PATIENCE);
       statusNamesTheSuccessor(first, stays);
       oldMemberRefusesAWriteForTheSuccessor(first, stays);
+      clientNeverReturnsToThePredecessor(first, stays);
 
       // The old members know no address of the first node. They reach only the one that joins.
       TestNodeProcess joiner =
@@ -89,6 +95,23 @@ class PredecessorIT {
     assertTrue(said.contains(clusterOf(successor) + " is the successor"), said);
     assertTrue(said.contains(STOP + old.id), said);
     assertFalse(said.contains("Start it"), said);
+  }
+
+  private static void clientNeverReturnsToThePredecessor(
+      TestNodeProcess successor, TestNodeProcess old) throws Exception {
+    try (Lockstep client = Lockstep.connect(successor.uri("") + "," + old.uri(""))) {
+      client.http().call(ApiRequest.get("/v1/kv/color"));
+      successor.kill9();
+      ApiRequest once = ApiRequest.put("/v1/kv/late").retry(ApiRequest.Retry.NEVER);
+      LockstepException error =
+          assertThrows(LockstepException.class, () -> client.http().call(once));
+      assertEquals(Outcome.NOT_APPLIED, error.outcome());
+      assertTrue(error.toString().contains("restart this program"), error.toString());
+      successor.start().awaitReady(PATIENCE);
+      client.http().call(ApiRequest.put("/v1/kv/late"));
+      assertEquals(200, Kv.at(successor).get("late").status());
+      assertEquals(404, Kv.at(old).get("late").status());
+    }
   }
 
   private static void oldMemberRefusesAWriteForTheSuccessor(

@@ -24,6 +24,7 @@ public final class Api implements AutoCloseable {
   final LongPolls latchPolls = new LongPolls(this, 128);
   final IdempotencyKeys keys = new IdempotencyKeys();
   final Counters counters = new Counters();
+  final KnownCluster cluster = new KnownCluster();
   final Log log;
   final Routes routes;
   final LeaderRoute leader;

@@ -56,7 +56,44 @@ final class Attempt {
 
   ResponseStream send(Request request, Map<String, String> headers, Credentials.Used credentials)
       throws IOException, InterruptedException {
-    Connection connection = connect(credentials, request.purpose);
+    return exchange(
+        connect(credentials, request.purpose), request, request.target(), headers, credentials);
+  }
+
+  /** Sends a request that only a node of this cluster may apply. */
+  ResponseStream sendTo(
+      String cluster, Request request, Map<String, String> headers, Credentials.Used credentials)
+      throws IOException, InterruptedException {
+    String target = request.target();
+    target += (target.contains("?") ? "&" : "?") + "cluster=" + cluster;
+    return exchange(connect(credentials, request.purpose), request, target, headers, credentials);
+  }
+
+  /** Uses the connection of a response if it is open, because a new one may reach another node. */
+  ResponseStream sendAfter(
+      ResponseStream earlier,
+      Request request,
+      Map<String, String> headers,
+      Credentials.Used credentials)
+      throws IOException, InterruptedException {
+    Connection connection = earlier.takeConnection();
+    return connection == null
+        ? send(request, headers, credentials)
+        : exchange(connection, request, request.target(), headers, credentials);
+  }
+
+  /** Notes that the node has applied nothing, so the request counts as not sent. */
+  void markRefused() {
+    sent = false;
+  }
+
+  private ResponseStream exchange(
+      Connection connection,
+      Request request,
+      String target,
+      Map<String, String> headers,
+      Credentials.Used credentials)
+      throws IOException, InterruptedException {
     long left = timeLeft.getAsLong();
     if (left <= 0) {
       api.connections.giveBack(connection);
@@ -72,7 +109,7 @@ final class Attempt {
     sentAt = api.settings().clock().nanos();
     sent = true;
     try {
-      return new ResponseStream(api.connections, connection, connection.send(request, headers));
+      return new ResponseStream(api, connection, connection.send(request, target, headers));
     } catch (IOException e) {
       throw connection.failed(e);
     }

@@ -40,6 +40,7 @@ final class Call {
   private final Map<String, String> headers;
   private final Failures failures = new Failures();
   private final Authentication authentication;
+  private final ClusterGuard clusters;
   private final long waitEnd;
   private volatile long end;
   private Route route;
@@ -67,6 +68,7 @@ final class Call {
     this.waitEnd = clock.nanos() + request.wait.toNanos();
     this.patient = !request.wait.isZero() || !request.outageMax.isZero();
     this.authentication = new Authentication(api, share, this::timeLeft);
+    this.clusters = new ClusterGuard(api, this::timeLeft);
   }
 
   /** The end of the call if the cluster may apply the next attempt. */
@@ -233,7 +235,7 @@ final class Call {
     Attempt attempt = new Attempt(api, route, share, this::timeLeft);
     lacksSocket = false;
     try {
-      ResponseStream stream = attempt.send(withRemainingWait(), headers, used);
+      ResponseStream stream = clusters.send(attempt, withRemainingWait(), headers, used);
       if (stream.status() < 300 || STORED_REFUSALS.contains(stream.status())) {
         api.credentials.accepted(used);
         if (request.needsLeader()) {
@@ -254,7 +256,8 @@ final class Call {
       lacksSocket = e instanceof Sockets.Exhausted;
       failures.add(attempt.route(), e);
       if (e instanceof SocketTimeoutException
-          || (attempt.wasSent() && !(e instanceof ForeignResponse))) {
+          || (attempt.wasSent()
+              && !(e instanceof ForeignResponse || e instanceof ClusterGuard.Replaced))) {
         api.connections.closeIdle();
       }
       return null;
@@ -355,7 +358,10 @@ final class Call {
   private LockstepException refusal(LockstepException problem) {
     api.routes.responded(route);
     Guard.reportRefusal(request.guardedGrants, problem);
-    boolean stored = request.retry == Retry.KEYED && STORED_REFUSALS.contains(problem.status());
+    boolean stored =
+        request.retry == Retry.KEYED
+            && STORED_REFUSALS.contains(problem.status())
+            && !clusters.spansClusters();
     return stored || problem.outcome() == Outcome.APPLIED
         ? problem
         : Failures.withOutcome(problem, outcome());

@@ -110,11 +110,12 @@ final class Connection {
   }
 
   /** Sends the request once, and returns when the headers of the response have arrived. */
-  ClassicHttpResponse send(Request request, Map<String, String> headers) throws IOException {
+  ClassicHttpResponse send(Request request, String target, Map<String, String> headers)
+      throws IOException {
     Endpoint endpoint = route.endpoint();
     String origin = endpoint.proxy != null && tls == null ? endpoint.url : "";
     ClassicHttpRequest message =
-        new BasicClassicHttpRequest(request.method, null, null, origin + request.target());
+        new BasicClassicHttpRequest(request.method, null, null, origin + target);
     message.addHeader("Host", endpoint.authority);
     message.addHeader("User-Agent", "lockstep-java");
     // Without this header, a proxy may compress the response (RFC 9110, section 12.5.3).

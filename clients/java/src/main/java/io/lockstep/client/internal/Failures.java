@@ -53,7 +53,11 @@ final class Failures {
     if (failure instanceof ForeignResponse foreign) {
       lastForeign = foreign.response;
     }
-    reasons.put(route, describe(failure));
+    // The last attempt of a call often ends only because the call has no time left.
+    if (!(failure instanceof SocketTimeoutException
+        && ClusterGuard.REPLACED.equals(reasons.get(route)))) {
+      reasons.put(route, describe(failure));
+    }
   }
 
   void add(Route route, LockstepException problem) {
@@ -85,6 +89,14 @@ final class Failures {
     }
     StringJoiner tried = new StringJoiner(", ");
     reasons.forEach((route, reason) -> tried.add(route + " (" + reason + ")"));
+    if (reasons.containsValue(ClusterGuard.REPLACED)) {
+      String message =
+          "Only a cluster that a restore or a recovery has replaced responded: "
+              + tried
+              + ". Start the nodes of the new cluster. If the recovery was a mistake, restart this"
+              + " program: it then accepts the old cluster.";
+      return new UnavailableException("unreachable", outcome, 0, message, null);
+    }
     if (lastForeign != null) {
       String message =
           "No node responded: %s. Check that each endpoint is a Lockstep node, or a proxy that"

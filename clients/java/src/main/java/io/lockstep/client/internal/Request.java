@@ -186,6 +186,11 @@ public final class Request implements ApiRequest {
     return logged || (retry != Retry.READ && !method.equals("GET"));
   }
 
+  /** Returns whether this write accepts the parameter {@code cluster}, and does not have it. */
+  boolean mayDemandCluster() {
+    return needsLeader() && target.lastIndexOf("/v1/", 0) == 0 && !hasParameter("cluster");
+  }
+
   /** Like {@link #asRelease}, and lets the client send the request also after it is closed. */
   Request asCleanup() {
     this.afterClose = true;

@@ -24,6 +24,7 @@ public final class ResponseStream implements ApiStream {
 
   final Route route;
   private final ConnectionPool pool;
+  private final KnownCluster cluster;
   private final Connection connection;
   private final ClassicHttpResponse response;
   private final InputStream body;
@@ -32,13 +33,14 @@ public final class ResponseStream implements ApiStream {
   private final AtomicBoolean detached = new AtomicBoolean();
 
   private ByteBuffer unread = ByteBuffer.allocate(0);
+  private byte @Nullable [] wholeBody;
   private boolean complete;
 
-  ResponseStream(ConnectionPool pool, Connection connection, ClassicHttpResponse response)
-      throws IOException {
+  ResponseStream(Api api, Connection connection, ClassicHttpResponse response) throws IOException {
     HttpEntity entity = response.getEntity();
     this.route = connection.route;
-    this.pool = pool;
+    this.pool = api.connections;
+    this.cluster = api.cluster;
     this.connection = connection;
     this.response = response;
     this.body = entity == null ? InputStream.nullInputStream() : entity.getContent();
@@ -87,6 +89,16 @@ public final class ResponseStream implements ApiStream {
 
   /** Reads the whole body, within the deadline of the attempt. */
   byte[] readAll() throws IOException, InterruptedException {
+    byte[] bytes = peekAll();
+    finish();
+    return bytes;
+  }
+
+  /** Like {@link #readAll}, but keeps the connection. */
+  byte[] peekAll() throws IOException, InterruptedException {
+    if (wholeBody != null) {
+      return wholeBody;
+    }
     long length = response.getEntity() == null ? 0 : response.getEntity().getContentLength();
     try {
       byte[] bytes =
@@ -94,11 +106,20 @@ public final class ResponseStream implements ApiStream {
       if (body.read() >= 0) {
         throw new ProtocolException("the response has more than 64 MiB");
       }
-      finish();
+      wholeBody = bytes;
       return bytes;
     } catch (IOException e) {
       throw connection.failed(e);
     }
+  }
+
+  /** Returns the connection after {@link #peekAll}, or null if it cannot take another request. */
+  @Nullable Connection takeConnection() {
+    if (keepsAlive() && detached.compareAndSet(false, true)) {
+      return connection;
+    }
+    close();
+    return null;
   }
 
   /** Lets the body last for any time. Each read then has its own limit on silence. */
@@ -108,7 +129,17 @@ public final class ResponseStream implements ApiStream {
     return this;
   }
 
+  /** Ends a stream whose cluster was replaced after the stream began. */
   private boolean fill(Duration silence) throws IOException, InterruptedException {
+    boolean filled = receive(silence);
+    if (cluster.hasReplaced(KnownCluster.idOf(this))) {
+      close();
+      throw new ClusterGuard.Replaced();
+    }
+    return filled;
+  }
+
+  private boolean receive(Duration silence) throws IOException, InterruptedException {
     if (unread.hasRemaining() || complete) {
       return unread.hasRemaining();
     }
@@ -129,9 +160,13 @@ public final class ResponseStream implements ApiStream {
     }
   }
 
+  private boolean keepsAlive() {
+    return DefaultConnectionReuseStrategy.INSTANCE.keepAlive(null, response, new HttpCoreContext());
+  }
+
   private void finish() {
     complete = true;
-    if (!DefaultConnectionReuseStrategy.INSTANCE.keepAlive(null, response, new HttpCoreContext())) {
+    if (!keepsAlive()) {
       close();
     } else if (detached.compareAndSet(false, true)) {
       pool.giveBack(connection);
