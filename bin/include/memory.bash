@@ -2,6 +2,14 @@
 
 heap_min=128
 outside_heap=256 # for classes, compiled code and threads
+heap_max=262144
+
+# A revision of the history weighs 1,300 bytes in memory, and a key 220. In a snapshot, a small one has a few dozen.
+state_factor=64
+gzip_factor=16
+
+heap_setting='' heap_text='' # find_node_heap sets these
+data_heap=''                 # estimate_data_heap sets it
 
 # read_memory sets these.
 memory_limit='' # the limit of this container or service; empty if it has none
@@ -77,7 +85,7 @@ fit_heap() { # fit_heap WANTED JVMS
 # size, and a large -Xms raises the default.
 choose_heap() { # choose_heap WANTED SETTING SIZE JAVA_OPTION...
   local size option initial maximum=''
-  fit_heap "$1" 1
+  fit_heap "$(($1 < heap_max ? $1 : heap_max))" 1
   size=$heap_size heap_origin=wanted
   ((size == $1)) || heap_origin=fitted
   if [ -n "$3" ]; then
@@ -96,6 +104,91 @@ choose_heap() { # choose_heap WANTED SETTING SIZE JAVA_OPTION...
   heap_size=${maximum:-$size}
   # shellcheck disable=SC2034 # server.bash uses heap_flags.
   heap_flags=("-Xms$((heap_size < size ? heap_size : size))m" "-Xmx${size}m")
+}
+
+# Sets `heap_setting` and `heap_text` from the options of a node. The option overrides the variable, and the variable
+# overrides the file. Both are empty if none sets the heap.
+# shellcheck disable=SC2034 # server.bash uses heap_setting.
+find_node_heap() { # find_node_heap ARGUMENT...
+  local argument before='' file
+  plain_value "${LOCKSTEP_CONFIG:-}"
+  file=$heap_text heap_setting='' heap_text=''
+  for argument in "$@"; do
+    [[ $before != --heap && $before != --config ]] || argument=$before=$argument
+    case "$argument" in
+      --heap=*) heap_setting=--heap heap_text=${argument#*=} ;;
+      --config=*) file=${argument#*=} ;;
+    esac
+    before=$argument
+  done
+  if [ -n "$heap_setting" ]; then
+    return
+  elif [ -n "${LOCKSTEP_HEAP+set}" ]; then
+    heap_setting=LOCKSTEP_HEAP
+    plain_value "$LOCKSTEP_HEAP"
+  elif [[ -f $file && -r $file ]]; then # Only the program may read a pipe.
+    read_heap_line "$file"
+  fi
+}
+
+# Sets `heap_text` to a value without its quotes, surrounding blanks and comment.
+plain_value() { # plain_value TEXT
+  local quoted=$'^[[:space:]]*("([^"]*)"|\'([^\']*)\')[[:space:]]*(#.*)?$'
+  if [[ $1 =~ $quoted ]]; then
+    heap_text=${BASH_REMATCH[2]}${BASH_REMATCH[3]}
+  else
+    heap_text=" $1"
+    heap_text=${heap_text%%[[:space:]]#*}
+    heap_text=${heap_text#"${heap_text%%[![:space:]]*}"}
+    heap_text=${heap_text%"${heap_text##*[![:space:]]}"}
+  fi
+}
+
+# Accepts the spellings that the class SettingsReader does. The node refuses a line that this function has missed.
+# shellcheck disable=SC2034 # server.bash uses heap_setting.
+read_heap_line() { # read_heap_line FILE
+  local LC_ALL=C text='' mark
+  local line=$'\n[ \t\f]*(--|lockstep[-_])?heap([ \t\f]*[=:]|[ \t\f])(([^\n]*\\\\\n)*[^\n]*)'
+  # `read` drops the zero bytes of UTF-16.
+  IFS= read -r -N 1048576 text < "$1" || true
+  text=$'\n'${text,,}
+  [[ $text == *heap* ]] || return 0
+  for mark in $'\xef\xbb\xbf' $'\xff' $'\xfe' $'\xc2\xa0' $'\xe2\x80\x8b'; do text=${text//"$mark"/ }; done
+  for mark in $'\xe2\x80\x98' $'\xe2\x80\x99' $'\xe2\x80\x9c' $'\xe2\x80\x9d'; do text=${text//"$mark"/\"}; done
+  text=${text//$'\r\n'/$'\n'}
+  [[ ${text//$'\r'/$'\n'} =~ $line ]] || return 0
+  heap_setting="heap in $1"
+  plain_value "${BASH_REMATCH[3]//$'\\\n'/}"
+}
+
+# Sets `data_heap` to the largest heap that the state in these backups and folders can need, or to 0 if a pipe hides
+# its size. A command loads one backup of a folder at a time, but all of a data directory.
+# shellcheck disable=SC2034 # server.bash uses data_heap.
+estimate_data_heap() { # estimate_data_heap COMMAND ARGUMENT...
+  local LC_ALL=C argument file found files=() bytes magic largest=0 sum=0
+  data_heap=0
+  for argument in "${@:2}"; do
+    [[ $argument != - && ! -p $argument ]] || return 0
+    found=("$argument")
+    if [[ -d $argument && $1 == recover ]]; then
+      found=("$argument"/* "$argument"/*/* "$argument"/*/*/* "$argument"/*/*/*/*)
+    elif [[ -d $argument && $1 != 'backup extract' ]]; then
+      found=("$argument"/*)
+    fi
+    for file in "${found[@]}"; do
+      [[ ! -f $file || ! -r $file ]] || files+=("$file")
+    done
+  done
+  if ((${#files[@]})); then
+    while read -r bytes file; do
+      [[ $bytes =~ ^[0-9]+$ && -f $file ]] || continue
+      IFS= read -r -d '' -n 2 magic < "$file" || true
+      [[ $magic != $'\x1f\x8b' ]] || bytes=$((bytes * gzip_factor))
+      sum=$((sum + bytes)) largest=$((bytes > largest ? bytes : largest))
+    done < <(printf '%s\0' "${files[@]}" | xargs -0 stat -L -c '%s %n' -- 2> /dev/null)
+  fi
+  [ "$1" = recover ] || sum=$largest
+  data_heap=$((outside_heap + (sum * state_factor >> 20)))
 }
 
 # Checks the result of choose_heap for a node. The kernel kills a process that exceeds its memory limit,

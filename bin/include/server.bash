@@ -9,6 +9,7 @@ source "$home/bin/include/locale.bash"
 server_java_min=25
 default_heap=1024 # MiB
 native_flags=()   # set_up_server sets it
+command_line=("$@")
 
 jvm_flags=(
   --add-opens java.base/java.lang=ALL-UNNAMED
@@ -104,7 +105,21 @@ set_up_server() { # set_up_server ARGUMENT...
 
 choose_server_heap() { # choose_server_heap WANTED_MIB
   split_java_options "${LOCKSTEP_JAVA_OPTS:-}"
-  choose_heap "$1" LOCKSTEP_HEAP "${LOCKSTEP_HEAP:-}" "${java_options[@]}"
+  heap_setting=LOCKSTEP_HEAP heap_text=${LOCKSTEP_HEAP:-}
+  [ "${command_line[0]:-}" != node ] || find_node_heap "${command_line[@]}"
+  choose_heap "$1" "$heap_setting" "$heap_text" "${java_options[@]}"
+  [ -n "$heap_setting" ] || heap_flags+=(-Dlockstep.heapIsDefault=true)
+}
+
+# Chooses the heap of a command that loads a whole state. An unused maximum costs nothing.
+choose_data_heap() { # choose_data_heap COMMAND ARGUMENT...
+  fit_heap "$default_heap" 1
+  local node_heap=$heap_size
+  estimate_data_heap "$@"
+  choose_server_heap "$((data_heap == 0 ? heap_max : data_heap > default_heap ? data_heap : default_heap))"
+  [ "$heap_origin" = user ] || heap_flags+=("-Xms${node_heap}m")
+  # The program catches the error, removes its files, and names the heap to set.
+  heap_flags+=(-XX:-ExitOnOutOfMemoryError "-Dlockstep.dataHeap=$data_heap" "-Dlockstep.nodeHeap=$node_heap")
 }
 
 # The training run for the class cache starts a node with and without TLS.
@@ -123,9 +138,12 @@ exec_server() { # exec_server COMMAND ARGUMENT...
     "${java_options[@]}" -cp "$(print_class_path "$1")" io.lockstep.ops.Main "$@"
 }
 
-# Runs a command with the default heap, and with the class cache if there is one.
+# Runs a command with a heap that suits it, and with the class cache if there is one.
 run_server() { # run_server COMMAND ARGUMENT...
   set_up_server "$@"
-  choose_server_heap "$default_heap"
+  case "$1" in
+    restore | recover | 'backup '*) choose_data_heap "$@" ;;
+    *) choose_server_heap "$default_heap" ;;
+  esac
   exec_server "$@"
 }

@@ -12,6 +12,7 @@ import io.lockstep.ops.cli.UsageErrors;
 import io.lockstep.ops.cli.VersionCommand;
 import io.lockstep.ops.config.Defaults;
 import io.lockstep.ops.config.ExitCode;
+import io.lockstep.ops.config.HeapAdvice;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.node.Libraries;
 import io.lockstep.ops.node.LogQueue;
@@ -108,6 +109,12 @@ public final class Main {
         !given.isEmpty()
             && !given.getFirst().startsWith("-")
             && !program.getSubcommands().containsKey(given.getFirst());
-    return program.execute(unknown ? new String[] {given.getFirst()} : arguments);
+    try {
+      return program.execute(unknown ? new String[] {given.getFirst()} : arguments);
+    } catch (OutOfMemoryError tooSmall) {
+      err.println("lockstep: " + HeapAdvice.afterOutOfMemory());
+      err.flush();
+      return ExitCode.OUT_OF_MEMORY.status();
+    }
   }
 }

@@ -1,11 +1,13 @@
 package io.lockstep.ops.cli;
 
 import io.lockstep.ops.config.DataFolder;
+import io.lockstep.ops.config.HeapAdvice;
 import io.lockstep.ops.config.NodeConfig.Journal;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.node.NewCluster;
 import io.lockstep.ops.node.RecoveredState;
 import io.lockstep.raft.NodeId;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -54,11 +56,28 @@ final class NewClusterOptions {
     void create(RecoveredState origin, String source, @Nullable Path survivor)
         throws StartupException {
       DirectoryOwner owner = new DirectoryOwner(directory, survivor);
-      NewCluster made = NewCluster.make(directory, id, journal, origin, above);
+      NewCluster made = make(origin);
       out.println(source);
       made.printResult(out, directory);
       owner.assign(out);
+      HeapAdvice.forNode(origin.state().usedBytes(), origin.state().limits().quotaBytes())
+          .ifPresent(out::println);
       NewCluster.printNextSteps(out, directory, id);
+    }
+
+    private NewCluster make(RecoveredState origin) throws StartupException {
+      UnfinishedDirectory unfinished = new UnfinishedDirectory(directory);
+      try {
+        return NewCluster.make(directory, id, journal, origin, above);
+      } catch (OutOfMemoryError tooSmall) {
+        try {
+          unfinished.remove();
+        } catch (IOException failed) {
+          out.println("cannot remove the unfinished " + directory + ": empty it yourself");
+          out.flush();
+        }
+        throw tooSmall;
+      }
     }
   }
 

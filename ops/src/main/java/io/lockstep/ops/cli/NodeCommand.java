@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
       "",
       "Exit status: 143 stopped by SIGTERM; 2 wrong options; 70 stopped after an error, such as a",
       "failed disk; 71 unusable data directory; 72 unusable port; 73 not accepted by its peers;",
-      "74 invalid certificate. The last line of the log names the cause."
+      "74 invalid certificate; 3 out of memory. The last line of the log names the cause."
     })
 public final class NodeCommand implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
@@ -148,6 +148,15 @@ public final class NodeCommand implements Callable<Integer> {
   private int quotaMebibytes;
 
   @Option(
+      names = "--heap",
+      defaultValue = "",
+      paramLabel = "SIZE",
+      description =
+          "The size of the JVM's heap, such as 512m or 4g (default: 1g, or less if the memory"
+              + " is small).")
+  private String heap = "";
+
+  @Option(
       names = "--stall-threshold",
       defaultValue = "1s",
       paramLabel = "DURATION",
@@ -167,6 +176,12 @@ public final class NodeCommand implements Callable<Integer> {
 
   private NodeConfig toConfig() {
     try {
+      // The launcher sets the heap, so it reads this option before the JVM starts.
+      if (!heap.isBlank() && Boolean.getBoolean("lockstep.heapIsDefault")) {
+        throw new IllegalArgumentException(
+            "--heap was not found before the start of Java: write it as heap=4g in a regular file,"
+                + " or set LOCKSTEP_HEAP");
+      }
       return new NodeConfig(
           OptionValues.parse("--id", id, NodeId::new),
           DataFolder.named(data),

@@ -47,7 +47,8 @@ import picocli.CommandLine.Spec;
       "",
       "The manual has all steps: docs/how-to/back-up-and-restore.md",
       "",
-      "Exit status: 0 done; 1 you declined; 2 wrong options; 71 a directory cannot be used."
+      "Exit status: 0 done; 1 you declined; 2 wrong options; 3 the heap is too small;",
+      "71 a directory cannot be used."
     })
 public final class RecoverCommand implements Callable<Integer> {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);

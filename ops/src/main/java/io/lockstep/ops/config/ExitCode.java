@@ -8,6 +8,8 @@ public enum ExitCode {
   DECLINED(1),
   /** An option is missing or wrong. */
   USAGE(2),
+  /** The heap is too small. The JVM itself ends a node with this status. */
+  OUT_OF_MEMORY(3),
   /** The node stopped after an error: a failed disk, or a bug. */
   FATAL(70),
   /** The data directory is damaged, belongs to another node, or is in use. */

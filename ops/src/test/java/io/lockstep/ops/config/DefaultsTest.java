@@ -212,6 +212,7 @@ class DefaultsTest {
           .results()
           .forEach(variable -> environment.put(variable.group(), "1"));
     }
+    environment.put("LOCKSTEP_CONFIG", Files.createFile(directory.resolve("empty")).toString());
     assertTrue(environment.containsKey("LOCKSTEP_JAVA_OPTS"), environment.toString());
     CommandLine line = new CommandLine(new Sample());
     assertEquals(List.of(), Defaults.of(new String[0], environment, line).unknownVariables());

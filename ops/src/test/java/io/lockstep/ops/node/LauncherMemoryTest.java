@@ -7,7 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.node.FakeCheckout.Run;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,6 +21,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launcher fits the heap to the memory limit of its cgroup and to the machine. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -122,6 +128,64 @@ class LauncherMemoryTest {
     Run second = startedNode(Map.of());
     assertTrue(second.output().contains("-XX:AOTCache="), second.output());
     assertFalse(second.output().contains("class cache needs"), second.output());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "id=n1\nheap=4g\n",
+        "\uFEFF HEAP : '4 GB' # large\r\nid=n1",
+        "#heap=1g\rLOCKSTEP_HEAP 4096m",
+        "heap=\\\n  4g"
+      })
+  void optionsFileSetsTheHeapInEachSpelling(String text) throws Exception {
+    for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
+      Path file = Files.writeString(directory.resolve("n1.properties"), text, charset);
+      Run node = checkout.launch(Map.of(), "node", "--check", "--config", file.toString());
+      assertEquals("-Xmx4096m", node.last("-Xmx"));
+      assertFalse(node.output().contains("heapIsDefault"), node.output());
+    }
+  }
+
+  @Test
+  void heapOptionOverridesTheVariableAndTheVariableOverridesTheFile() throws Exception {
+    String file = Files.writeString(directory.resolve("n1.properties"), "heap=lots").toString();
+    Run wrong = checkout.launch(Map.of("LOCKSTEP_CONFIG", file), "node", "--check");
+    assertEquals(ExitCode.USAGE.status(), wrong.status());
+    assertTrue(wrong.output().contains("heap in " + file + " is 'lots'"), wrong.output());
+    Map<String, String> both = Map.of("LOCKSTEP_CONFIG", file, "LOCKSTEP_HEAP", "2g");
+    assertEquals("-Xmx2048m", checkout.launch(both, "node").last("-Xmx"));
+    assertEquals("-Xmx3072m", checkout.launch(both, "node", "--heap", "3g").last("-Xmx"));
+  }
+
+  @Test
+  void commandsThatLoadAStateChooseTheHeapFromItsSize() throws Exception {
+    Path folder = Files.createDirectory(directory.resolve("my backups"));
+    String backup = sparseFile(folder.resolve("a"), 32, 0);
+    sparseFile(folder.resolve("b"), 16, 0);
+    assertEquals("-Xmx2304m", maximum("restore", "--id", "n1", backup));
+    assertEquals("-Xmx2304m", maximum("restore", folder.toString()));
+    assertEquals("-Xmx2304m", maximum("backup", "extract", backup, "/"));
+    assertEquals("-Xmx3328m", maximum("recover", folder.toString()));
+    assertEquals("-Xmx2304m", maximum("restore", sparseFile(directory.resolve("z"), 2, 0x1f8b)));
+    assertEquals("-Xmx1024m", maximum("restore", "missing"));
+    assertEquals("-Xmx12902m", maximum("restore", "/dev/stdin"));
+    Map<String, String> own = Map.of("LOCKSTEP_HEAP", "200m");
+    assertEquals("-Xmx200m", checkout.launch(own, "restore", backup).last("-Xmx"));
+    limitContainer(1024);
+    assertEquals("-Xmx614m", maximum("restore", backup));
+  }
+
+  private String maximum(String... arguments) throws Exception {
+    return checkout.launch(Map.of(), arguments).last("-Xmx");
+  }
+
+  private static String sparseFile(Path path, long mebibytes, int magic) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      file.writeShort(magic);
+      file.setLength(mebibytes << 20);
+    }
+    return path.toString();
   }
 
   private Run startedNode(Map<String, String> environment) throws Exception {
