@@ -393,6 +393,10 @@ class ContractTest {
   private void withoutSpace() throws IOException {
     try (HttpTestNode node = HttpTestNode.lone(DEFAULT)) {
       withFullTableOfAnswers(node);
+      // A full table refuses a cancellation, but no drain.
+      String cancel = "{\"workers\":[\"a\"],\"cancel\":true}";
+      contract.request(
+          node.client(), 429, "POST", "/v1/shards/g:drain", cancel, "Idempotency-Key: third");
     }
     // Only below level 4 does a full table refuse renewals and releases.
     NodeId self = new NodeId("n1");

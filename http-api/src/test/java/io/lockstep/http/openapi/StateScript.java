@@ -559,6 +559,11 @@ final class StateScript {
     request(507, "POST", "/v1/once/more:claim", "{\"period\":\"p\"}");
     request(507, "POST", "/v1/shards/more:join", "{\"count\":1,\"worker\":\"a\"}");
     request(507, "POST", "/v1/shards/orders:resize", "{\"count\":100}");
+    var orders = request(200, "GET", "/v1/shards/orders", "").json();
+    String report =
+        "{\"lease\":%s,\"shards\":[{\"shard\":0,\"token\":%s}]}"
+            .formatted(orders.at("/workers/0/lease"), orders.at("/shards/0/token"));
+    request(507, "POST", "/v1/shards/orders:give-back", report);
     request(507, "POST", "/v1/ids/more:next", "");
     request(507, "POST", "/v1/worker-ids/more:lease", "{\"bits\":10}");
     request(200, "DELETE", "/v1/kv/for-ever", "");

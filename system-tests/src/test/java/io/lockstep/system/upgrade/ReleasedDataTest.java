@@ -90,7 +90,7 @@ class ReleasedDataTest {
 
   private void assertWorksAfterTheLevelIsRaised(Release release, String name) throws Exception {
     NodeConfig config = unpack(release, name);
-    String recorded = release.read(name + ".txt");
+    String recorded = withUnbalancedEmptyGroups(release.read(name + ".txt"));
     Credentials credentials = Credentials.of(release, name);
     run(
         config,
@@ -140,6 +140,11 @@ class ReleasedDataTest {
     JsonNode cluster = administrator.expect(200, "GET", "/v1/cluster", "").json();
     boolean hasZone = release.level >= Level.THIRD && !restored;
     assertEquals(hasZone ? ReleasedDataMain.ZONE : "", cluster.path("leader_zone").asText());
+  }
+
+  /** The fourth release called a group without workers balanced. */
+  private static String withUnbalancedEmptyGroups(String recorded) {
+    return recorded.replaceAll("(\"worker_count\":0,[^}]*\"balanced\":)true", "$1false");
   }
 
   /** The third level raises the limit for values, and the fourth the limit for range deletes. */
