@@ -1,4 +1,5 @@
-# The command of `lockstep shard` in MixedWorkersIT: task.bash WORKER
+# The command of `lockstep shard` in the tests with a WorkLog: task.bash WORKER
+# It fails while the file WORKER.fails or SHARD.fails exists.
 # It checks no grant, because the guard must end it in time.
 worker=$1
 exec >> "$worker.work" 8<> <(:)
@@ -20,6 +21,7 @@ trap stop=1 TERM
 log start
 write_offset || exit
 until [[ $stop ]]; do
+  [[ -e $worker.fails || -e $LOCKSTEP_SHARD.fails ]] && exit 3
   log work
   read -r -t 0.1 -u 8
 done

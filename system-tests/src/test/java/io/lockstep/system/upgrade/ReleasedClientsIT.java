@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.junit.LockstepExtension;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.clients.python.Python;
+import io.lockstep.system.clients.shards.WorkerGroup;
+import io.lockstep.system.clients.shards.WorkerProcess;
 import io.lockstep.system.harness.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -16,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import javax.tools.ToolProvider;
@@ -91,6 +95,29 @@ class ReleasedClientsIT {
             "LOCKSTEP_CACHE=" + cache,
             "bash",
             script.toString()));
+  }
+
+  @Test
+  void releasedWorkerTakesAndHandsOverShardsThatAreGivenBackAndDrained() throws Exception {
+    try (WorkerGroup group = new WorkerGroup(endpoint, folder)) {
+      WorkerProcess released = group.startReleased("released", unpack(Release.FOURTH));
+      group.awaitWork(Map.of("released", 8));
+
+      group.makeFail("broken");
+      Thread broken = group.startJava("broken", UnaryOperator.identity());
+      group.await("four given-back shards", health -> health.summary().givenBack() == 4);
+      group.awaitWork(Map.of("released", 8));
+      broken.interrupt();
+
+      group.startJava("new", UnaryOperator.identity());
+      group.run("shards", "drain", group.name, "released", "--wait").ok();
+      group.awaitWork(Map.of("new", 8));
+
+      group.client().cancelDrain("released");
+      group.run("shards", "drain", group.name, "new", "--wait").ok();
+      group.awaitWork(Map.of("released", 8));
+      released.assertAlive();
+    }
   }
 
   private void run(List<String> command) throws Exception {

@@ -133,10 +133,13 @@ class ShardWorkerIT {
     try (Job first = awaitStarts(worker(STUBBORN, "--ttl=5s", "--worker=slow"), 2);
         Job second = successor()) {
       Job.until("an overdue shard", () -> run("shards", group).ok().contains("overdue: "));
+      first.awaitOutput("still runs 5s after SIGTERM").awaitOutput("remove " + group + " slow'");
       assertEquals(0, starts(second));
       run("shards", "remove", group, "slow").ok();
       awaitStarts(second, 2);
       first.awaitOutput("worker-removed").assertStatus(1);
+      assertTrue(first.output().contains("an operator has removed this worker"), first.output());
+      assertFalse(first.output().contains("the network"), first.output());
     }
   }
 
@@ -194,7 +197,9 @@ class ShardWorkerIT {
     assertEquals(0, status().number("worker_count"));
 
     String error = CliRun.ofProcess(endpoint, "shard", group, "--count=3", "--", "true").failed(1);
-    assertTrue(error.contains("count-differs"), error);
+    assertTrue(error.matches("(?s).*2 shards, not 3: leave out --count.*count-differs.*"), error);
+    error = CliRun.ofProcess(endpoint, "shard", group + "/other", "--", "true").failed(1);
+    assertTrue(error.contains("give --count to create it"), error);
   }
 
   @Test
@@ -210,6 +215,14 @@ class ShardWorkerIT {
     Json worker = status().list("workers").getFirst();
     assertEquals(3, worker.number("weight"));
     assertEquals(1, worker.number("reserved"));
+  }
+
+  @Test
+  void initialDelayReachesTheGroup() throws Exception {
+    try (Job job = worker(PLAIN, "--ttl=1h", "--initial-delay=10m")) {
+      job.awaitOutput("joined");
+      assertTrue(status().has("starts_in_ms"));
+    }
   }
 
   private Job worker(String script, String... options) throws Exception {

@@ -25,14 +25,19 @@ public final class JavaWorkerMain {
         .shards("orders", 64)
         .worker(arguments[0])
         .ttl(Duration.ofSeconds(Long.parseLong(arguments[1])))
-        .run(shard -> work(lockstep, shard, log));
+        .run(shard -> work(lockstep, shard, Path.of(""), log));
   }
 
-  private static void work(Lockstep lockstep, Shard shard, OutputStream log) throws Exception {
+  /** Works as {@code task.bash} does. */
+  static void work(Lockstep lockstep, Shard shard, Path folder, OutputStream log) throws Exception {
     log(shard, "start", log);
     lockstep.kv().put("offsets/" + shard.number(), "" + shard.token(), Condition.ifHeld(shard));
     try {
       while (true) {
+        if (Files.exists(folder.resolve(shard.worker() + ".fails"))
+            || Files.exists(folder.resolve(shard.number() + ".fails"))) {
+          throw new IOException("the task must fail");
+        }
         log(shard, "work", log);
         Pause.ofMillis(100);
       }

@@ -10,12 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A worker of the group {@code orders} that writes a {@link WorkLog}. */
-final class WorkerProcess implements AutoCloseable {
+/** A worker that writes a {@link WorkLog}. */
+public final class WorkerProcess implements AutoCloseable {
   private static final Path HOME = Path.of(System.getProperty("lockstep.home")).toAbsolutePath();
   private static final Path SCRIPTS = HOME.resolve("system-tests/src/test/resources/shards");
+  static final Path LAUNCHER = HOME.resolve("bin/lockstep-cli");
 
-  /** The names of the workers. Each implies a client. */
+  /** The names of the workers of the group {@code orders}. Each implies a client. */
   enum Name {
     SHELL_1,
     JAVA,
@@ -24,31 +25,34 @@ final class WorkerProcess implements AutoCloseable {
     SHELL_2
   }
 
-  private final Name name;
+  private final String name;
   private final Program program;
 
   WorkerProcess(Name name, int ttlSeconds, String endpoints, Path folder) throws IOException {
+    this(name.name(), command(name, "" + ttlSeconds), endpoints, folder);
+  }
+
+  WorkerProcess(String name, List<String> command, String endpoints, Path folder)
+      throws IOException {
     List<String> arguments = new ArrayList<>(List.of("LOCKSTEP_ENDPOINTS=" + endpoints));
-    arguments.addAll(command(name, "" + ttlSeconds));
+    arguments.addAll(command);
     this.name = name;
     this.program = new Program(folder, Path.of("/usr/bin/env"), arguments);
+  }
+
+  static List<String> shell(Path launcher, String group, String worker, List<String> options) {
+    List<String> command =
+        new ArrayList<>(List.of(launcher.toString(), "shard", group, "--worker=" + worker));
+    command.addAll(options);
+    command.addAll(List.of("--", "bash", SCRIPTS + "/task.bash", worker));
+    return command;
   }
 
   private static List<String> command(Name name, String ttl) {
     String python = SCRIPTS + "/worker.py";
     return switch (name) {
       case SHELL_1, SHELL_2 ->
-          List.of(
-              HOME + "/bin/lockstep-cli",
-              "shard",
-              "orders",
-              "--count=64",
-              "--worker=" + name,
-              "--ttl=" + ttl + "s",
-              "--",
-              "bash",
-              SCRIPTS + "/task.bash",
-              name.name());
+          shell(LAUNCHER, "orders", name.name(), List.of("--count=64", "--ttl=" + ttl + "s"));
       case JAVA ->
           List.of(
               System.getProperty("java.home") + "/bin/java",
@@ -87,7 +91,15 @@ final class WorkerProcess implements AutoCloseable {
     program.stop().awaitStatus();
   }
 
-  void assertAlive() throws IOException {
+  String errors() throws IOException {
+    return program.errors();
+  }
+
+  void awaitError(String text) {
+    program.awaitWhileAlive(text, () -> errors().contains(text));
+  }
+
+  public void assertAlive() throws IOException {
     assertTrue(program.isAlive(), name + ": " + program.log());
   }
 
