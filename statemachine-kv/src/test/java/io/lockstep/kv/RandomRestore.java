@@ -18,6 +18,7 @@ import io.lockstep.kv.shard.ShardWorker;
 import io.lockstep.kv.snapshot.Chunks;
 import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.kv.snapshot.NewEpoch;
+import io.lockstep.kv.tree.Tree;
 import io.lockstep.raft.Entry;
 import io.lockstep.raft.EntryKind;
 import io.lockstep.raft.bytes.Bytes;
@@ -79,6 +80,9 @@ final class RandomRestore {
     assertEquals(before.requests().digest(), after.requests().digest());
     assertEquals(before.workers().leased(), after.workers().leased());
     assertEquals(0, after.locks().held());
+    Tree.Totals tree = before.tree().totals();
+    assertEquals(tree.nodes() - tree.ephemerals(), after.tree().totals().nodes());
+    assertEquals(0, after.tree().totals().sessions());
     assertEquals(0, after.locks().waiters());
     assertEquals(before.locks().size(), after.locks().size());
     var locks = before.locks().cursor();
@@ -91,8 +95,9 @@ final class RandomRestore {
       Lease restored = after.leases().get(lease.id());
       if (restored == null) {
         assertTrue(
-            (lease.isForOneGrant() || lease.isForWorker()) && lease.keys().isEmpty(),
-            "only a lease that was made for a lock or a worker ends");
+            (lease.isForOneGrant() || lease.isForWorker() || lease.isForSession())
+                && lease.keys().isEmpty(),
+            "only a lease that was made for a lock, a worker or a session ends");
       } else {
         assertEquals(after.clusterTimeMillis() + lease.ttlMillis(), restored.deadlineMillis());
         assertEquals(lease.keys().digest(), restored.keys().digest());

@@ -14,6 +14,8 @@ import io.lockstep.kv.command.RenewalResult;
 import io.lockstep.kv.command.Request;
 import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.TreeResult;
+import io.lockstep.kv.command.WriteOutcome;
 import io.lockstep.kv.model.KvModel;
 import io.lockstep.kv.model.ModelComparison;
 import io.lockstep.kv.model.ModelInitialState;
@@ -91,12 +93,13 @@ final class RandomRun {
     } else {
       correctRules = new SafetyRules();
     }
-    // Shards need the last level, so their runs reach it early.
-    int upgradeEntries = profile.shards() ? ENTRIES / 10 : ENTRIES;
+    // Shards and the tree need the last level, so their runs reach it early.
+    int upgradeEntries = profile.shards() || profile.tree() ? ENTRIES / 10 : ENTRIES;
     raiseLevelAt = 1 + seed % LEVEL_STARTS * upgradeEntries / LEVEL_STARTS;
     entriesAtSecondLevel = seed % 2 * upgradeEntries / 3;
-    int fourthOrNewest = seed / 4 % 2 == 0 ? Level.FOURTH : Level.NEWEST;
-    lastLevel = profile.shards() || seed / 2 % 2 == 0 ? fourthOrNewest : Level.THIRD;
+    int fourthOrNewest = seed / 4 % 2 == 0 && !profile.tree() ? Level.FOURTH : Level.NEWEST;
+    lastLevel =
+        profile.shards() || profile.tree() || seed / 2 % 2 == 0 ? fourthOrNewest : Level.THIRD;
     generator = new CommandGenerator(seed, profile);
     if (profile.equals(Profile.CLIENTS)) {
       generator.withUndoInSteps();
@@ -161,7 +164,8 @@ final class RandomRun {
     Request request = withWallClock(request(kind));
     lastRequest = request.toString();
     byte[] payload = RequestCodec.encode(request).toArray();
-    if (kind == 1) {
+    // The model of the tree knows only generated values. ContractTreeTest damages its requests.
+    if (kind == 1 && !(request.command() instanceof Command.WriteTree)) {
       // Keep the first byte (the format), because a replica stops at an unknown format.
       payload = RequestCodec.encode(request.proposedAt(0)).toArray();
       payload[random.nextInt(1, payload.length)] ^= (byte) (1 << random.nextInt(8));
@@ -263,6 +267,13 @@ final class RandomRun {
     } else if (result instanceof Result.LockGranted granted && !granted.otherNames().isEmpty()
         || result instanceof Result.LockQueued queued && !queued.otherNames().isEmpty()) {
       resultCounts.merge("Together" + result.getClass().getSimpleName(), 1, Integer::sum);
+    } else if (result instanceof Failure.SessionRefused refused) {
+      resultCounts.merge(refused.reason().name(), 1, Integer::sum);
+    } else if (result instanceof TreeResult.Written written) {
+      for (WriteOutcome outcome : written.outcomes()) {
+        String name = outcome instanceof WriteOutcome.Refused no ? no.error().name() : "Applied";
+        resultCounts.merge(name, 1, Integer::sum);
+      }
     } else if (result instanceof Failure.TxnTooLarge large) {
       resultCounts.merge(large.bound().name(), 1, Integer::sum);
     }

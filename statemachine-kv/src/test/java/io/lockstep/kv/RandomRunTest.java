@@ -5,11 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockstep.kv.apply.SafetyRules;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.TreeError;
 import io.lockstep.kv.random.Profile;
 import io.lockstep.kv.random.SmallShardSteps;
 import io.lockstep.kv.watch.Event.ShardChange;
 import io.lockstep.testing.Group;
 import io.lockstep.testing.InGroup;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -38,6 +42,7 @@ class RandomRunTest {
   @Test
   void firstSeedsMatchTheModel() {
     run(Profile.EVERYTHING, FEW_SEEDS);
+    run(Profile.EVERYTHING.withTree(), 1);
     run(Profile.EVERYTHING.withShards(), 1, new SmallShardSteps());
   }
 
@@ -75,6 +80,21 @@ class RandomRunTest {
   @Test
   void locksAndLeasesMatchTheModel() {
     run(Profile.LOCKS, SEEDS_OF_OTHER_PROFILES);
+  }
+
+  @InGroup(Group.SIMULATION)
+  @Test
+  void treeMatchesTheModel() {
+    SortedMap<String, Integer> counts = run(Profile.EVERYTHING.withTree(), SEEDS_OF_OTHER_PROFILES);
+    if (SEEDS >= LEAST_SEEDS_FOR_COVERAGE) {
+      List<String> names = new ArrayList<>(List.of("Applied", "MOVED", "WRONG_PASSWORD"));
+      Arrays.stream(TreeError.values()).forEach(error -> names.add(error.name()));
+      for (String name : names) {
+        assertTrue(
+            counts.getOrDefault(name, 0) >= LEAST_OF_EACH_RESULT,
+            () -> name + " was too rare: " + counts);
+      }
+    }
   }
 
   @InGroup(Group.SIMULATION)

@@ -1,15 +1,26 @@
 package io.lockstep.http.leases;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.http.fixture.BulkWrites;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.SessionOrigin;
+import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.kv.command.TreeStep;
+import io.lockstep.kv.command.TreeWrite;
+import io.lockstep.kv.tree.Acl;
+import io.lockstep.kv.tree.Session;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -64,6 +75,33 @@ class LeasesTest {
     assertEquals(410, http.post("/v1/leases/" + lease + ":renew", "").status());
     assertEquals(410, http.get("/v1/leases/" + lease).status());
     assertEquals(410, http.put("/v1/kv/nodes/n1?lease=" + lease, "x").status());
+  }
+
+  @Test
+  void zooKeeperSessionAndItsNodesAreHidden() throws Exception {
+    Bytes hash = Bytes.wrap(new byte[TreeLimits.PASSWORD_HASH_BYTES]);
+    Waiting.until("the level is raised", () -> node.coordinator.view().level() == Level.NEWEST);
+    BulkWrites.apply(node, new Command.OpenSession(600_000, hash, new SessionOrigin("", "")));
+    Waiting.until("the session is published", () -> !node.coordinator.view().tree().isUnused());
+    long session = node.coordinator.view().tree().sessions().firstKey();
+    TreeWrite write = TreeWrite.of(new TreeStep.Create("/znode", null, Acl.OPEN.entries(), 1));
+    long zxid =
+        BulkWrites.apply(node, new Command.WriteTree(session, 1, List.of(), List.of(write)));
+    String lease = Session.leaseOf(session).toString();
+
+    assertEquals(410, http.get("/v1/leases/" + lease).status());
+    assertEquals(410, http.post("/v1/leases/" + lease + ":renew", "").status());
+    assertEquals(410, http.delete("/v1/leases/" + lease).status());
+    assertEquals(410, http.put("/v1/kv/attached?lease=" + lease, "x").status());
+    for (Response page :
+        List.of(
+            http.get("/v1/leases"),
+            http.get("/v1/changes/?prefix"),
+            http.post("/v1/undo/" + zxid, ""))) {
+      assertEquals(200, page.status(), page.text());
+      assertFalse(page.text().contains(lease) || page.text().contains("znode"), page.text());
+    }
+    assertEquals(1, node.coordinator.view().tree().totals().ephemerals());
   }
 
   @Test

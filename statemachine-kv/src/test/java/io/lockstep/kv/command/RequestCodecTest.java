@@ -24,7 +24,7 @@ class RequestCodecTest {
   @Test
   void decodedRequestEqualsTheOriginal() {
     CommandGenerator generator =
-        new CommandGenerator(3, Profile.EVERYTHING.withShards())
+        new CommandGenerator(3, Profile.EVERYTHING.withShards().withTree())
             .withAllGuards()
             .withHandOvers()
             .withUndo();
@@ -37,7 +37,9 @@ class RequestCodecTest {
   @Test
   void requestOfAWrongLengthIsMalformed() {
     CommandGenerator generator =
-        new CommandGenerator(4, Profile.EVERYTHING.withShards()).withAllGuards().withHandOvers();
+        new CommandGenerator(4, Profile.EVERYTHING.withShards().withTree())
+            .withAllGuards()
+            .withHandOvers();
     for (int i = 0; i < 600; i++) {
       byte[] whole = RequestCodec.encode(generator.next()).toArray();
       for (int length = 0; length < whole.length; length++) {
@@ -53,7 +55,9 @@ class RequestCodecTest {
   @Test
   void damagedRequestIsRefusedOrCanonical() {
     CommandGenerator generator =
-        new CommandGenerator(5, Profile.EVERYTHING.withShards()).withAllGuards().withHandOvers();
+        new CommandGenerator(5, Profile.EVERYTHING.withShards().withTree())
+            .withAllGuards()
+            .withHandOvers();
     SplittableRandom random = new SplittableRandom(5);
     int refused = 0;
     for (int i = 0; i < REQUESTS; i++) {

@@ -77,6 +77,8 @@ public final class KvModel {
   public final ModelWorkers workers = new ModelWorkers(this);
   public final ModelLatchesAndPeriods latchesAndPeriods = new ModelLatchesAndPeriods(this);
   public final ModelShards shards = new ModelShards(this);
+  final ModelSessions sessions = new ModelSessions(this);
+  final ModelTree tree = new ModelTree(this);
   public final ModelMembers members = new ModelMembers(this);
   private final ModelElections elections = new ModelElections(this);
   public final ModelAnswers answers = new ModelAnswers(this);
@@ -104,6 +106,7 @@ public final class KvModel {
     leases.expire();
     locks.endDelays();
     members.removeOldKeys();
+    tree.removeDue(entry.kind() == EntryKind.COMMAND);
     if (entry.kind() == EntryKind.EMPTY) {
       shards.runDueSteps();
     }
@@ -135,6 +138,9 @@ public final class KvModel {
   }
 
   private Result execute(Command command) {
+    if (level < 5 && ModelSessions.isUsedBy(command)) {
+      return new LevelTooLow(5);
+    }
     if (shards.missingLevel(command) > 0) {
       return new LevelTooLow(shards.missingLevel(command));
     }
@@ -165,7 +171,7 @@ public final class KvModel {
       case OfLatchesAndPeriods ofGates -> latchesAndPeriods.execute(ofGates);
       case Command.OfBackups _ ->
           throw new IllegalArgumentException("ContractBackupsTest has the model of schedules");
-      case Command.OfTree _ -> throw new IllegalArgumentException("the model has no tree");
+      case Command.OfTree ofTree -> sessions.execute(ofTree);
       case Command.OfShards ofShards -> shards.execute(ofShards);
       case AnnounceAddress announce -> members.announce(announce);
       case PublishKey publish -> members.publish(publish);
@@ -254,6 +260,7 @@ public final class KvModel {
         + workers.weight()
         + latchesAndPeriods.weight()
         + shards.weight()
+        + tree.weight()
         + access.weight();
   }
 
@@ -274,6 +281,7 @@ public final class KvModel {
 
   public long nextDueMillis() {
     long due = Math.min(leases.firstDeadline(), waiters.firstDue());
+    due = Math.min(due, Math.min(sessions.firstDeadline(), tree.firstDue()));
     if (shards.nextStepMillis() < Long.MAX_VALUE) {
       due = Math.min(due, shards.nextStepMillis() - 1);
     }

@@ -202,6 +202,7 @@ public final class ModelAccess {
   /** The live leases, and those that waiters will get with their locks. */
   private List<LeaseId> presentAndFutureLeases() {
     List<LeaseId> all = new ArrayList<>(model.leases.running.keySet());
+    model.sessions.open.values().forEach(session -> all.add(session.lease));
     model.waiters.allWaiters().stream()
         .filter(waiter -> waiter.lease() == null)
         .forEach(waiter -> all.add(new LeaseId(waiter.ticket.index(), waiter.ticket.nonce())));

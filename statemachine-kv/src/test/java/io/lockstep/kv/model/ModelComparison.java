@@ -65,6 +65,7 @@ public final class ModelComparison {
     compareSummary();
     compareKeys(view.revision());
     compareLeases();
+    model.tree.compare(view);
     compareLocks();
     compareAnswers();
     compareIds();

@@ -8,6 +8,8 @@ import io.lockstep.kv.command.LockMode;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.member.MemberRole;
+import io.lockstep.kv.tree.Acl;
+import io.lockstep.kv.tree.NodeEvent;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Event.ElectionChange;
 import io.lockstep.kv.watch.Event.KeyChange;
@@ -173,6 +175,17 @@ public final class ModelHistory {
             reason));
   }
 
+  void node(NodeEvent change) {
+    openEvents.add(new Event.OfNode(next(), openEvents.size(), change));
+  }
+
+  /** The parent's ACL in the last pending event; null if that is no change of a node. */
+  @Nullable Acl lastParentAcl() {
+    return !openEvents.isEmpty() && openEvents.getLast() instanceof Event.OfNode last
+        ? last.node().parentAcl()
+        : null;
+  }
+
   void lease(LeaseEnd end, LeaseId lease) {
     openEvents.add(new Event.OfLease(next(), openEvents.size(), end, lease));
   }
@@ -236,6 +249,7 @@ public final class ModelHistory {
     for (Event event : openEvents) {
       KeyRecord previous = event instanceof Event.OfKey ofKey ? ofKey.previous() : null;
       sum += (model.level < 4 ? 1300 : 100) + (previous == null ? 0 : ModelKeys.weight(previous));
+      sum += event instanceof Event.OfNode ? event.weightBytes() : 0;
     }
     return sum;
   }

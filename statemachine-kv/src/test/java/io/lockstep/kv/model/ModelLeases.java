@@ -198,7 +198,7 @@ public final class ModelLeases {
                     ? renewById(of.lease())
                     : new Refused(missingLeaseFailure(of.lease()));
             case OfGrant of -> renewGrant(of.lock(), of.grant());
-            case Renewal.OfSession _ -> throw new IllegalArgumentException("the model has no tree");
+            case Renewal.OfSession of -> model.sessions.renew(of);
             case OfKey of -> renewKey(of.key());
             case OfTicket of ->
                 switch (model.waiters.poll(of.lock(), of.ticket(), new TreeSet<>())) {
@@ -335,6 +335,7 @@ public final class ModelLeases {
                   Comparator.comparing((Lease lease) -> lease.deadline)
                       .thenComparing(lease -> lease.id))
               .orElse(null);
+      model.sessions.expireBefore(first);
       if (first == null || model.now <= first.deadline) {
         return;
       }
@@ -410,7 +411,7 @@ public final class ModelLeases {
     return id.index() == 0 ? new LeaseNotFound(id) : new LeaseEnded(id, model.history.next());
   }
 
-  private void rememberEnd(LeaseId id, long revision) {
+  void rememberEnd(LeaseId id, long revision) {
     if (id.index() == 0) {
       return;
     }

@@ -41,7 +41,9 @@ import io.lockstep.kv.command.Result.PeriodClaimed;
 import io.lockstep.kv.command.Result.TtlKeyPut;
 import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.kv.command.Server;
+import io.lockstep.kv.command.TreeResult;
 import io.lockstep.kv.shard.ShardTable;
+import io.lockstep.kv.tree.Session;
 import io.lockstep.raft.NodeId;
 import io.lockstep.raft.bytes.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -66,6 +68,7 @@ public final class CommandGenerator {
   private final IdGenerator ids;
   private final LockGenerator locks;
   private final ShardGenerator shards;
+  private final TreeGenerator tree;
   private final GuardGenerator guardsOfAllKinds;
   private boolean allGuards;
   private boolean undoes;
@@ -81,6 +84,7 @@ public final class CommandGenerator {
     keyedRequests = new Remembered<>(random);
     locks = new LockGenerator(random, profile, new LockNames());
     shards = new ShardGenerator(random, new LockNames());
+    tree = new TreeGenerator(random);
     txns = new TxnGenerator(random, new Names());
     guardsOfAllKinds = new GuardGenerator(new SplittableRandom(~seed));
     revisions.add(1L);
@@ -100,6 +104,9 @@ public final class CommandGenerator {
    */
   public Request next() {
     requestCount++;
+    if (profile.tree() && random.nextBoolean()) {
+      return new Request(random.nextBoolean() ? "anonymous" : "somebody", null, tree.next());
+    }
     if (!keyedRequests.isEmpty() && random.nextInt(100) < profile.keyedPercent() / 2) {
       Request before = keyedRequests.any();
       RequestKey key = before.key();
@@ -138,6 +145,7 @@ public final class CommandGenerator {
     learn(applied.result());
     locks.learn(applied);
     ids.learn(applied.result());
+    tree.learn(applied.result());
     guardsOfAllKinds.learn(applied.result());
     if (revisions.all().getLast() != applied.revision()) {
       revisions.add(applied.revision());
@@ -146,6 +154,7 @@ public final class CommandGenerator {
 
   private void learn(Result result) {
     switch (result) {
+      case TreeResult.Connected open -> leases.add(Session.leaseOf(open.session()));
       case Result.GroupJoined joined -> leases.add(joined.lease());
       case LeaseGranted granted -> leases.add(granted.lease());
       case WorkerLeased worker -> leases.add(worker.lease());

@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
  *     times out of range
  * @param administration whether commands change limits and compact the history
  * @param shards whether half of the commands and guards are for shards, which need the fourth level
+ * @param tree whether half of the requests are those of ZooKeeper's clients
  */
 public record Profile(
     int keys,
@@ -22,19 +23,27 @@ public record Profile(
     int keyedPercent,
     int invalidPercent,
     boolean administration,
-    boolean shards) {
+    boolean shards,
+    boolean tree) {
   /** All commands, with few names, so that commands affect each other. */
-  public static final Profile EVERYTHING = new Profile(12, 4, 3, 25, 5, true, false);
+  public static final Profile EVERYTHING = new Profile(12, 4, 3, 25, 5, true, false, false);
 
   /** The requests of clients, with the default limits. */
-  public static final Profile CLIENTS = new Profile(40, 6, 3, 30, 1, false, false);
+  public static final Profile CLIENTS = new Profile(40, 6, 3, 30, 1, false, false, false);
 
   /** Mostly locks and leases, with few keys. */
-  public static final Profile LOCKS = new Profile(3, 3, 3, 20, 1, false, false);
+  public static final Profile LOCKS = new Profile(3, 3, 3, 20, 1, false, false, false);
 
   /** Returns this profile with shards. Its requests need the fourth level. */
   public Profile withShards() {
-    return new Profile(keys, locks, nodes, keyedPercent, invalidPercent, administration, true);
+    return new Profile(
+        keys, locks, nodes, keyedPercent, invalidPercent, administration, true, tree);
+  }
+
+  /** Returns this profile with ZooKeeper's tree. Its requests need the fifth level. */
+  public Profile withTree() {
+    return new Profile(
+        keys, locks, nodes, keyedPercent, invalidPercent, administration, shards, true);
   }
 
   /** Returns limits that are so low that commands often reach them. */

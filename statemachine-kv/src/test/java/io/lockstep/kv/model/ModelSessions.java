@@ -1,0 +1,138 @@
+package io.lockstep.kv.model;
+
+import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Failure.SessionRefused;
+import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Renewal;
+import io.lockstep.kv.command.RenewalResult;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.SessionRefusal;
+import io.lockstep.kv.command.TreeResult;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.Comparator;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Contract (ZooKeeper's protocol): the sessions. */
+final class ModelSessions {
+  /** A session that has not ended. */
+  static final class Session {
+    final LeaseId lease;
+    final Bytes password;
+    long connection;
+    long ttl;
+    long deadline;
+    String address = "";
+
+    Session(long id, Bytes password) {
+      lease = new LeaseId(id, 0);
+      this.password = password;
+    }
+  }
+
+  final TreeMap<Long, Session> open = new TreeMap<>();
+  private final KvModel model;
+
+  ModelSessions(KvModel model) {
+    this.model = model;
+  }
+
+  static boolean isUsedBy(Command command) {
+    return command instanceof Command.OfTree
+        || command instanceof Command.Renew renew
+            && renew.renewals().stream().anyMatch(Renewal.OfSession.class::isInstance);
+  }
+
+  Result execute(Command.OfTree command) {
+    if (model.access.mode == AuthMode.ENFORCE && !(command instanceof Command.CloseSession)) {
+      return new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
+    }
+    return switch (command) {
+      case Command.OpenSession c -> {
+        Failure full = model.quotaRefusal(1_000);
+        yield full != null
+            ? full
+            : connect(
+                new Session(model.index, c.passwordHash()),
+                c.timeoutMillis(),
+                c.origin().address());
+      }
+      case Command.ResumeSession c -> {
+        Session session = open.get(c.session());
+        if (session == null) {
+          yield new SessionRefused(SessionRefusal.ENDED);
+        }
+        yield session.password.equals(c.passwordHash())
+            ? connect(session, c.timeoutMillis(), c.origin().address())
+            : new SessionRefused(SessionRefusal.WRONG_PASSWORD);
+      }
+      case Command.CloseSession c -> {
+        Failure refusal = refusal(c.session(), c.connection());
+        if (refusal == null) {
+          end(open.get(c.session()));
+        }
+        yield refusal == null ? new Result.Done() : refusal;
+      }
+      case Command.WriteTree c -> {
+        Failure refusal = refusal(c.session(), c.connection());
+        yield refusal == null ? model.tree.write(c, open.get(c.session())) : refusal;
+      }
+    };
+  }
+
+  private Result connect(Session session, int timeout, String address) {
+    open.put(session.lease.index(), session);
+    session.connection++;
+    session.address = address;
+    session.ttl = timeout + 3L * Math.min(1_000, timeout / 10);
+    session.deadline = Math.max(session.deadline, model.now + session.ttl);
+    return new TreeResult.Connected(session.lease.index(), session.connection, timeout);
+  }
+
+  RenewalResult renew(Renewal.OfSession renewal) {
+    Failure refusal =
+        model.access.mode == AuthMode.ENFORCE
+            ? new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED)
+            : refusal(renewal.session(), renewal.connection());
+    if (refusal != null) {
+      return new RenewalResult.Refused(refusal);
+    }
+    Session session = open.get(renewal.session());
+    session.deadline = Math.max(session.deadline, model.now + session.ttl);
+    return new RenewalResult.Alive(session.lease, session.ttl, session.deadline - model.now);
+  }
+
+  private @Nullable Failure refusal(long id, long connection) {
+    if (!open.containsKey(id)) {
+      return new SessionRefused(SessionRefusal.ENDED);
+    }
+    return open.get(id).connection == connection ? null : new SessionRefused(SessionRefusal.MOVED);
+  }
+
+  /** Ends the sessions that are due, and that expire before {@code lease} if there is one. */
+  void expireBefore(ModelLeases.@Nullable Lease lease) {
+    open.values().stream()
+        .filter(one -> one.deadline < model.now)
+        .filter(
+            one ->
+                lease == null
+                    || one.deadline < lease.deadline
+                    || one.deadline == lease.deadline && one.lease.compareTo(lease.id) < 0)
+        .sorted(Comparator.comparingLong(one -> one.deadline))
+        .toList()
+        .forEach(this::end);
+  }
+
+  private void end(Session session) {
+    model.tree.removeNodesOf(session);
+    open.remove(session.lease.index());
+    model.leases.rememberEnd(session.lease, model.history.latestRevision());
+    model.history.close();
+  }
+
+  long firstDeadline() {
+    return open.values().stream().mapToLong(one -> one.deadline).min().orElse(Long.MAX_VALUE);
+  }
+}

@@ -1,0 +1,388 @@
+package io.lockstep.kv.model;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.AclEntry;
+import io.lockstep.kv.command.Command.WriteTree;
+import io.lockstep.kv.command.Identity;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Stat;
+import io.lockstep.kv.command.TreeError;
+import io.lockstep.kv.command.TreeResult;
+import io.lockstep.kv.command.TreeStep;
+import io.lockstep.kv.command.TreeWrite;
+import io.lockstep.kv.command.WriteOutcome;
+import io.lockstep.kv.command.WriteOutcome.StepResult;
+import io.lockstep.kv.model.ModelSessions.Session;
+import io.lockstep.kv.tree.Acl;
+import io.lockstep.kv.tree.NodeChange;
+import io.lockstep.kv.tree.NodeEvent;
+import io.lockstep.kv.tree.NodeKind;
+import io.lockstep.kv.tree.Tree;
+import io.lockstep.kv.tree.Znode;
+import io.lockstep.kv.work.WorkMeter;
+import io.lockstep.raft.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Contract (ZooKeeper's protocol): the nodes. It knows only the ids of {@code TreeGenerator}. */
+final class ModelTree {
+  private static final long NEVER = Long.MAX_VALUE;
+  private static final List<String> BUILT_IN =
+      List.of("/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota");
+
+  private static final class Node implements Cloneable {
+    NodeKind kind = NodeKind.PERSISTENT;
+    @Nullable Bytes data = Bytes.EMPTY;
+    Acl acl = Acl.OPEN;
+    long czxid;
+    long mzxid;
+    long pzxid;
+    long ctime;
+    long mtime;
+    int version;
+    int cversion;
+    int aversion;
+    int created;
+    long owner;
+    long ttl;
+    long due = NEVER;
+
+    Node copy() {
+      try {
+        return (Node) clone();
+      } catch (CloneNotSupportedException e) {
+        throw new AssertionError(e);
+      }
+    }
+  }
+
+  private static final class Refusal extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    final TreeError error;
+
+    Refusal(TreeError error) {
+      super(null, null, false, false);
+      this.error = error;
+    }
+  }
+
+  private final KvModel model;
+  private final long initialWeight;
+  private TreeMap<String, Node> nodes = new TreeMap<>();
+  private List<Identity> identities = List.of();
+  private @Nullable Session writer;
+
+  ModelTree(KvModel model) {
+    this.model = model;
+    BUILT_IN.forEach(path -> nodes.put(path, new Node()));
+    BUILT_IN.forEach(path -> node(path).cversion = -children(path).size());
+    node("/zookeeper/config").acl = acl(List.of(new AclEntry(1, Identity.ANYONE)));
+    node("/zookeeper/config").aversion = -1;
+    initialWeight = weightOfNodes();
+  }
+
+  Result write(WriteTree command, Session session) {
+    identities = command.identities();
+    writer = session;
+    return new TreeResult.Written(command.writes().stream().map(this::write).toList());
+  }
+
+  private WriteOutcome write(TreeWrite write) {
+    TreeMap<String, Node> saved = new TreeMap<>();
+    nodes.forEach((path, node) -> saved.put(path, node.copy()));
+    var answers = List.copyOf(model.answers.all);
+    List<StepResult> results = new ArrayList<>();
+    try {
+      write.steps().forEach(step -> results.add(apply(step)));
+      if (!write.onlyRemoves() && model.quotaRefusal(model.history.openWeight()) != null) {
+        long free = write.steps().stream().takeWhile(TreeStep::addsNothing).count();
+        results.subList((int) free, results.size()).clear();
+        throw new Refusal(TreeError.QUOTA_EXCEEDED);
+      }
+    } catch (Refusal e) {
+      nodes = saved;
+      model.answers.all.clear();
+      model.answers.all.addAll(answers);
+      model.history.discardOpenEvents();
+      return new WriteOutcome.Refused(model.revision(), results.size(), e.error);
+    }
+    model.history.close();
+    return new WriteOutcome.Applied(model.revision(), results);
+  }
+
+  private StepResult apply(TreeStep step) {
+    String path = step.path();
+    boolean findsParent = step instanceof TreeStep.Create || step instanceof TreeStep.Delete;
+    require(findsParent || isValid(path), TreeError.BAD_ARGUMENTS);
+    switch (step) {
+      case TreeStep.Create create -> {
+        return create(create);
+      }
+      case TreeStep.Delete delete -> {
+        require(hasParent(path) && !BUILT_IN.contains(path), TreeError.BAD_ARGUMENTS);
+        allowed(parentOf(path), AclEntry.DELETE);
+        requireVersion(node(path).version, delete.version());
+        require(children(path).isEmpty(), TreeError.NOT_EMPTY);
+        remove(path, NodeChange.DELETED);
+      }
+      case TreeStep.Check check ->
+          requireVersion(allowed(path, AclEntry.READ).version, check.version());
+      case TreeStep.SetData set -> {
+        Node node = allowed(path, AclEntry.WRITE);
+        requireVersion(node.version, set.version());
+        report(NodeChange.DATA_SET, path, node.acl, Acl.OPEN, znode(path));
+        setData(node, set.data());
+        node.version++;
+        return new StepResult("", stat(path));
+      }
+      case TreeStep.SetAcl set -> {
+        Acl acl = acl(set.acl());
+        Node node = allowed(path, AclEntry.ADMIN);
+        requireVersion(node.aversion, set.version());
+        report(NodeChange.ACL_SET, path, acl, Acl.OPEN, znode(path).withoutData());
+        node.acl = acl;
+        node.aversion++;
+        return new StepResult("", stat(path));
+      }
+    }
+    return StepResult.NONE;
+  }
+
+  private StepResult create(TreeStep.Create create) {
+    int flags = create.flags();
+    boolean ttlFits = flags >= 5 ? create.ttlMillis() > 0 : create.ttlMillis() < 0;
+    require(flags <= 6 && ttlFits && hasParent(create.path()), TreeError.BAD_ARGUMENTS);
+    Node node = new Node();
+    node.acl = acl(create.acl());
+    Node parent = allowed(parentOf(create.path()), AclEntry.CREATE);
+    boolean isNumbered = List.of(2, 3, 6).contains(flags);
+    String path =
+        create.path() + (isNumbered ? String.format(Locale.ROOT, "%010d", parent.created) : "");
+    require(isValid(path), TreeError.BAD_ARGUMENTS);
+    require(!nodes.containsKey(path), TreeError.NODE_EXISTS);
+    require(parent.owner == 0, TreeError.NO_CHILDREN_FOR_EPHEMERALS);
+    if (flags == 1 || flags == 3) {
+      node.kind = NodeKind.EPHEMERAL;
+      node.owner = Objects.requireNonNull(writer).lease.index();
+    } else if (flags >= 4) {
+      node.kind = flags == 4 ? NodeKind.CONTAINER : NodeKind.WITH_TTL;
+      node.ttl = Math.max(0, create.ttlMillis());
+    }
+    setData(node, create.data());
+    node.czxid = node.mzxid;
+    node.pzxid = node.mzxid;
+    node.ctime = node.mtime;
+    parent.pzxid = node.mzxid;
+    parent.created++;
+    parent.cversion++;
+    nodes.put(path, node);
+    report(NodeChange.CREATED, path, node.acl, parent.acl, null);
+    return new StepResult(path, stat(path));
+  }
+
+  private void setData(Node node, @Nullable Bytes data) {
+    node.data = data;
+    node.mzxid = model.history.next();
+    node.mtime = model.clock.stamp().timeMillis();
+    node.due = node.ttl > 0 ? model.now + node.ttl : node.due;
+  }
+
+  private void remove(String path, NodeChange change) {
+    Node parent = node(parentOf(path));
+    report(change, path, node(path).acl, parent.acl, znode(path));
+    nodes.remove(path);
+    parent.cversion++;
+    parent.pzxid = model.history.next();
+    if (parent.kind != NodeKind.PERSISTENT && children(parentOf(path)).isEmpty()) {
+      parent.due = Math.max(parent.ttl > 0 ? parent.due : 0, model.now + 2_000);
+    }
+  }
+
+  void removeNodesOf(Session session) {
+    writer = session;
+    nodes.keySet().stream()
+        .filter(path -> node(path).owner == session.lease.index())
+        .sorted(Comparator.comparing(ModelTree::key))
+        .toList()
+        .forEach(path -> remove(path, NodeChange.ENDED));
+  }
+
+  /** A command leaves due nodes to an empty entry for ten seconds. */
+  void removeDue(boolean isCommand) {
+    writer = null;
+    if (isCommand && firstDue() >= model.now - 10_000) {
+      return;
+    }
+    while (firstDue() < model.now) {
+      Comparator<String> order = Comparator.comparingLong(this::due);
+      remove(
+          nodes.keySet().stream().min(order.thenComparing(ModelTree::key)).orElseThrow(),
+          NodeChange.ENDED);
+      model.history.close();
+    }
+  }
+
+  long firstDue() {
+    return nodes.keySet().stream().mapToLong(this::due).min().orElseThrow();
+  }
+
+  private long due(String path) {
+    return node(path).due != NEVER && children(path).isEmpty() ? node(path).due : NEVER;
+  }
+
+  private void report(NodeChange change, String path, Acl acl, Acl parent, @Nullable Znode old) {
+    long session = writer == null ? 0 : writer.lease.index();
+    String address = writer == null ? "" : writer.address;
+    boolean repeats = parent.equals(model.history.lastParentAcl());
+    model.history.node(
+        new NodeEvent(change, path, node(path).kind, acl, parent, repeats, old, session, address));
+  }
+
+  /** Computes the entries itself, and takes only the object from the state machine. */
+  private Acl acl(List<AclEntry> requested) {
+    List<AclEntry> entries = new ArrayList<>();
+    require(!requested.isEmpty(), TreeError.INVALID_ACL);
+    for (AclEntry entry : requested.stream().distinct().toList()) {
+      Identity id = entry.identity();
+      List<Identity> named =
+          switch (id.scheme()) {
+            case "auth" -> identities.stream().filter(one -> !one.scheme().equals("ip")).toList();
+            case "ip", "x509" -> List.of(id);
+            case "world" -> id.id().equals("anyone") ? List.of(id) : List.of();
+            case "digest" -> id.id().split(":", 0).length == 2 ? List.of(id) : List.of();
+            default -> List.of();
+          };
+      require(!named.isEmpty(), TreeError.INVALID_ACL);
+      named.forEach(one -> entries.add(new AclEntry(entry.rights(), one)));
+    }
+    Acl acl = Objects.requireNonNull(Acl.requested(requested, identities, new WorkMeter()));
+    assertEquals(entries, acl.entries());
+    return acl;
+  }
+
+  private Node allowed(String path, int right) {
+    List<Identity> all = new ArrayList<>(identities);
+    all.add(Identity.ANYONE);
+    if (all.contains(new Identity("ip", "10.0.0.1"))) {
+      all.add(new Identity("ip", "10.0.0.0/8"));
+    }
+    require(
+        node(path).acl.entries().stream()
+            .anyMatch(entry -> (entry.rights() & right) != 0 && all.contains(entry.identity())),
+        TreeError.NO_AUTH);
+    return node(path);
+  }
+
+  private Node node(String path) {
+    require(nodes.containsKey(path), TreeError.NO_NODE);
+    return nodes.get(path);
+  }
+
+  private List<String> below(String path) {
+    String prefix = path.equals("/") ? path : path + "/";
+    return nodes.subMap(prefix, false, prefix + Character.MAX_VALUE, false).keySet().stream()
+        .map(other -> other.substring(prefix.length()))
+        .toList();
+  }
+
+  private List<String> children(String path) {
+    return below(path).stream().filter(name -> !name.contains("/")).toList();
+  }
+
+  private Stat stat(String path) {
+    Node n = node(path);
+    int length = n.data == null ? 0 : n.data.length();
+    int count = children(path).size();
+    return new Stat(
+        n.czxid,
+        n.mzxid,
+        n.ctime,
+        n.mtime,
+        n.version,
+        n.cversion,
+        n.aversion,
+        n.owner,
+        length,
+        count,
+        n.pzxid);
+  }
+
+  private Znode znode(String path) {
+    Node n = node(path);
+    return new Znode(
+        key(path),
+        n.czxid,
+        n.ctime,
+        new Znode.Content(n.data, n.version, n.mzxid, n.mtime),
+        n.acl,
+        n.aversion,
+        new Znode.Children(children(path).size(), n.created, n.pzxid),
+        new Znode.Lifetime(n.kind, n.owner, n.ttl, n.due));
+  }
+
+  private static Bytes key(String path) {
+    int name = path.lastIndexOf('/') + 1;
+    return Bytes.utf8(path.equals("/") ? "" : new StringBuilder(path).insert(name, '\0') + "");
+  }
+
+  private static String parentOf(String path) {
+    return path.lastIndexOf('/') == 0 ? "/" : path.substring(0, path.lastIndexOf('/'));
+  }
+
+  private static boolean hasParent(String path) {
+    return path.contains("/") && !path.contains("\0");
+  }
+
+  private static boolean isValid(String path) {
+    return path.equals("/") || path.matches("(/(?!\\.\\.?(/|$))[^/\\x00-\\x1f\\x7f-\\x9f]+)+");
+  }
+
+  private static void requireVersion(int version, int expected) {
+    require(expected == -1 || expected == version, TreeError.BAD_VERSION);
+  }
+
+  private static void require(boolean condition, TreeError error) {
+    if (!condition) {
+      throw new Refusal(error);
+    }
+  }
+
+  long weight() {
+    return weightOfNodes() - initialWeight + 1_000L * model.sessions.open.size();
+  }
+
+  private long weightOfNodes() {
+    return nodes.keySet().stream().mapToLong(path -> znode(path).weightBytes()).sum();
+  }
+
+  /** Checks each read of the tree. */
+  void compare(KvView view) {
+    Tree tree = view.tree();
+    long bytes = 0;
+    for (String path : nodes.keySet()) {
+      assertEquals(znode(path), tree.node(path), path);
+      assertEquals(stat(path), tree.node(path).stat(), path);
+      assertEquals(children(path), tree.children(path, null, Integer.MAX_VALUE), path);
+      assertEquals(below(path).size(), tree.countBelow(path), path);
+      bytes += Bytes.utf8(path).length() + stat(path).dataLength();
+    }
+    int ephemerals = (int) nodes.values().stream().filter(node -> node.owner != 0).count();
+    assertEquals(
+        new Tree.Totals(nodes.size(), ephemerals, model.sessions.open.size(), bytes),
+        tree.totals());
+    model.sessions.open.forEach(
+        (id, session) -> {
+          assertEquals(session.deadline - model.now, view.sessionMillisLeft(id));
+          assertEquals(
+              nodes.keySet().stream().filter(path -> node(path).owner == id).toList(),
+              tree.session(id).ephemerals("", null, Integer.MAX_VALUE));
+        });
+  }
+}
