@@ -1,6 +1,7 @@
 package io.lockstep.ops.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.ops.config.ExitCode;
 import java.io.IOException;
@@ -30,6 +31,15 @@ class SystemdUnitTest {
   @Test
   void stopOfANodeIsASuccess() throws IOException {
     assertEquals(Set.of(STOPPED_BY_SIGTERM), statuses("SuccessExitStatus"));
+  }
+
+  @Test
+  void backupUnitWritesToTheFolderThatThePackageCreates() throws IOException {
+    String unit = Files.readString(Path.of("src/main/systemd/lockstep-backup.service"));
+    String folder = unit.replaceFirst("(?s).*\nExecStart=\\S+ backup run --to (\\S+).*", "$1");
+    assertTrue(unit.contains("\nReadWritePaths=" + folder + "\n"), folder);
+    String postinst = Files.readString(Path.of("../packaging/debian/lockstep/postinst"));
+    assertTrue(postinst.contains("-o lockstep -g lockstep -m 0700 " + folder + "\n"), folder);
   }
 
   @Test

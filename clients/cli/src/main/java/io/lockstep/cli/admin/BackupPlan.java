@@ -12,7 +12,8 @@ import java.time.Instant;
 record BackupPlan(String name, Duration every, Duration ttl) {
   /** The start of the period that contains this time. Periods count from 1970. */
   Instant periodOf(Instant time) {
-    return time.minusMillis(Math.floorMod(time.toEpochMilli(), every.toMillis()));
+    long millis = time.toEpochMilli();
+    return Instant.ofEpochMilli(millis - Math.floorMod(millis, every.toMillis()));
   }
 
   Duration untilNextPeriod(Instant time) {
