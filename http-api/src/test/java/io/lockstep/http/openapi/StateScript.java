@@ -423,6 +423,12 @@ final class StateScript {
     request(200, "GET", "/v1/cluster", "");
     request(200, "DELETE", schedule, "");
     request(404, "DELETE", schedule, "");
+    for (int i = 0; i <= 16; i++) {
+      request(i < 16 ? 200 : 422, "POST", schedule + i + ":claim", "{\"every\":\"1h\"}");
+    }
+    for (int i = 0; i < 16; i++) {
+      request(200, "DELETE", schedule + i, "");
+    }
   }
 
   private void sequences() throws IOException {

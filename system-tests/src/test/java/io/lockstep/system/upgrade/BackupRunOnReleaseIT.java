@@ -53,7 +53,7 @@ class BackupRunOnReleaseIT {
       run("auth mode enforce", socket).ok();
       CliRun unclaimed = backup("b", "--name=narrow");
       assertTrue(unclaimed.ok().startsWith("Saved"));
-      assertTrue(unclaimed.err().contains("lacks the permission once:write"), unclaimed.err());
+      assertTrue(unclaimed.err().contains("needs the permissions once:write"), unclaimed.err());
       assertEquals(DONE, backup("b", "--name=narrow").ok());
     }
   }

@@ -1,6 +1,5 @@
 package io.lockstep.cli.admin;
 
-import io.lockstep.cli.common.Failures;
 import io.lockstep.cli.common.Output;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.ApiResponse;
@@ -96,7 +95,8 @@ final class BackupClaims {
       if (e.code().equals("period-running")) {
         return new NotClaimed(false, Duration.ofMillis(e.problem().number("expires_in_ms", 0)));
       }
-      if (e.status() != 403 && !e.code().endsWith("quota-exceeded")) {
+      // A client without credentials gets 401 if the user anonymous lacks the permission.
+      if (e.status() != 401 && e.status() != 403 && !e.code().endsWith("quota-exceeded")) {
         throw e;
       }
       warnOnce(
@@ -104,7 +104,8 @@ final class BackupClaims {
               + " claim of '"
               + name
               + "': "
-              + (e.status() == 403 ? Failures.of(e).getMessage() : e.code()));
+              + e.code()
+              + ". It needs the permissions once:write and lease:write, and room in the quotas");
       return new Claimed(new UnrecordedClaim(null), cluster, now);
     }
   }
