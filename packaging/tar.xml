@@ -113,6 +113,10 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${project.basedir}/../SECURITY.md</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${project.basedir}/../CHANGELOG.md</source>
       <fileMode>0644</fileMode>
     </file>

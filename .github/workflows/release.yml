@@ -66,6 +66,5 @@ jobs:
           GH_REPO: ${{ github.repository }}
         run: |
           tar -xzf "dist/lockstep-cli-${GITHUB_REF_NAME#v}.tar.gz" --strip-components 1
-          awk '/^## / { section++; next } section == 1' CHANGELOG.md |
-            sed "s|](docs/|]($GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME/docs/|g" > notes.md
+          awk '/^## / { section++; next } section == 1' CHANGELOG.md > notes.md
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "Lockstep ${GITHUB_REF_NAME#v}" --notes-file notes.md dist/*

@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# Restarts the pods of lockstep.yaml one at a time, in the current namespace of kubectl.
+# Restarts the members one at a time, in the current namespace of kubectl.
 #
-#   restart.sh [POD...]    default: all pods
+#   restart.sh [POD...]    default: all members
 #
+# RELEASE names the Helm release, if that is not lockstep.
 # It evicts the pods, so the disruption budget keeps it from stopping one while another is not ready.
 set -euo pipefail
+label=app=${RELEASE:-lockstep}
 
 field() { # field POD JSONPATH: prints nothing if the pod does not exist
   kubectl get pod "$1" --ignore-not-found -o "jsonpath=$2"
@@ -18,7 +20,7 @@ evict() { # evict NAMESPACE POD
       printf '%s\n' "$answer" >&2
       exit 1
     fi
-    [ -n "$told" ] || echo "Waiting until the other pods are ready. To list them: kubectl get pods -l app=lockstep"
+    [ -n "$told" ] || echo "Waiting until the other pods are ready. To list them: kubectl get pods -l $label"
     told=yes
     sleep 2
   done
@@ -38,9 +40,9 @@ restart() { # restart POD
   echo "$1 is ready"
 }
 
-pods=${*:-$(kubectl get pods -l app=lockstep -o 'jsonpath={.items[*].metadata.name}')}
+pods=${*:-$(kubectl get pods -l "$label" -o 'jsonpath={.items[*].metadata.name}')}
 if [ -z "$pods" ]; then
-  echo "No pod in this namespace has the label app=lockstep. Choose the namespace with: kubectl config set-context --current --namespace NAME" >&2
+  echo "No pod in this namespace has the label $label. Set RELEASE to the name of the Helm release, or choose the namespace with: kubectl config set-context --current --namespace NAME" >&2
   exit 1
 fi
 for pod in $pods; do

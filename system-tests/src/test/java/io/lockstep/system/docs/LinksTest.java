@@ -10,11 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,10 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 class LinksTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Set<String> NOT_SOURCES = Set.of("target", "dist", "data", "node_modules");
-  private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
-  private static final Pattern CODE_SPAN = Pattern.compile("`[^`\n]*`");
-  private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)");
-  private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
   @Test
   void noPageHasABrokenLink() throws IOException {
@@ -53,40 +46,9 @@ class LinksTest {
   }
 
   private static List<String> brokenLinks(Path page) throws IOException {
-    String prose = CODE_SPAN.matcher(withoutCodeBlocks(page)).replaceAll("");
     // The packages install this page beside the folder docs.
     Path folder = page.equals(ROOT.resolve("packaging/README.md")) ? ROOT : page.getParent();
-    List<String> broken = new ArrayList<>();
-    for (String link : matches(RELATIVE_LINK, prose)) {
-      String[] parts = link.split("#", 2);
-      Path target = parts[0].isEmpty() ? page : folder.resolve(parts[0]);
-      if (!Files.exists(target) || (parts.length == 2 && !anchors(target).contains(parts[1]))) {
-        broken.add(link);
-      }
-    }
-    return broken;
-  }
-
-  /** The anchors of the headings, by GitHub's rules. A repeated heading gets a number. */
-  private static Set<String> anchors(Path page) throws IOException {
-    Set<String> anchors = new HashSet<>();
-    for (String heading : matches(HEADING, withoutCodeBlocks(page))) {
-      String name =
-          heading.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-');
-      String anchor = name;
-      for (int number = 1; !anchors.add(anchor); number++) {
-        anchor = name + "-" + number;
-      }
-    }
-    return anchors;
-  }
-
-  private static String withoutCodeBlocks(Path page) throws IOException {
-    return CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
-  }
-
-  private static List<String> matches(Pattern pattern, String text) {
-    return pattern.matcher(text).results().map(match -> match.group(1)).toList();
+    return Links.broken(page, folder);
   }
 
   /** Skips the output of builds and nodes, which other tests may change meanwhile. */

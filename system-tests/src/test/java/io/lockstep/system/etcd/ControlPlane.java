@@ -20,13 +20,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A Kubernetes API server and a controller manager on loopback, with an administrator's client. */
-final class ControlPlane implements AutoCloseable {
-  static final String CORE = "/api/v1/namespaces/default/";
+public final class ControlPlane implements AutoCloseable {
+  public static final String CORE = "/api/v1/namespaces/default/";
   static final String DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
   private static final Path API_SERVER = Program.KUBERNETES.resolve("kube-apiserver");
   private static final String TOKEN = "administrator";
 
   private final Path folder;
+  private final String controllers;
   private final int port = Ports.free();
   private final String url = "https://127.0.0.1:" + port;
   private final List<Program> programs = new ArrayList<>();
@@ -34,15 +35,26 @@ final class ControlPlane implements AutoCloseable {
   private int starts;
 
   ControlPlane(Path folder) {
-    this.folder = folder;
+    this(folder, "deployment,replicaset");
   }
 
-  static void assumeInstalled() {
+  /** Runs these controllers, and those for service accounts and garbage. */
+  public ControlPlane(Path folder, String controllers) {
+    this.folder = folder;
+    this.controllers = controllers;
+  }
+
+  /** The file with which kubectl and Helm act as the administrator. */
+  public Path kubeconfig() {
+    return folder.resolve("kubeconfig");
+  }
+
+  public static void assumeInstalled() {
     Program.assumeInstalled(API_SERVER);
   }
 
   /** Starts both programs. The API server creates its certificate at the first start. */
-  void start(List<URI> etcdServers, String... options) throws Exception {
+  public void start(List<URI> etcdServers, String... options) throws Exception {
     Files.writeString(folder.resolve("tokens.csv"), TOKEN + ",admin,admin,system:masters\n");
     List<String> arguments = new ArrayList<>(List.of(options));
     arguments.addAll(
@@ -74,7 +86,7 @@ final class ControlPlane implements AutoCloseable {
 
   private void startControllerManager() throws IOException {
     Files.writeString(
-        folder.resolve("kubeconfig"),
+        kubeconfig(),
         """
         apiVersion: v1
         kind: Config
@@ -90,7 +102,7 @@ final class ControlPlane implements AutoCloseable {
             "--kubeconfig=kubeconfig",
             "--bind-address=127.0.0.1",
             "--secure-port=0",
-            "--controllers=deployment,replicaset,serviceaccount,garbagecollector",
+            "--controllers=serviceaccount,garbagecollector," + controllers,
             "--leader-elect-lease-duration=120s",
             "--leader-elect-renew-deadline=100s",
             // A later controller manager need not wait for the lease of a killed one.
@@ -108,7 +120,7 @@ final class ControlPlane implements AutoCloseable {
   }
 
   /** Sends JSON in which {@code '} stands for {@code "}. */
-  HttpResponse<String> send(String method, String path, String json)
+  public HttpResponse<String> send(String method, String path, String json)
       throws IOException, InterruptedException {
     return http.send(request(method, path, json), HttpResponse.BodyHandlers.ofString());
   }
@@ -120,7 +132,7 @@ final class ControlPlane implements AutoCloseable {
     return new ObjectMapper().readTree(response.body());
   }
 
-  JsonNode get(String path) throws IOException, InterruptedException {
+  public JsonNode get(String path) throws IOException, InterruptedException {
     return call("GET", path, "");
   }
 

@@ -159,6 +159,32 @@ class InstallIT {
   }
 
   @Test
+  void checksumsCoverTheChart() throws Exception {
+    String sums = Files.readString(shared.resolve("dist/SHA256SUMS"));
+    assertTrue(sums.contains("  lockstep-chart-" + VERSION + ".tgz\n"), sums);
+  }
+
+  @Test
+  void archivesAndDebianPackagesHaveNoBrokenLink() throws Exception {
+    String script =
+        """
+        unpack() { # unpack FILE
+          case $1 in *.deb) dpkg-deb --fsys-tarfile "$1" ;; *) zcat "$1" ;; esac |
+            tar -x --one-top-level="${1##*/}" --exclude=runtime --exclude='*/lib/*.jar'
+        }
+        for file in "$DIST"/lockstep-{,cli-}"$VERSION"*.tar.gz "$DIST"/*.deb; do
+          unpack "$file"
+        done
+        find . -name CHANGELOG.md -printf '%h\\n'
+        """;
+    List<Path> programs = user.run(script).lines().map(home::resolve).toList();
+    assertEquals(8, programs.size(), programs::toString);
+    for (Path program : programs) {
+      PackagedManual.assertLinksWork(program);
+    }
+  }
+
+  @Test
   void billOfMaterialsHasTheHashOfEachJar() throws Exception {
     String bill = Files.readString(shared.resolve("dist/lockstep-" + VERSION + ".cdx.json"));
     for (String line : user.run("sha256sum \"$SERVER\"/lib/{,cli/}*.jar").lines().toList()) {

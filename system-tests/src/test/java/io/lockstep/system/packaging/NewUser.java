@@ -37,11 +37,20 @@ final class NewUser {
 
   /** Runs a bash script in the home folder, and returns its output. No command of it may fail. */
   String run(String script) throws IOException, InterruptedException {
-    List<String> arguments = environment();
-    arguments.addAll(List.of("/bin/bash", "-euo", "pipefail", "-c", script));
-    try (Program program = new Program(home, Path.of("/usr/bin/env"), arguments)) {
+    try (Program program = start(script)) {
       return program.ok();
     }
+  }
+
+  /** Starts a bash script in the home folder. It ends at the first command that fails. */
+  Program start(String script) throws IOException {
+    return start(List.of("/bin/bash", "-euo", "pipefail", "-c", script));
+  }
+
+  Program start(List<String> command) throws IOException {
+    List<String> arguments = environment();
+    arguments.addAll(command);
+    return new Program(home, Path.of("/usr/bin/env"), arguments);
   }
 
   /** Starts an empty node with this launcher, and names it in {@code LOCKSTEP_ENDPOINTS}. */

@@ -54,6 +54,12 @@ class ReleaseFilesTest {
   }
 
   @Test
+  void pythonPageInstallsTheWheelOfTheReleaseFirst() {
+    String page = Checkout.read("docs/reference/python-client.md");
+    assertTrue(page.contains("```\npip install lockstep_client-*.whl\n"));
+  }
+
+  @Test
   void commitComesFromGitOrFromItsArchive() throws Exception {
     assumeTrue(Files.exists(TOP.resolve(".git")), "a source archive has replaced the placeholder");
     String script =

@@ -1,0 +1,1 @@
+../../../../ops/src/main/prometheus/lockstep.rules.yml

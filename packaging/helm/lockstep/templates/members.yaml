@@ -1,0 +1,108 @@
+{{- /* Existing volumes depend on the names, the selector and the claim template. Do not change them. */ -}}
+{{- $name := .Release.Name }}
+{{- range $index, $id := splitList " " (include "lockstep.ids" .Values.members) }}
+{{- $zone := include "lockstep.zone" (list $ $id) }}
+---
+# Each member has its own StatefulSet, so that its pod mounts only its own private key.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}-{{ $id }}
+  labels: {app: {{ quote $name }}, member: {{ $id }}}
+  {{- if ge $index 3 }}
+  # A rollback to fewer members must not stop voters.
+  annotations: {helm.sh/resource-policy: keep}
+  {{- end }}
+spec:
+  replicas: 1
+  serviceName: {{ $name }}-peers
+  # A rolling update ignores the disruption budget and could stop a majority. After a change, run restart.sh.
+  updateStrategy: {type: OnDelete}
+  selector:
+    matchLabels: {app: {{ quote $name }}, member: {{ $id }}}
+  template:
+    metadata: {{- include "lockstep.podMetadata" (list $ (dict "app" $name "member" $id)) | nindent 6 }}
+    spec:
+      terminationGracePeriodSeconds: 30
+      {{- include "lockstep.pod" $ | nindent 6 }}
+      affinity:
+        {{- with $zone }}
+        {{- include "lockstep.zoneAffinity" . | nindent 8 }}
+        {{- end }}
+        podAntiAffinity:
+          {{- if $.Values.oneMemberPerMachine }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app: {{ quote $name }}}
+          {{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {app: {{ quote $name }}}
+          {{- end }}
+      containers:
+        - name: lockstep
+          image: {{ include "lockstep.image" $ | quote }}
+          {{- include "lockstep.container" $ | nindent 10 }}
+          # A node exits with 143 after SIGTERM. tini turns that into 0, so that a clean stop does not show as Error.
+          command: [tini, -e, "143", --, /opt/lockstep/bin/lockstep]
+          args:
+            - node
+            - --id=$(MEMBER)
+            - --data=/var/lib/lockstep/data
+            - --client=0.0.0.0:8400
+            - --client-url=https://$(POD).{{ $name }}-peers:8400
+            - --peer=0.0.0.0:8500
+            - --peer-address=$(POD).{{ $name }}-peers:8500
+            # These members form the cluster if all their volumes are empty. Otherwise an empty member joins.
+            - --cluster={{ include "lockstep.founders" $ }}
+            - --join=https://{{ $name }}:8400
+            - --tls=/etc/lockstep/tls
+            {{- with $zone }}
+            - --zone={{ . }}
+            {{- end }}
+            {{- range $.Values.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          env:
+            - name: POD
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - name: MEMBER
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['member']"}
+            - {name: LOCKSTEP_HEAP, value: {{ $.Values.heap }}}
+            {{- with $.Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          ports:
+            - {name: client, containerPort: 8400}
+            - {name: peer, containerPort: 8500}
+          resources: {{- toYaml $.Values.resources | nindent 12 }}
+          # /livez and /readyz need no client certificate. A node that waits for others is alive, but not ready.
+          startupProbe:
+            httpGet: {path: /livez, port: client, scheme: HTTPS}
+            periodSeconds: 2
+            failureThreshold: 60
+          livenessProbe:
+            httpGet: {path: /livez, port: client, scheme: HTTPS}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: client, scheme: HTTPS}
+            periodSeconds: 5
+            timeoutSeconds: 2
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/lockstep}
+            - {name: tls, mountPath: /etc/lockstep/tls, readOnly: true}
+      volumes:
+        - {name: tls, secret: {secretName: {{ $name }}-{{ $id }}-tls, defaultMode: 0440}}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec: {{- include "lockstep.claim" $.Values.storage | nindent 8 }}
+{{- end }}

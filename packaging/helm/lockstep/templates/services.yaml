@@ -1,0 +1,24 @@
+{{- $name := .Release.Name -}}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ quote $name }}
+  labels: {app: {{ quote $name }}}
+spec:
+  selector: {app: {{ quote $name }}}
+  ports:
+    - {name: client, port: 8400, targetPort: client}
+---
+# Gives each pod a name, such as {{ $name }}-n1-0.{{ $name }}-peers. Names must resolve before the pods are ready, because nodes need each other to become ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-peers
+  labels: {app: {{ quote $name }}}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: {{ quote $name }}}
+  ports:
+    - {name: client, port: 8400, targetPort: client}
+    - {name: peer, port: 8500, targetPort: peer}

@@ -1,0 +1,153 @@
+package io.lockstep.system.packaging;
+
+import static io.lockstep.system.packaging.Checkout.VERSION;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockstep.system.harness.Program;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks the packed Helm chart without Kubernetes. */
+class HelmChartIT {
+  private static final String TEMPLATE = "helm template lockstep lockstep-chart-*.tgz ";
+
+  @TempDir static Path home;
+  private static NewUser user;
+
+  @BeforeAll
+  static void pack() throws Exception {
+    user = Chart.user(home);
+  }
+
+  @Test
+  void lintAcceptsTheDefaultsEveryOptionAndTheValuesOfThePage() throws Exception {
+    List<String> blocks = List.of("repository:", "certManager:", "backup:\n", "prometheus:");
+    Files.write(home.resolve("page.yaml"), blocks.stream().map(Chart::block).toList());
+    String script =
+        """
+        for values in /dev/null "$FIXTURES/every-option.yaml" page.yaml; do
+          helm lint --strict --kube-version 1.27.0 lockstep-chart-*.tgz -f "$values"
+          helm template lockstep lockstep-chart-*.tgz -f "$values" > /dev/null
+        done
+        """;
+    assertEquals(List.of("0", "0", "0"), all("linted, (\\d+) chart", user.run(script)));
+  }
+
+  @Test
+  void packedChartHasTheVersionAndDoesNotDependOnTheClock() throws Exception {
+    String chart = user.run("helm show chart lockstep-chart-" + VERSION + ".tgz");
+    assertEquals(List.of(VERSION, VERSION), all("(?m)^(?:version|appVersion): (.*)", chart));
+    assertEquals(List.of("lockstep:" + VERSION), distinct("image: \"(.*)\"", user.run(TEMPLATE)));
+    String listing = user.run("tar --utc --full-time -tvzf lockstep-chart-*.tgz");
+    String time = Checkout.property("project.build.outputTimestamp").replaceAll("[TZ]", " ");
+    assertEquals(List.of(time), distinct("(\\d{4}-\\S+ \\S+ )", listing));
+  }
+
+  @Test
+  void exampleIsTheOutputOfTheChart() throws Exception {
+    assertEquals(
+        user.run("\"$TOP/packaging/helm/print-example\""),
+        Checkout.read("examples/kubernetes/lockstep.yaml"),
+        "run packaging/helm/print-example > examples/kubernetes/lockstep.yaml");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          members=1                            | /members
+          members=8                            | /members
+          members=three                        | /members
+          members=null                         | members
+          replicas=3                           | replicas
+          storage.class=fast                   | class
+          storage.size=20GB                    | /storage/size
+          heap=1Gi                             | /heap
+          heap=64m                             | at least 128m
+          heap=2g                              | needs 2816Mi
+          resources.limits.memory=1.5G         | needs 1536Mi
+          image.pullPolicy=always              | /image/pullPolicy
+          zones={a,a}                          | /zones
+          zones={a b}                          | /zones/0
+          backup.every=7h                      | /backup/every
+          backup.keep=30m                      | /backup/keep
+          certManager.enabled=true             | needs certManager.issuer.name
+          extraArgs={--cluster}                | /extraArgs/0
+          extraArgs={--cluster=n1=a:1}         | the chart controls this option
+          extraArgs={--data=/tmp}              | the chart controls this option
+          extraArgs={--zone=a},zones={b}       | zones sets this option
+          extraEnv[0].name=MEMBER              | the chart controls this variable
+          podLabels.app=other                  | selects pods by this label
+          """)
+  void wrongValueIsRefusedWithItsCause(String value, String cause) throws Exception {
+    try (Program helm = user.start(TEMPLATE + "--set '" + value + "'")) {
+      helm.failsWith(cause);
+    }
+  }
+
+  @Test
+  void releaseNameThatCannotNameAServiceIsRefused() throws Exception {
+    try (Program helm = user.start("helm template lock.step lockstep-chart-*.tgz")) {
+      helm.failsWith("cannot name a Service");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3,3", "4,3", "5,5", "6,5", "7,7"})
+  void allMembersShareTheLongestOddListOfFounders(int members, int founders) throws Exception {
+    String objects = user.run(TEMPLATE + "--set members=" + members);
+    List<String> lists = distinct("--cluster=(.*)", objects);
+    assertEquals(1, lists.size(), lists::toString);
+    assertEquals(founders, lists.getFirst().split(",").length);
+    assertEquals(members, all("type: (OnDelete)", objects).size());
+    assertEquals(members, distinct("secretName: (\\S+)", objects).size());
+    assertEquals(List.of(String.valueOf(members - 1)), all("minAvailable: (\\d+)", objects));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5m,1-59/5 * * * *", "1h,1 */1 * * *", "24h,1 */24 * * *"})
+  void backupRunsOnceInEachPeriod(String every, String schedule) throws Exception {
+    String values = "--set backup.enabled=true,backup.every=" + every;
+    String job = user.run(TEMPLATE + "-s templates/backup.yaml " + values);
+    assertEquals(List.of(schedule), all("schedule: (.*)", job));
+    assertEquals(List.of(every), all("--every=(.*)", job));
+  }
+
+  @Test
+  void backupsAndRestoresUseAnExistingClaim() throws Exception {
+    String values = "--set backup.enabled=true,backup.storage.existingClaim=mine";
+    String objects = user.run(TEMPLATE + values);
+    assertFalse(objects.contains("kind: PersistentVolumeClaim"), objects);
+    assertEquals(List.of("mine", "mine"), all("backups, .*claimName: \"(\\w+)", objects));
+  }
+
+  @Test
+  void pageNamesOnlyValuesThatExist() throws Exception {
+    String page = Checkout.read("docs/how-to/run-on-kubernetes.md");
+    List<String> names = all("`((?:image|storage|backup|certManager)\\.\\w+)", page);
+    assertFalse(names.isEmpty());
+    String values = user.run("helm show values lockstep-chart-*.tgz");
+    for (String name : names) {
+      String nested = "(?m)^" + name.replace(".", ":\n(  .*\n)*  ") + ":";
+      assertTrue(Pattern.compile(nested).matcher(values).find(), name);
+    }
+  }
+
+  private static List<String> all(String pattern, String text) {
+    return Pattern.compile(pattern).matcher(text).results().map(match -> match.group(1)).toList();
+  }
+
+  private static List<String> distinct(String pattern, String text) {
+    return all(pattern, text).stream().distinct().toList();
+  }
+}

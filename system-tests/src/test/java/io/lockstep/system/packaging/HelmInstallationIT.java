@@ -1,0 +1,335 @@
+package io.lockstep.system.packaging;
+
+import static io.lockstep.system.packaging.Chart.block;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockstep.system.etcd.ControlPlane;
+import io.lockstep.system.harness.EtcdServer;
+import io.lockstep.system.harness.Program;
+import io.lockstep.system.harness.Tools;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.yaml.snakeyaml.Yaml;
+
+/**
+ * Follows docs/how-to/run-on-kubernetes.md with a real API server and real controllers. The pods of
+ * the namespace {@code default} run as processes, and those of other namespaces do not run.
+ */
+@Timeout(900)
+@Isolated("the API server and the members fill both processors")
+class HelmInstallationIT {
+  private static final String CONTROLLERS =
+      "statefulset,job,disruption,persistentvolumeclaim-protection-controller";
+  private static final String UPGRADE = block("helm upgrade").strip();
+  private static final String PODS = "kubectl get pods -l app=lockstep -o " + uids();
+  private static final String CLAIMS = "kubectl get pvc -l app=lockstep -o " + uids();
+  private static final String AWAIT_READY =
+      "kubectl wait statefulset -l app=lockstep --for=jsonpath={.status.readyReplicas}=1"
+          + " --timeout=5m";
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  @TempDir static Path folder;
+  private static Path home;
+  private static EtcdServer etcd;
+  private static ControlPlane kubernetes;
+  private static PodRunner pods;
+  private static NewUser user;
+
+  @BeforeAll
+  static void start() throws Exception {
+    ControlPlane.assumeInstalled();
+    Tools.require("tini", "tini");
+    Tools.require("curl", "curl");
+    home = Files.createDirectory(folder.resolve("home"));
+    user = Chart.user(home);
+    // Creates the class cache, which the image has too, and then fails for the missing options.
+    user.run("lockstep node || [ $? = 2 ]");
+    etcd = new EtcdServer(Program.ETCD.resolve("etcd"), folder);
+    kubernetes = new ControlPlane(folder, CONTROLLERS);
+    pods = new PodRunner(kubernetes, folder);
+    kubernetes.start(List.of(URI.create(etcd.url())));
+    pods.connect(user).set("LOCKSTEP_CERTS", "alice").set("LOCKSTEP_TIMEOUT", "2m");
+    user.set("LOCKSTEP_ENDPOINTS", "https://lockstep:" + pods.clientPort());
+    user.set("KUBECONFIG", kubernetes.kubeconfig());
+    useNamespace("default");
+    run(block("certs ca"));
+    run("lockstep certs user alice --ca ca --out alice");
+  }
+
+  @AfterAll
+  static void stop() {
+    if (pods != null) {
+      pods.close();
+      kubernetes.close();
+      etcd.close();
+    }
+  }
+
+  @Test
+  void apiServerAcceptsEveryOption() throws Exception {
+    useNamespace("options");
+    run(
+        """
+        kubectl apply -f "$FIXTURES/definitions.yaml"
+        kubectl wait crd --all --for=condition=established --timeout=2m
+        options=(other lockstep-chart-*.tgz -f "$FIXTURES/every-option.yaml")
+        helm template "${options[@]}" | kubectl create --dry-run=server --validate=strict -f -
+        helm install "${options[@]}"
+        kubectl create job backup --from=cronjob/other-backup
+        kubectl create job restore --from=cronjob/other-restore
+        """);
+    awaitPods(5 + 2);
+
+    String zones = "{.items[*].spec.affinity.nodeAffinity..values[0]}";
+    assertEquals("eu-1a eu-1b 3 eu-1a eu-1b", get("pods -l app=other", zones));
+    JsonNode pod = JSON.readTree(run("kubectl get pod other-n2-0 -o json"));
+    assertEquals("a: {{ b }} # c", pod.at("/metadata/annotations/note").asText());
+    String container = pod.at("/spec/containers/0").toString();
+    for (String part : List.of("--zone=eu-1b", "--timing=wan", "DEBUG", "2G", "3Gi", ":1.0")) {
+      assertTrue(container.contains(part + "\""), part + " in " + container);
+    }
+    String claim = "{.spec.storageClassName} {.spec.resources.requests.storage}";
+    assertEquals("fast 50Gi", get("pvc data-other-n5-0", claim));
+    assertEquals("cheap 100Gi", get("pvc other-backups", claim));
+    assertEquals(
+        "urn:lockstep:prod:node:n5 urn:lockstep:prod:user:backup urn:lockstep:prod:user:prometheus",
+        get("certificates other-n5 other-backup other-prometheus", "{.items[*].spec.uris[0]}"));
+    assertEquals(
+        get("certificates", "{.items[*].spec.secretName}").replace(" other-prometheus-tls", ""),
+        get("pods", "{.items[*].spec.volumes[*].secret.secretName}"));
+    assertEquals("other-prometheus-tls", get("podmonitor other", "{..keySecret.name}"));
+    assertEquals(
+        JSON.valueToTree(new Yaml().load(Files.readString(Chart.RULES))),
+        JSON.readTree(get("prometheusrule other", "{.spec}")));
+  }
+
+  @Test
+  void userOfTheReleasedExampleKeepsPodsVolumesAndSecrets() throws Exception {
+    useNamespace("example");
+    Files.writeString(home.resolve("values.yaml"), block("repository:"));
+    run("kubectl create secret generic lockstep-n1-tls --from-file=n1");
+    run("kubectl apply -f \"$FIXTURES/example-0.4.0.yaml\"");
+    awaitPods(3);
+    String before = run(PODS) + run(CLAIMS);
+    String files = "{.items[*].spec.template.spec['volumes','containers'][*]['secret','args']}";
+    String filesBefore = get("statefulsets", files);
+
+    run("kubectl apply --dry-run=server -f examples/kubernetes/lockstep.yaml");
+    run(block("--take-ownership"));
+    run(UPGRADE + " --set image.tag=next");
+
+    awaitControllers();
+    assertEquals(before, run(PODS) + run(CLAIMS));
+    assertTrue(filesBefore.contains("lockstep-n3-tls") && filesBefore.contains("--data="));
+    assertEquals(filesBefore, get("statefulsets", files));
+    assertEquals("registry.example/lockstep:next", get("statefulset lockstep-n1", "{..image}"));
+    certManagerDoesNotReplaceTheCertificatesUnasked();
+  }
+
+  private void certManagerDoesNotReplaceTheCertificatesUnasked() throws Exception {
+    String check =
+        "helm template lockstep lockstep-chart-*.tgz --dry-run=server --is-upgrade"
+            + " --set certManager.enabled=true,certManager.issuer.name=ca";
+    run("kubectl apply -f \"$FIXTURES/definitions.yaml\"");
+    run("kubectl wait crd --all --for=condition=established --timeout=2m");
+    fails(check, "set certManager.cluster=prod");
+    check += ",certManager.cluster=prod";
+    fails(check, "set certManager.confirmedIssuer=ca");
+    run(check + ",certManager.confirmedIssuer=ca");
+    run("kubectl annotate secret lockstep-n1-tls cert-manager.io/issuer-{name=ca,kind=Issuer}");
+    run(check);
+  }
+
+  /** One test, because each step needs the running cluster that the step before leaves. */
+  @Test
+  void membersKeepTheirDataThroughTheStepsOfThePage() throws Exception {
+    useNamespace("default");
+    Files.writeString(home.resolve("values.yaml"), block("repository:"));
+    run(block("helm install lockstep lockstep-chart-*.tgz -f values.yaml\n"));
+    run("lockstep kv put color blue");
+    String first = awaitVoters(3);
+
+    replaceLostVolume();
+    assertEquals(first, awaitVoters(3));
+    refuseToRecoverARunningCluster();
+    recoverFromLostMajority();
+    String recovered = awaitVoters(3);
+    assertNotEquals(first, recovered);
+    backUpAndRestore();
+    String restored = awaitVoters(3);
+    assertNotEquals(recovered, restored);
+    addAndRemoveMembers();
+    assertEquals(restored, awaitVoters(4));
+  }
+
+  private void replaceLostVolume() throws Exception {
+    Path lost = pods.volume("data-lockstep-n2-0");
+    pods.kill("lockstep-n2-0");
+    run(block("member remove n2"));
+    assertNotEquals(lost, pods.volume("data-lockstep-n2-0"));
+    assertEquals("blue", colorAt("n2"));
+  }
+
+  private void refuseToRecoverARunningCluster() throws Exception {
+    String before = run(PODS) + run(CLAIMS);
+    fails("examples/kubernetes/recover.sh recover-n2 <<< yes", "the cluster has a majority");
+    fails("examples/kubernetes/recover.sh restore-file <<< no", "Nothing has changed");
+    run("kubectl create job early --from=cronjob/lockstep-recover-n1");
+    run("kubectl wait job early --for=condition=failed --timeout=2m");
+    assertTrue(pods.logs().contains("Members still have pods"), pods.logs());
+    run("kubectl delete job early");
+    assertEquals(before, run(PODS) + run(CLAIMS));
+  }
+
+  private void recoverFromLostMajority() throws Exception {
+    pods.kill("lockstep-n1-0");
+    pods.kill("lockstep-n3-0");
+    run("kubectl wait pod -l app=lockstep --for=condition=ready=false --timeout=2m");
+    String claims = run(CLAIMS);
+    fails(block("recover.sh restore-file").strip() + " <<< yes", "no volume was deleted");
+    assertEquals(claims, run(CLAIMS));
+
+    run(block("recover.sh recover-n2").strip() + " <<< yes");
+    assertEquals("blue", colorAt("n1"));
+    run("ls " + pods.volume("data-lockstep-n2-0") + "/data-old-*/log");
+  }
+
+  /** The user of the backups has only the role of the page. */
+  private void backUpAndRestore() throws Exception {
+    run(block("certs user backup") + block("role put backup"));
+    run("lockstep user put alice --roles root --certs n1; lockstep auth mode enforce --certs n1");
+    String upload = "  suspend: true\n  command: [cp, '{}', /var/backups/lockstep/copy]\n";
+    Files.writeString(
+        home.resolve("values.yaml"), block("backup:\n") + upload, StandardOpenOption.APPEND);
+    run(UPGRADE);
+    run(block("create job first-backup"));
+    Files.move(
+        pods.volume("lockstep-backups").resolve("copy"),
+        pods.volume("data-lockstep-n1-0").resolve("restore.backup"));
+    run("lockstep kv put color red");
+
+    run("kubectl scale statefulset -l app=lockstep --replicas=0");
+    run("kubectl wait pod -l app=lockstep --for=delete --timeout=2m");
+    run("kubectl create job file --from=cronjob/lockstep-restore-file");
+    run("kubectl wait job file --for=condition=complete --timeout=2m");
+    run(block("recover.sh restore\n").strip() + " --above 4000000000000000 <<< yes");
+    assertEquals("blue", colorAt("n3"));
+    assertTrue(pods.logs().matches("(?s).*beginning at revision 4\\d{15}.*"), pods.logs());
+  }
+
+  private void addAndRemoveMembers() throws Exception {
+    String before = run(PODS);
+    run(block("certs ca").replaceFirst(".*\n", "").replace("n1 n2 n3", "n4 n5"));
+    run(UPGRADE + " --set members=5,image.tag=next; " + AWAIT_READY);
+    awaitVoters(5);
+    String all = run(PODS);
+    assertTrue(all.startsWith(before), "no old pod restarts");
+
+    fails(UPGRADE + " --set members=3", "first run: lockstep member remove n4");
+    run("helm rollback lockstep");
+    awaitControllers();
+    assertEquals(all, run(PODS));
+
+    run(block("member remove n5") + UPGRADE + " --set members=4");
+    run("examples/kubernetes/restart.sh lockstep-n1-0");
+    assertEquals("blue", colorAt("n1"));
+  }
+
+  /** Waits until the cluster has exactly this many members, all voters. Returns its id. */
+  private static String awaitVoters(int count) throws Exception {
+    Program.until(
+        count + " voters",
+        () -> {
+          List<String> roles = cluster().get("members").findValuesAsText("role");
+          return roles.size() == count && roles.stream().allMatch("voter"::equals);
+        });
+    return cluster().get("cluster_id").asText();
+  }
+
+  private static JsonNode cluster() throws Exception {
+    return JSON.readTree(curl("n1", "/v1/cluster"));
+  }
+
+  private static String colorAt(String member) throws Exception {
+    return curl(member, "/v1/kv/color?raw");
+  }
+
+  private static String curl(String member, String path) throws Exception {
+    return run(
+        ("curl -fsS --retry 60 --retry-delay 1 --cacert alice/ca.crt --cert alice/tls.crt"
+                + " --key alice/tls.key --connect-to ::%s:%d 'https://lockstep%s'")
+            .formatted(PodRunner.address(member), pods.clientPort(), path));
+  }
+
+  private static void useNamespace(String name) throws Exception {
+    run(
+        """
+        kubectl get namespace %1$s || kubectl create namespace %1$s
+        kubectl label namespace %1$s pod-security.kubernetes.io/enforce=restricted
+        kubectl config set-context --current --namespace %1$s
+        """
+            .formatted(name));
+  }
+
+  private static void awaitPods(int count) {
+    Program.until(count + " pods", () -> run("kubectl get pods -o name").lines().count() == count);
+  }
+
+  /** Waits until the controller has acted on the last change of each StatefulSet. */
+  private static void awaitControllers() {
+    Program.until(
+        "the StatefulSets are up to date",
+        () ->
+            get("statefulsets", "{.items[*].metadata.generation}")
+                .equals(get("statefulsets", "{.items[*].status.observedGeneration}")));
+  }
+
+  private static String uids() {
+    return "jsonpath='{range .items[*]}{.metadata.uid} {end}'";
+  }
+
+  private static String get(String objects, String path) throws Exception {
+    return run("kubectl get " + objects + " -o \"jsonpath=" + path + "\"");
+  }
+
+  private static String run(String script) throws Exception {
+    Program program = runWithPods(script);
+    assertEquals(0, program.awaitStatus(), script + "\n" + program.log() + pods.logs());
+    return program.output();
+  }
+
+  private static void fails(String script, String cause) throws Exception {
+    runWithPods(script).failsWith(cause);
+  }
+
+  /** Runs the pods until the script ends. */
+  private static Program runWithPods(String script) throws Exception {
+    Program program = user.start(script);
+    try {
+      Program.until(
+          script,
+          () -> {
+            pods.sync();
+            return !program.isAlive();
+          });
+      return program;
+    } catch (ConditionTimeoutException late) {
+      PodRunner.killWithChildren(program);
+      throw new AssertionError(program.output() + program.log() + pods.logs(), late);
+    }
+  }
+}
