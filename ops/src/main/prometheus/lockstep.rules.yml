@@ -128,22 +128,40 @@ groups:
 
       # Only the leader counts, because a node that is cut off reports an old state.
       - alert: LockstepShardsUnowned
-        expr: max by (job) (lockstep_shards_unowned and lockstep_raft_role == 3) > 0
+        expr: max by (job, group) (lockstep_shard_problems{problem="unowned"} and on (job, instance) lockstep_raft_role == 3) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} shards in {{ $labels.job }} have no owner"
+          summary: '{{ $value }} shards of {{ with $labels.group }}the group {{ printf "%q" . }}{{ else }}further groups{{ end }} in {{ $labels.job }} have no owner'
           runbook: docs/how-to/respond-to-alerts.md#lockstepshardsunowned
 
       - alert: LockstepShardsOverdue
-        expr: max by (job) (lockstep_shards_overdue and lockstep_raft_role == 3) > 0
+        expr: max by (job, group) (lockstep_shard_problems{problem="overdue"} and on (job, instance) lockstep_raft_role == 3) > 0
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} shards in {{ $labels.job }} cannot move, because their owners do not release them"
+          summary: '{{ $value }} shards of {{ with $labels.group }}the group {{ printf "%q" . }}{{ else }}further groups{{ end }} in {{ $labels.job }} cannot move, because their owners do not release them'
           runbook: docs/how-to/respond-to-alerts.md#lockstepshardsoverdue
+
+      - alert: LockstepShardsFailing
+        expr: max by (job, group) (lockstep_shard_problems{problem=~"failing|given_back"} and on (job, instance) lockstep_raft_role == 3) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} shards of {{ with $labels.group }}the group {{ printf "%q" . }}{{ else }}further groups{{ end }} in {{ $labels.job }} keep failing on some workers, or on all'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepshardsfailing
+
+      - alert: LockstepShardsReserved
+        expr: max by (job, group) (lockstep_shard_problems{problem="long_reserved"} and on (job, instance) lockstep_raft_role == 3) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} shards of {{ with $labels.group }}the group {{ printf "%q" . }}{{ else }}further groups{{ end }} in {{ $labels.job }} are idle, because they wait for a worker that is away'
+          runbook: docs/how-to/respond-to-alerts.md#lockstepshardsreserved
 
       # A cluster without a schedule has no series, and so no alert.
       - alert: LockstepBackupOverdue

@@ -128,21 +128,42 @@ tests:
     interval: 1m
     input_series:
       - { series: 'lockstep_raft_role{job="a", instance="n1"}', values: '3x20' }
-      - { series: 'lockstep_shards_unowned{job="a", instance="n1"}', values: '4x3 0x5 4x10' }
-      - { series: 'lockstep_shards_overdue{job="a", instance="n1"}', values: '0 0 1 1 0x5 1x10' }
+      - { series: 'lockstep_shard_problems{problem="unowned", group="orders", job="a", instance="n1"}', values: '4x3 0x5 4x10' }
+      - { series: 'lockstep_shard_problems{problem="overdue", group="orders", job="a", instance="n1"}', values: '0 0 1 1 0x5 1x10' }
+      - { series: 'lockstep_shard_problems{problem="given_back", group="mail", job="a", instance="n1"}', values: '2x20' }
+      - { series: 'lockstep_shard_problems{problem="failing", group="orders", job="a", instance="n1"}', values: '0x8 1x12' }
+      - { series: 'lockstep_shard_problems{problem="long_reserved", group="", job="a", instance="n1"}', values: '0x8 3x12' }
       - { series: 'lockstep_raft_role{job="a", instance="n2"}', values: '0x20' }
-      - { series: 'lockstep_shards_unowned{job="a", instance="n2"}', values: '4x20' }
-      - { series: 'lockstep_shards_overdue{job="a", instance="n2"}', values: '1x20' }
+      - { series: 'lockstep_shard_problems{problem="unowned", group="orders", job="a", instance="n2"}', values: '4x20' }
+      - { series: 'lockstep_shard_problems{problem="overdue", group="orders", job="a", instance="n2"}', values: '1x20' }
     alert_rule_test:
       - { alertname: LockstepShardsUnowned, eval_time: 3m, exp_alerts: [] }
       - { alertname: LockstepShardsOverdue, eval_time: 3m, exp_alerts: [] }
       - { alertname: LockstepShardsUnowned, eval_time: 9m, exp_alerts: [] }
+      - { alertname: LockstepShardsFailing, eval_time: 3m, exp_alerts: [] }
+      - alertname: LockstepShardsFailing
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { job: a, group: mail, severity: warning }
+            exp_annotations:
+              summary: '2 shards of the group "mail" in a keep failing on some workers, or on all'
+              runbook: docs/how-to/respond-to-alerts.md#lockstepshardsfailing
+      - alertname: LockstepShardsReserved
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { job: a, severity: warning }
+            exp_annotations:
+              summary: 3 shards of further groups in a are idle, because they wait for a worker that is away
+              runbook: docs/how-to/respond-to-alerts.md#lockstepshardsreserved
     promql_expr_test:
-      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing", severity="warning"})'
+      - expr: 'count by (alertname, job, group) (ALERTS{alertstate="firing", severity="warning"})'
         eval_time: 16m
         exp_samples:
-          - { labels: '{alertname="LockstepShardsUnowned", job="a"}', value: 1 }
-          - { labels: '{alertname="LockstepShardsOverdue", job="a"}', value: 1 }
+          - { labels: '{alertname="LockstepShardsUnowned", job="a", group="orders"}', value: 1 }
+          - { labels: '{alertname="LockstepShardsOverdue", job="a", group="orders"}', value: 1 }
+          - { labels: '{alertname="LockstepShardsFailing", job="a", group="orders"}', value: 1 }
+          - { labels: '{alertname="LockstepShardsFailing", job="a", group="mail"}', value: 1 }
+          - { labels: '{alertname="LockstepShardsReserved", job="a"}', value: 1 }
 
   - name: members of a replaced cluster cause one alert while they run
     interval: 1m

@@ -42,6 +42,7 @@ final class ShardMeters {
         "Shards that have been moving for longer than their owner's TTL",
         views,
         view -> sum(view, group -> group.overdueCount(view.knownMillis())));
+    ShardProblemMeters.bind(metrics, views);
   }
 
   private static double sum(KvView view, ToIntFunction<ShardGroup> count) {
