@@ -108,6 +108,7 @@ class ConsoleTest extends ConsoleTestBase {
     page.click("Resize");
     page.fill("dialog input", "10,000");
     page.awaitText("dialog", "lockstep shards resize eu/orders 10000" + endpoints());
+    page.awaitText("dialog", "hash % count");
     page.confirm("Resize");
     page.await("document.querySelectorAll('.shard-grid .owned').length === 10000");
     assertFits("shards/eu/orders");
@@ -120,6 +121,40 @@ class ConsoleTest extends ConsoleTestBase {
     http.delete("/v1/leases/" + second.path("lease").asText());
     page.confirm("Delete group");
     page.awaitText("main", "This group does not exist", "deleted");
+  }
+
+  @Test
+  void overviewLeadsToAFailingShardAndItsWorkerIsDrained() throws IOException {
+    String group = "/v1/shards/mail";
+    String lease =
+        post(group + ":join", "{'count':2,'worker':'w1','ttl':'1h'}").get("lease").asText();
+    long token = http.get(group).json().at("/shards/0/token").asLong();
+    String shard = "{'shard':0,'token':" + token + ",'reason':'" + MARKUP + "'}";
+    post(group + ":give-back", "{'lease':'" + lease + "','shards':[" + shard + "]}");
+
+    open("overview");
+    page.awaitText("[aria-label='Shards with problems']", "mail 2 1 1 failing");
+    page.click("mail");
+    page.awaitText("[aria-label=Failures]", "0 failing w1 w1", MARKUP);
+    page.check(".shard-grid .failing");
+    page.awaitText("#shard-details", "It is failing. w1 gave it back", MARKUP);
+    assertEquals(0, page.count("main img"));
+    assertFits("shards/mail");
+
+    page.click("Drain w1");
+    page.awaitText("dialog", "hands over 2 shards", "lockstep shards drain mail w1" + endpoints());
+    page.confirm("Drain worker");
+    page.awaitText("[aria-label=Workers] .badge", "draining");
+    page.click("Stop draining w1");
+    page.awaitText("dialog", "lockstep shards drain mail w1 --cancel");
+    page.confirm("Stop draining worker");
+    page.awaitText("[aria-label=Workers] .badge", "active");
+
+    http.delete("/v1/leases/" + lease);
+    page.go("overview");
+    page.awaitText("[aria-label='Shards with problems']", "mail 2 0 2 unowned");
+    http.delete(group);
+    page.awaitAll("[aria-label='Shards with problems']");
   }
 
   @Test

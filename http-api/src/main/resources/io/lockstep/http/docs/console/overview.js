@@ -9,6 +9,7 @@ import { useSession } from "./live.js";
 import { LongestLocks } from "./locks.js";
 import { visible } from "./names.js";
 import { link } from "./route.js";
+import { ShardProblems } from "./shards.js";
 import { Badge, Card, html, Note, sentence, Table, Text } from "./ui.js";
 
 /** The same period as that of the alert and of `lockstep status`. */
@@ -91,7 +92,9 @@ export function Overview() {
   const { cluster, may } = useSession();
   return html`
     <h1 class="unseen">Overview</h1>
-    ${cluster && html`<${Totals} state=${cluster.state} /><${Members} /><${Charts} /><${Backups} />`}
+    ${cluster && html`<${Totals} state=${cluster.state} /><${Members} />`}
+    <${ShardProblems} />
+    ${cluster && html`<${Charts} /><${Backups} />`}
     <div class="columns wide">
       ${may.any("lock", "read") && html`<${LongestLocks} />`}
       ${may.any("key", "read") && html`<${LatestChanges} prefix="" limit=${5} />`}

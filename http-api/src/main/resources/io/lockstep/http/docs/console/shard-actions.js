@@ -1,4 +1,4 @@
-// The dialogs that resize or delete a group of shards, or remove a worker.
+// The dialogs that resize or delete a group of shards, or drain or remove a worker.
 import { nameUrl } from "./api.js";
 import { command } from "./command.js";
 import { Confirm } from "./dialog.js";
@@ -20,8 +20,22 @@ export function Resize({ name, group }) {
       line=${command("shards resize", [name, valid ? String(wanted) : "COUNT"])}
       run=${(send) => send("POST", `${groupUrl(name)}:resize`, { count: wanted })} done="${label(name)} has ${count(wanted, "shard")}.">
       <p>The group has ${count(group.count, "shard")}. Running workers follow the change. A worker that starts with the old count is refused.</p>
+      <p>Tasks keep running. If they select their work by <code>hash % count</code>, stop all workers first, or two tasks can do the same work.</p>
       <${Input} title="Number of shards, from 1 to ${number(COUNT_MAX)}" inputmode="numeric" required aria-invalid=${!valid} value=${text} onChange=${setText} />
       ${valid && wanted < group.count && html`<${Warning}>The work on ${count(group.count - wanted, "shard")} stops, from number ${wanted} on.<//>`}
+    <//>`;
+}
+
+export function DrainWorker({ name, worker: { worker, owned, draining } }) {
+  const verb = draining ? "Stop draining" : "Drain";
+  return html`
+    <${Confirm} title="${verb} ${visible(worker)} in ${label(name)}?" verb="${verb} worker"
+      line=${command("shards drain", [name, fromText(worker)], { cancel: draining })}
+      run=${(send) => send("POST", `${groupUrl(name)}:drain`, { workers: [worker], cancel: draining })}
+      done="${visible(worker)} ${draining ? "gets its share again" : "is draining"}.">
+      <p><b>${visible(worker)}</b> ${draining
+        ? "gets its share of the shards again."
+        : `hands over ${count(owned, "shard")}, each after its task has stopped. It keeps a shard that no other worker can take.`}</p>
     <//>`;
 }
 

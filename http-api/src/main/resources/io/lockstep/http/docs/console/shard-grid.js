@@ -40,13 +40,16 @@ export function WorkerLink({ worker, indexes, selection }) {
     </a>`;
 }
 
+const lastError = ({ last_error: error, failed_worker: worker, failed_ms: age, failing }) =>
+  error === undefined ? "" : ` ${failing ? "It is failing. " : ""}${visible(worker)} gave it back ${duration(age)} ago: ${visible(error)}`;
+
 const describe = ({ shard, state, worker }) => `Shard ${shard} is ${STATES[state]}${worker === undefined ? "" : ` ${visible(worker)}`}`;
 
 function details(shard, typed) {
   if (!shard) {
     return typed ? "The group has no shard with this number." : "Select a shard, a worker or a state.";
   }
-  return `${describe(shard)}${shard.token === undefined ? "" : `, with token ${shard.token}, held for ${duration(shard.held_ms)}`}.`;
+  return `${describe(shard)}${shard.token === undefined ? "" : `, with token ${shard.token}, held for ${duration(shard.held_ms)}`}.${lastError(shard)}`;
 }
 
 function StateLegend({ group, selection }) {
@@ -80,7 +83,7 @@ export function Grid({ group, indexes, selection }) {
     const index = indexes.get(shard.worker);
     const faded = (worker && shard.worker !== worker) || (state && shard.state !== state);
     return html`
-      <span class="shard ${shard.state}${faded ? " faded" : ""}${shard === chosen ? " chosen" : ""}" style=${colour(index)}
+      <span class="shard ${shard.state}${shard.failing ? " failing" : ""}${faded ? " faded" : ""}${shard === chosen ? " chosen" : ""}" style=${colour(index)}
         title=${describe(shard)} data-shard=${shard.shard}>${labelled && html`${shard.shard}<b>${index === undefined ? "–" : letters(index)}</b>`}</span>`;
   };
   const cells = useMemo(() => group.shards.map(cell), [group, chosen, worker, state]);

@@ -8,38 +8,81 @@ import { useLive, useSession } from "./live.js";
 import { timeLeft } from "./locks.js";
 import { fromText, visible } from "./names.js";
 import { link } from "./route.js";
-import { DeleteGroup, groupUrl, RemoveWorker, Resize } from "./shard-actions.js";
+import { DeleteGroup, DrainWorker, groupUrl, RemoveWorker, Resize } from "./shard-actions.js";
 import { Grid, useWorkerIndexes, WorkerLink } from "./shard-grid.js";
 import { Badge, Card, Filter, html, Loaded, Name, Note, Table, textIfAny } from "./ui.js";
 
 const ROWS_MAX = 100;
+const FAILURES_MAX = 20;
 const CHANGES_MAX = 20;
 const NUMBERS_MAX = 8;
 
 /** The tones of the states of shards and workers, and of the types of changes. */
 const TONES = {
   active: "good", joined: "good", acquired: "good",
-  moving: "accent", resized: "accent",
-  away: "warn", reserved: "warn", expired: "warn",
-  overdue: "bad", unowned: "bad", removed: "bad", deleted: "bad",
+  moving: "accent", draining: "accent", resized: "accent",
+  away: "warn", reserved: "warn", expired: "warn", "given back": "warn",
+  failing: "bad", "long reserved": "bad", overdue: "bad", unowned: "bad", removed: "bad", deleted: "bad",
 };
 
-/** The badges for the shards of a group or a worker that need attention. The node counts an overdue shard as moving too. */
-const unsettled = ({ moving, overdue, reserved, unowned }) =>
-  Object.entries({ moving: moving - overdue, overdue, reserved, unowned })
+/**
+ * The badges for the shards of a group or a worker that need attention. The node counts an overdue shard as moving too,
+ * and a long reserved one as reserved.
+ */
+const unsettled = ({ failing, given_back: givenBack, moving, overdue, reserved, long_reserved: long = 0, unowned }) =>
+  Object.entries({ failing, "given back": givenBack, moving: moving - overdue, overdue, reserved: reserved - long, "long reserved": long, unowned })
     .filter(([, shards]) => shards > 0)
     .map(([state, shards]) => html`<${Badge} tone=${TONES[state]}>${number(shards)} ${state}<//> `);
 
 export function GroupState({ group }) {
+  if (group.starts_in_ms !== undefined) {
+    return html`<${Badge} tone="accent">starts in ${duration(group.starts_in_ms)}<//>`;
+  }
   const badges = unsettled(group);
   return badges.length > 0 ? badges : html`<${Badge} tone=${group.balanced ? "good" : "accent"}>${group.balanced ? "balanced" : "rebalancing"}<//>`;
+}
+
+function WorkerState({ worker }) {
+  const state = worker.state === "active" && worker.draining ? "draining" : worker.state;
+  const broken = state === "active" && worker.given_back > 0 && worker.owned === 0;
+  return html`
+    ${broken ? html`<${Badge} tone="bad">failing<//>` : html`<${Badge} tone=${TONES[state]}>${state}<//>`}${" "}
+    ${worker.crash_loop && html`<${Badge} tone="bad">crash loop<//> `}
+    ${worker.waits_ms !== undefined && html`<${Badge}>waits ${duration(worker.waits_ms)}<//> `}
+    ${unsettled(worker)}`;
+}
+
+function WorkerActions({ name, worker, may }) {
+  const drain = worker.draining ? "Stop draining" : "Drain";
+  return html`
+    ${may.name("shard", "write", name) && worker.state === "active" && html`
+      <${Action} name="${drain} ${visible(worker.worker)}" dialog=${() => html`<${DrainWorker} name=${name} worker=${worker} />`}>${drain}<//> `}
+    ${may.name("shard", "admin", name) && html`
+      <${Action} danger name="Remove ${visible(worker.worker)}" dialog=${() => html`<${RemoveWorker} name=${name} worker=${worker} />`}>Remove<//>`}`;
+}
+
+/** The shards that workers gave back, the failing ones first. */
+function Failures({ shards, selection }) {
+  const rows = shards.filter((shard) => shard.last_error !== undefined).sort((a, b) => b.failing - a.failing);
+  const columns = {
+    Shard: ({ shard }) => html`<a href=${selection.link({ shard: String(shard) })}>${String(shard)}</a>`,
+    State: ({ failing }) => html`<${Badge} tone=${failing ? "bad" : "warn"}>${failing ? "failing" : "given back"}<//>`,
+    Owner: ({ worker }) => textIfAny(worker),
+    "Failed on": (shard) => html`${textIfAny(shard.failed_worker)} <small>${duration(shard.failed_ms)} ago</small>`,
+    "Last error": (shard) => textIfAny(shard.last_error),
+  };
+  return rows.length > 0 && html`
+    <${Card} title="Failures">
+      <${Table} rows=${rows.slice(0, FAILURES_MAX)} id=${({ shard }) => shard} columns=${columns} />
+      ${rows.length > FAILURES_MAX && html`<${Note}>The first ${FAILURES_MAX} of ${number(rows.length)}.<//>`}
+    <//>`;
 }
 
 function Workers({ name, workers, indexes, selection }) {
   const session = useSession();
   const columns = {
     Worker: ({ worker }) => html`<${WorkerLink} worker=${worker} indexes=${indexes} selection=${selection} />`,
-    State: (worker) => html`<${Badge} tone=${TONES[worker.state]}>${worker.state}<//> ${unsettled(worker)}`,
+    State: (worker) => html`<${WorkerState} worker=${worker} />`,
     Owns: (worker) => number(worker.owned),
     Target: (worker) => number(worker.target),
     Weight: workers.some((worker) => worker.weight > 1) && ((worker) => number(worker.weight)),
@@ -48,8 +91,8 @@ function Workers({ name, workers, indexes, selection }) {
     "Time left": (worker) => timeLeft(worker, session),
     User: (worker) => textIfAny(worker.user),
     Lease: ({ lease }) => lease && html`<${Name} name=${lease} href=${session.may.any("lease", "read") && link("leases", lease)} />`,
-    "": session.may.name("shard", "admin", name) && ((worker) => worker.state !== "removed" && html`
-      <${Action} danger name="Remove ${visible(worker.worker)}" dialog=${() => html`<${RemoveWorker} name=${name} worker=${worker} />`}>Remove<//>`),
+    "": ["write", "admin"].some((verb) => session.may.name("shard", verb, name)) &&
+      ((worker) => worker.state !== "removed" && html`<${WorkerActions} name=${name} worker=${worker} may=${session.may} />`),
   };
   const { prefix = "" } = selection;
   const rows = workers.filter(({ worker }) => fromText(worker).startsWith(prefix)).sort((a, b) => b.overdue - a.overdue);
@@ -67,6 +110,7 @@ function Assignment({ route: { name, query }, group }) {
   const selection = { ...query, link: (selected) => link("shards", name, { prefix: query.prefix, ...selected }) };
   return html`
     <${Grid} group=${group} indexes=${indexes} selection=${selection} />
+    <${Failures} shards=${group.shards} selection=${selection} />
     <${Workers} name=${name} workers=${group.workers} indexes=${indexes} selection=${selection} />`;
 }
 

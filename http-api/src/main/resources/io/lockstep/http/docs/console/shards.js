@@ -1,4 +1,4 @@
-// Lists the groups of shards.
+// Lists the groups of shards: all of them, or those with problems for the overview.
 import { read, url } from "./api.js";
 import { command, CommandLine } from "./command.js";
 import { number } from "./format.js";
@@ -7,9 +7,10 @@ import { bytesOf } from "./names.js";
 import { whyEmpty } from "./permissions.js";
 import { link } from "./route.js";
 import { Group, GroupState } from "./shard-group.js";
-import { AlsoReadable, Filter, html, Loaded, Name, Pages, Table } from "./ui.js";
+import { AlsoReadable, Card, Filter, html, Loaded, Name, Note, Pages, Table } from "./ui.js";
 
 const ROWS_MAX = 100;
+const PROBLEMS_MAX = 10;
 
 const COLUMNS = {
   Group: ({ name }) => html`<${Name} name=${name} href=${link("shards", name)} />`,
@@ -18,15 +19,15 @@ const COLUMNS = {
   State: (group) => html`<${GroupState} group=${group} />`,
 };
 
-async function readGroups(prefix, after) {
-  const page = await read(url("/v1/shards", { prefix, after, limit: ROWS_MAX }));
+async function readGroups(query) {
+  const page = await read(url("/v1/shards", query));
   return { more: page.more, groups: page.items.map((group) => ({ ...group, name: bytesOf(group, "name") })) };
 }
 
 function GroupList({ query: { prefix = "", after } }) {
   const { may, hasLeader } = useSession();
   const { prefixes: [listed, ...otherPrefixes], names } = may.readable("shard", prefix);
-  const live = useLive(async () => (listed === undefined ? { groups: [] } : readGroups(listed, after)), [listed, after]);
+  const live = useLive(async () => (listed === undefined ? { groups: [] } : readGroups({ prefix: listed, after, limit: ROWS_MAX })), [listed, after]);
   const others = [
     ...otherPrefixes.map((prefix) => [`${prefix}*`, link("shards", "", { prefix })]),
     ...names.map((name) => [name, link("shards", name)]),
@@ -45,6 +46,21 @@ function GroupList({ query: { prefix = "", after } }) {
       <${AlsoReadable} links=${others} />
     </section>
     <${CommandLine} line=${command("shards", [], { prefix: listed, stale: !hasLeader })} />`;
+}
+
+/** The groups in which work is not done, or may not be. Shows nothing if there are none. */
+export function ShardProblems() {
+  const prefixes = useSession().may.readable("shard", "").prefixes.slice(0, PROBLEMS_MAX);
+  const { data: pages = [] } = useLive(
+    () => Promise.all(prefixes.map((prefix) => readGroups({ prefix, problems: true, limit: PROBLEMS_MAX }))),
+    [prefixes.join("\0")],
+  );
+  const groups = pages.flatMap((page) => page.groups);
+  return groups.length > 0 && html`
+    <${Card} title="Shards with problems">
+      <${Table} rows=${groups} id=${(group) => group.name} columns=${COLUMNS} />
+      ${pages.some((page) => page.more) && html`<${Note}>More groups may have problems. <a href=${link("shards")}>Show all groups</a><//>`}
+    <//>`;
 }
 
 export const Shards = ({ route }) =>
