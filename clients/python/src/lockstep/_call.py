@@ -215,7 +215,7 @@ class Call:
         return "unknown" if is_write and self._receipt.maybe_applied else "not_applied"
 
     def _with_outcome(self, problem: LockstepError) -> LockstepError:
-        # A cluster has no stored response to an attempt that another cluster got.
+        # A cluster has no stored answer to an attempt that another cluster got.
         cluster = self._transport.cluster.id
         one_cluster = self._first_cluster in ("", cluster) and not self._receipt.discarded
         if self._request.needs_key and problem.status in _STORED_REFUSALS and one_cluster:

@@ -29,7 +29,7 @@ public final class SourceStyle {
   private static final Pattern UNUSUAL =
       Pattern.compile(
           "\\b(fate|anew|heed(s|ed)?|makes? way|(in|takes?) office|(is|are|was) told|whose turn"
-              + "|by which right|is called upon)\\b",
+              + "|by which right|is called upon|stored (response|result)s?)\\b",
           Pattern.CASE_INSENSITIVE);
 
   private SourceStyle() {}

@@ -41,7 +41,8 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Exit status: 0 done; 2 wrong options; 71 the backup or the directory cannot be used."
+      "Exit status: 0 done; 2 wrong options; 3 the heap is too small; 71 the backup or the"
+          + " directory cannot be used."
     })
 public final class RestoreCommand implements Callable<Integer> {
   @Parameters(

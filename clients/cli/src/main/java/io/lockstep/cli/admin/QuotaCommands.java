@@ -82,7 +82,7 @@ public final class QuotaCommands {
     @Option(
         names = "--stored-answers",
         paramLabel = "N",
-        description = "User: stored responses for retries.")
+        description = "User: stored answers for retries.")
     @Nullable Long storedAnswers;
 
     @Option(names = "--watches", paramLabel = "N", description = "User: open watches on each node.")
