@@ -96,17 +96,4 @@
       <artifactId>test-support</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <!-- bin/lockstep-bench asks for the class path. It must not have the libraries of the tests, such as Logback. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <configuration>
-          <includeScope>runtime</includeScope>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>
