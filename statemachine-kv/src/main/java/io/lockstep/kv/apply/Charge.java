@@ -107,6 +107,9 @@ sealed interface Charge {
   /** From {@link Level#FIFTH} on, the command pays for its events, but is never refused. */
   record ShardRelease() implements Charge {}
 
+  /** The command holds several writes, and {@link TreeWrites} charges each one by itself. */
+  record EachWrite() implements Charge {}
+
   static Charge of(Command command) {
     return switch (command) {
       case Put _, Add _, LeaseGrant _, NamedLeaseGrant _, Proclaim _, ChangeAccess _ -> EVENTS;
@@ -136,8 +139,8 @@ sealed interface Charge {
       case RemoveWorker _ -> FREE;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> FREE;
       case OpenSession _ -> EVENTS;
-      // TreeWrites charges each write by itself.
-      case ResumeSession _, CloseSession _, WriteTree _ -> FREE;
+      case WriteTree _ -> new EachWrite();
+      case ResumeSession _, CloseSession _ -> FREE;
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> FREE;
       case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> FREE;
       case SetLeaderZone _, RaiseRevision _, RaiseLevel _ -> FREE;

@@ -62,7 +62,7 @@ final class HistoryBudget {
   /** The cost of a command that has put no key. May close its revision. */
   static long costWithoutPuts(Draft draft, State before, Charge charge) {
     return switch (charge) {
-      case Charge.Free _, Charge.Puts _, Charge.UndoStep _ -> 0;
+      case Charge.Free _, Charge.Puts _, Charge.UndoStep _, Charge.EachWrite _ -> 0;
       case Charge.Events _, Charge.OnObject _, Charge.ShardRelease _ -> addedBytes(draft, before);
       case Charge.Claim _ -> 2 * addedBytes(draft, before);
       case Charge.Ticket ticket -> {

@@ -32,7 +32,7 @@ final class ObjectBudget {
           chargeObject(draft, before, new ObjectCharges.Key(ObjectKind.ONCE, name, user));
       case Charge.ShardMoves moves -> chargeGroup(draft, before, moves.group(), user);
       case Charge.Free _, Charge.Events _, Charge.Puts _, Charge.UndoStep _ -> null;
-      case Charge.Ticket _, Charge.ShardRelease _ -> null;
+      case Charge.Ticket _, Charge.ShardRelease _, Charge.EachWrite _ -> null;
     };
   }
 
