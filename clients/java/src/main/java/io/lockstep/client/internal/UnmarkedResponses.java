@@ -19,6 +19,9 @@ final class UnmarkedResponses {
       List.of(
           shape("GET /.well-known/jwks.json", "keys"),
           shape("(GET|POST) /v1/auth", "mode=off|observe|enforce"),
+          shape("POST /v1/backup-schedules/.+:claim", "state=claimed|running|done", "time_ms=\\d+"),
+          shape("POST /v1/backup-schedules/.+:report", "recorded=true|false"),
+          shape("DELETE /v1/backup-schedules/.+", "deleted=\\d+"),
           shape("(POST|DELETE) /v1/cluster(/members.*|:configure)", "index=\\d+", "members"),
           shape("POST /v1/cluster:transfer-leadership", "leader"),
           shape("POST /v1/cluster:upgrade", "level=\\d+"),
@@ -33,6 +36,8 @@ final class UnmarkedResponses {
           shape("GET /v1/roles", "roles"),
           shape("(GET|PUT) /v1/roles/.+", "role", "permissions"),
           shape("GET /v1/shards/.+", "count=\\d+", "worker_count=\\d+"),
+          shape("POST /v1/shards/.+:drain", "owned=\\d+"),
+          shape("POST /v1/shards/.+:give-back", "moving=\\d+"),
           shape("POST /v1/shards/.+:release", "released=\\d+"),
           shape("POST /v1/shards/.+:remove", "worker", "expires_in_ms=\\d+"),
           shape("POST /v1/shards/.+:resize", "count=\\d+"),
