@@ -140,6 +140,7 @@
             </goals>
             <configuration>
               <includeGroupIds>org.bouncycastle</includeGroupIds>
+              <includeScope>compile</includeScope>
               <outputDirectory>${project.build.directory}/lockstep/lib</outputDirectory>
             </configuration>
           </execution>
