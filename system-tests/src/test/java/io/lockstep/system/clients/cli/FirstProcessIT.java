@@ -52,7 +52,7 @@ class FirstProcessIT {
   @ParameterizedTest
   @CsvSource({
     "lock first/lock -- sh -c, 7",
-    "shard first-shard --count=1 -- sh -c, 143",
+    "shard first-shard --count=1 --quiet -- sh -c, 143",
     WATCH + ", 143"
   })
   void reapsOrphansAndPassesOnSigterm(String command, int status) throws Exception {
