@@ -89,6 +89,14 @@ class FailuresTest(TestCase):
         self.assertEqual("not_applied", raised.exception.outcome)
         self.assertEqual((3, 0), (len(first.requests), len(second.requests)))
 
+    def test_rate_limit_is_not_retried_if_no_time_would_be_left_for_the_response(self):
+        node = ScriptedNode(self, too_many("rate-limited", retry_after_ms=700), WRITTEN)
+        settings = read_settings({}, node.url, None, None, 60, None)
+        settings = dataclasses.replace(settings, clock=lambda: 59 * len(node.requests))
+        with lockstep.Client(settings) as ls, self.assert_code("rate-limited"):
+            ls.kv.put("a", "1")
+        self.assertEqual(1, len(node.requests))
+
     def test_watch_ends_if_its_quota_refuses_it_for_a_whole_timeout(self):
         node = ScriptedNode(self, (200, ""), too_many("user-quota-exceeded"))
         settings = read_settings({}, node.url, None, None, 3 * BOUND, None)

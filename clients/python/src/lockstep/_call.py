@@ -179,7 +179,8 @@ class Call:
         self._failures[str(self._route)] = problem.code
         spread = random.uniform(0, 0.01 * 2 ** min(self._rate_refusals, 6))
         pause = problem.problem.get("retry_after_ms", 0) / 1000 + spread
-        if self._clock() + pause >= self._end:
+        # An attempt without time for its response would turn a refusal into an unknown outcome.
+        if self._clock() + pause + min(pause, 1) >= self._end:
             raise self._unavailable()
         self._rate_refusals += 1
         self._pause(pause)

@@ -311,7 +311,8 @@ final class Call {
     if (!maybeApplied) {
       end = nextEnd();
     }
-    if (timeLeft() <= pause) {
+    // An attempt without time for its response would turn a refusal into an unknown outcome.
+    if (timeLeft() <= pause + Math.min(pause, 1000 * MILLISECOND)) {
       throw failure();
     }
     pause(pause);

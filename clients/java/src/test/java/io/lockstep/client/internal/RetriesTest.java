@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.client.ApiRequest;
+import io.lockstep.client.ApiRequest.Retry;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Outcome;
 import io.lockstep.client.UnavailableException;
@@ -97,6 +98,19 @@ class RetriesTest {
     assertEquals("rate-limited", failure(write().timeout(Duration.ofMinutes(1))).code());
     assertEquals(5, first.seen.size());
     assertEquals(List.of(), second.seen);
+  }
+
+  @Test
+  void rateLimitIsNotRetriedIfNoTimeWouldBeLeftForTheResponse() {
+    String limited = "{'code':'rate-limited','outcome':'not_applied','retry_after_ms':700}";
+    first.script = _ -> after(59, Reply.foreign(429, limited));
+
+    LockstepException failure =
+        failure(write().timeout(Duration.ofMinutes(1)).retry(Retry.REPEATABLE));
+
+    assertEquals("rate-limited", failure.code());
+    assertEquals(Outcome.NOT_APPLIED, failure.outcome());
+    assertEquals(1, first.seen.size());
   }
 
   @Test
