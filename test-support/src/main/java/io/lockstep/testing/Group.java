@@ -25,6 +25,7 @@ public enum Group {
   CLIENT_FAULTS(Level.ALL),
   LIMITS(Level.ALL, "system.server.overload"),
   ETCD(Level.ALL, "system.etcd"),
+  ZOOKEEPER(Level.ALL, "system.zookeeper", "zookeeper"),
   MODEL(Level.ALL),
   PLATFORMS(Level.ALL),
   HA(Level.ALL, "system.clients.ha", "flink", "spark"),
