@@ -8,6 +8,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.VertxConnection;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,16 @@ public final class ClientSocket implements SendQueue {
   /** The TLS session; null without TLS. */
   public @Nullable SSLSession tlsSession() {
     return connection.sslSession();
+  }
+
+  /** The subject of the certificate that the client has sent; null if it has sent none. */
+  public @Nullable String peerSubject() {
+    SSLSession session = tlsSession();
+    try {
+      return session == null ? null : session.getPeerPrincipal().getName();
+    } catch (SSLPeerUnverifiedException none) {
+      return null;
+    }
   }
 
   Channel channel() {

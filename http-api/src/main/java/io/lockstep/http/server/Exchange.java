@@ -172,6 +172,11 @@ public final class Exchange {
     return streamAccess == null ? Set.of() : streamAccess.watchChecks();
   }
 
+  /** The subject of the client's certificate; null unless it has a valid one. */
+  public @Nullable String certificateSubject() {
+    return client() instanceof ClientIdentity.Known ? connection.socket().peerSubject() : null;
+  }
+
   /** The facts about this request that only the audit log reports. */
   public AuditRecord auditRecord() {
     if (auditRecord == null) {
