@@ -1,6 +1,7 @@
 package io.lockstep.kv;
 
 import io.lockstep.kv.access.AccessTable;
+import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.apply.Authorization;
 import io.lockstep.kv.apply.InitialStateReader;
 import io.lockstep.kv.apply.LockResults;
@@ -12,6 +13,7 @@ import io.lockstep.kv.apply.UndoSteps;
 import io.lockstep.kv.apply.Usage;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.KeyRecord;
 import io.lockstep.kv.command.Label;
 import io.lockstep.kv.command.LeaseId;
@@ -382,6 +384,11 @@ public final class KvView {
    */
   public Authorization authorization(String principal) {
     return Authorization.of(state, principal, clusterTimeMillis());
+  }
+
+  /** Returns what a client with these identities for ACLs is allowed to do in the tree. */
+  public TreeAccess treeAccess(String principal, List<Identity> identities) {
+    return new TreeAccess(access(), principal, clusterTimeMillis(), identities);
   }
 
   public MemberTable members() {

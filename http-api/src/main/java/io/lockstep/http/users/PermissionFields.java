@@ -6,6 +6,7 @@ import io.lockstep.kv.command.Limits;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.tree.NodePaths;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -37,6 +38,9 @@ final class PermissionFields {
     if (kind.isNamed()) {
       refuseNullThatWidens(json, names);
     }
+    if (kind == ObjectKind.TREE) {
+      requirePaths(json, names);
+    }
     Set<Verb> verbs = verbs(json);
     json.finish();
     return new Permission(
@@ -64,6 +68,26 @@ final class PermissionFields {
       return KeyRange.prefix(prefix);
     }
     return from == null ? Permission.ALL_NAMES : new KeyRange(from, to);
+  }
+
+  /** A prefix must end with a slash, so that a permission for /app does not cover /app2. */
+  private static void requirePaths(JsonBody json, KeyRange names) {
+    if (has(json, "from")) {
+      throw json.refuse("from", "is not possible for the tree: send name or prefix");
+    }
+    String text = names.from().utf8();
+    if (has(json, "name") && !NodePaths.isValid(text)) {
+      throw json.refuse("name", "must be the path of a node, such as /app/config");
+    }
+    if (has(json, "prefix") && !text.isEmpty() && !isSubtree(text)) {
+      throw json.refuse(
+          "prefix",
+          "must be a path with a final slash, such as /app/ for the node /app and all below it");
+    }
+  }
+
+  private static boolean isSubtree(String prefix) {
+    return prefix.endsWith("/") && NodePaths.isValid(prefix + "child");
   }
 
   private static @Nullable Bytes bound(JsonBody json, String field) {

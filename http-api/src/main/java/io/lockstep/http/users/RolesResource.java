@@ -25,6 +25,7 @@ import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.map.MapCursor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** {@code /v1/roles}: roles and their permissions. */
 public final class RolesResource implements Resource {
@@ -32,6 +33,7 @@ public final class RolesResource implements Resource {
   public static final String PATH = "/v1/roles";
 
   private static final String PREFIX = PATH + "/";
+  private static final String ON_TREE = "tree_permissions";
   private static final Need TO_READ = Need.on(ObjectKind.USER, Verb.READ);
 
   private final AccessChanges changes;
@@ -110,10 +112,36 @@ public final class RolesResource implements Resource {
         });
   }
 
+  /** The Java client 0.4 fails on a kind that it does not know, so the tree has its own field. */
   private static void write(JsonWriter json, Role role) {
-    json.begin().field("role", role.name()).name("permissions").beginArray();
-    role.permissions().forEach(permission -> AccessProblems.write(json, permission));
-    json.endArray().end();
+    List<Permission> all = role.permissions();
+    List<Permission> onTree = all.stream().filter(one -> one.on() == ObjectKind.TREE).toList();
+    json.begin().field("role", role.name());
+    write(json, "permissions", all.stream().filter(one -> one.on() != ObjectKind.TREE).toList());
+    if (!onTree.isEmpty()) {
+      write(json, ON_TREE, onTree);
+    }
+    json.end();
+  }
+
+  private static void write(JsonWriter json, String field, List<Permission> permissions) {
+    json.name(field).beginArray();
+    permissions.forEach(permission -> AccessProblems.write(json, permission));
+    json.endArray();
+  }
+
+  /** Takes the permissions for the tree in either field, so that a client can send back a role. */
+  private static List<Permission> read(JsonBody json) {
+    List<JsonBody> items = json.objects("permissions", Role.PERMISSIONS_MAX);
+    int left = Role.PERMISSIONS_MAX - (items == null ? 0 : items.size());
+    List<JsonBody> onTree = json.objects(ON_TREE, left);
+    json.finish();
+    if (items == null) {
+      throw JsonBody.missing("permissions");
+    }
+    return Stream.concat(items.stream(), onTree == null ? Stream.empty() : onTree.stream())
+        .map(PermissionFields::read)
+        .toList();
   }
 
   private void put(Exchange exchange, String name) {
@@ -121,14 +149,7 @@ public final class RolesResource implements Resource {
     exchange.query().finish();
     exchange.body(
         body -> {
-          JsonBody json = JsonBody.parse(body);
-          List<JsonBody> items = json.objects("permissions", Role.PERMISSIONS_MAX);
-          json.finish();
-          if (items == null) {
-            throw JsonBody.missing("permissions");
-          }
-          List<Permission> permissions = items.stream().map(PermissionFields::read).toList();
-          Role role = new Role(name, permissions);
+          Role role = new Role(name, read(JsonBody.parse(body)));
           changes.submit(
               exchange,
               new AccessChange.PutRole(role),

@@ -59,6 +59,11 @@ final class NameRanges {
     return rangeOf(name) != null;
   }
 
+  boolean intersects(KeyRange wanted) {
+    KeyRange range = firstEndingAfter(wanted.from());
+    return range != null && wanted.isBeforeEnd(range.from());
+  }
+
   /** The range that contains {@code name}; null if there is none. Takes O(log n). */
   @Nullable KeyRange rangeOf(Bytes name) {
     KeyRange range = firstEndingAfter(name);

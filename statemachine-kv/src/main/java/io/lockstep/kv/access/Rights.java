@@ -50,10 +50,11 @@ public final class Rights {
   /**
    * Whether a permission gives {@code verb}. Write permission on a lock, a latch or another named
    * object implies read permission, because using the object reveals its state. Write permission on
-   * a key does not.
+   * a key or on a node of the tree does not.
    */
   private static boolean gives(Permission permission, Verb verb) {
-    boolean writeShowsState = permission.on().isNamed() && permission.on() != ObjectKind.KEY;
+    ObjectKind on = permission.on();
+    boolean writeShowsState = on.isNamed() && on != ObjectKind.KEY && on != ObjectKind.TREE;
     return permission.allows(verb) || verb == Verb.READ && writeShowsState && permission.write();
   }
 
@@ -93,6 +94,11 @@ public final class Rights {
   /** Whether {@code verb} is allowed for every name in the range, including unused names. */
   public boolean allowsAll(ObjectKind on, Verb verb, KeyRange range) {
     return unlimited || ranges(on, verb).containsAll(range);
+  }
+
+  /** Whether {@code verb} is allowed for at least one name in a range that is not empty. */
+  public boolean allowsAny(ObjectKind on, Verb verb, KeyRange range) {
+    return unlimited || ranges(on, verb).intersects(range);
   }
 
   /**

@@ -174,8 +174,7 @@ public record CommandTraits(
       case AnnounceAddress _ -> row(4, FIRST, SERVICE, ADMINISTERS, BY_MODE);
       case PublishKey _ -> row(5, FIRST, SERVICE, ADMINISTERS, BY_MODE);
       case RaiseRevision _, SetLeaderZone _ -> row(13, THIRD, SERVICE, ADMINISTERS, BY_MODE);
-      case ChangeAccess c when permitsShards(c) -> row(14, FOURTH, SERVICE, GROWS, ALWAYS);
-      case ChangeAccess _ -> row(12, SECOND, SERVICE, GROWS, ALWAYS);
+      case ChangeAccess c -> row(12, SECOND, SERVICE, GROWS, ALWAYS).atLeast(levelOf(c));
       // The only format that is newer than its level allows. A node proposes this command only
       // after all members have reported that they support the new level.
       case RaiseLevel _ -> row(12, FIRST, SERVICE, ADMINISTERS, BY_MODE);
@@ -242,9 +241,10 @@ public record CommandTraits(
     return name.kind() == LockKind.LOCK;
   }
 
-  private static boolean permitsShards(ChangeAccess command) {
+  private static int levelOf(ChangeAccess command) {
     return command.change() instanceof AccessChange.PutRole(Role role)
-        && role.permissions().stream().anyMatch(permission -> permission.on() == ObjectKind.SHARD);
+        ? role.permissions().stream().mapToInt(one -> one.on().level()).max().orElse(SECOND)
+        : SECOND;
   }
 
   private static CommandTraits row(

@@ -26,7 +26,9 @@ public enum ObjectKind {
   /** Users, roles and the {@link AuthMode}. */
   USER(13, false),
   /** Groups of shards. A permission covers the name of the group. */
-  SHARD(14, true);
+  SHARD(14, true),
+  /** The nodes of ZooKeeper's tree. A name is a path, and a prefix ends with a slash. */
+  TREE(15, true);
 
   private final int code;
   private final boolean named;
@@ -43,6 +45,11 @@ public enum ObjectKind {
   /** Whether a permission can be limited to some names. */
   public boolean isNamed() {
     return named;
+  }
+
+  /** The lowest {@link Level} at which a role can have a permission of this kind. */
+  public int level() {
+    return this == TREE ? Level.FIFTH : this == SHARD ? Level.FOURTH : Level.SECOND;
   }
 
   /** The name that clients use. */

@@ -11,7 +11,7 @@ import java.util.List;
 public final class NodePaths {
   public static final String ROOT = "/";
   static final String SYSTEM = "/zookeeper";
-  static final String CONFIG = "/zookeeper/config";
+  public static final String CONFIG = "/zookeeper/config";
   static final String QUOTA = "/zookeeper/quota";
 
   private static final List<String> BUILT_IN = List.of(ROOT, SYSTEM, CONFIG, QUOTA);

@@ -42,7 +42,7 @@ final class RandomUsers {
   /** The kinds that a permission can have at a level. */
   static List<ObjectKind> kindsAt(int level) {
     return Stream.of(ObjectKind.values())
-        .filter(kind -> kind != ObjectKind.SHARD || level >= Level.FOURTH)
+        .filter(kind -> kind.level() <= Math.max(level, Level.SECOND))
         .toList();
   }
 
