@@ -47,6 +47,11 @@ final class NewClusterOptions {
 
   /** The values of the options; {@code out} is the output of the command. */
   record Values(Path directory, NodeId id, Journal journal, long above, PrintWriter out) {
+    /** Returns these values for a cluster that begins above {@code revision} too. */
+    Values alsoAbove(long revision) {
+      return new Values(directory, id, journal, Math.max(above, revision), out);
+    }
+
     /**
      * Writes the directory. Then prints {@code source}, the result and the next steps.
      *

@@ -93,6 +93,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (Files.isDirectory(Path.of(file))) {
       BackupChoice.Chosen chosen = choice.in(Path.of(file));
       backup = chosen.backup();
+      wanted = wanted.alsoAbove(chosen.above());
       source = chosen.file() + " of " + chosen.time().truncatedTo(ChronoUnit.SECONDS);
     } else if (choice.before() != null || choice.cluster() != null) {
       throw new StartupException(

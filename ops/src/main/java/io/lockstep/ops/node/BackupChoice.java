@@ -50,15 +50,21 @@ public record BackupChoice(
    * A backup that was read.
    *
    * @param time the time of its last log entry; below level 3, that of the file
+   * @param above the last known revision of a cluster that has replaced the backup's cluster; 0 if
+   *     the folder shows none
    */
-  public record Chosen(Path file, RecoveredState backup, Instant time) {}
+  public record Chosen(Path file, RecoveredState backup, Instant time, long above) {}
 
   /** A file that begins like a backup. The cluster and the period come from its name. */
   private record Candidate(
       Path file, EntryId last, @Nullable ClusterId cluster, @Nullable Instant period) {
+    long epoch() {
+      return NewCluster.epochOf(last.term());
+    }
+
     /** Whether this is a backup of a cluster that a restore has started after {@code other}. */
     boolean succeeds(Candidate other) {
-      return NewCluster.epochOf(last.term()) > NewCluster.epochOf(other.last.term())
+      return epoch() > other.epoch()
           && period != null
           && other.period != null
           && !period.isBefore(other.period);
@@ -70,13 +76,9 @@ public record BackupChoice(
     try {
       List<Candidate> candidates = candidates(folder);
       requireOneHistory(folder, candidates);
-      for (Candidate candidate : candidates) {
-        boolean isLater =
-            before != null && candidate.period != null && !candidate.period.isBefore(before);
-        Chosen chosen = isLater ? null : read(candidate.file);
-        if (chosen != null && (before == null || chosen.time.isBefore(before))) {
-          return chosen;
-        }
+      Chosen chosen = firstMatch(candidates);
+      if (chosen != null) {
+        return chosen;
       }
     } catch (IOException e) {
       throw new StartupException(
@@ -89,6 +91,46 @@ public record BackupChoice(
             + (cluster == null ? "" : " of the cluster " + cluster)
             + (before == null ? "" : " from before " + before)
             + ". Name another folder or a file, or use 'lockstep recover' for a data directory");
+  }
+
+  /**
+   * Returns the first intact backup that is old enough. If a later cluster has replaced its
+   * cluster, a restore must not repeat the revisions, tokens and terms of the later one.
+   */
+  private @Nullable Chosen firstMatch(List<Candidate> candidates)
+      throws IOException, StartupException {
+    long above = 0;
+    for (Candidate candidate : candidates) {
+      Candidate newest = candidates.getFirst();
+      boolean isLatestCluster = candidate.epoch() == newest.epoch();
+      boolean needsRevision =
+          above == 0 && isLatestCluster && candidate.epoch() > candidates.getLast().epoch();
+      boolean isLater =
+          before != null && candidate.period != null && !candidate.period.isBefore(before);
+      Chosen found = isLater && !needsRevision ? null : read(candidate.file);
+      if (found == null) {
+        continue;
+      }
+      if (!isLater && (before == null || found.time.isBefore(before))) {
+        return isLatestCluster ? found : replacedBy(newest, found, above);
+      }
+      above = Math.max(above, found.backup.state().revision());
+    }
+    return null;
+  }
+
+  private Chosen replacedBy(Candidate successor, Chosen found, long above) {
+    if (above == 0) {
+      warnings.accept(
+          "a later cluster has no intact backup here, so the new cluster can repeat its revisions"
+              + " and tokens. Unless you gave --above with its greatest revision, restore again"
+              + " with that option");
+    }
+    RecoveredState old = found.backup;
+    RecoveredState backup =
+        new RecoveredState(
+            old.state(), successor.last.term(), old.committedRevision(), old.predecessor());
+    return new Chosen(found.file, backup, found.time, above);
   }
 
   /** The files that begin like a backup, the newest first. */
@@ -169,7 +211,7 @@ public record BackupChoice(
         clock.isSet()
             ? Instant.ofEpochMilli(clock.wallMillisAt(state.clusterTimeMillis()))
             : Files.getLastModifiedTime(file).toInstant();
-    return new Chosen(file, backup, time);
+    return new Chosen(file, backup, time, 0);
   }
 
   /** An older backup must not replace one that another user or a newer program could read. */

@@ -108,6 +108,31 @@ class BackupChoiceTest {
   }
 
   @Test
+  void backupOfAReplacedClusterContinuesAboveTheSuccessor() throws Exception {
+    Path old = backup(B, 1, "10:00");
+    backup(A, RESTORED_TERM, "11:00");
+    backup(A, RESTORED_TERM, "12:00");
+
+    BackupChoice.Chosen chosen = new BackupChoice(at("10:30"), null, warnings::add).in(folder);
+
+    assertEquals(old, chosen.file());
+    assertEquals(machine.view().revision(), chosen.above());
+    assertEquals(RESTORED_TERM, chosen.backup().term());
+    assertEquals(List.of(), warnings);
+    assertEquals(0, new BackupChoice(at("11:30"), null, warnings::add).in(folder).above());
+  }
+
+  @Test
+  void successorWithoutAnIntactBackupCausesAWarning() throws Exception {
+    Path old = backup(B, 1, "10:00");
+    Path cut = backup(A, RESTORED_TERM, "11:00");
+    Files.write(cut, Arrays.copyOf(Files.readAllBytes(cut), (int) Files.size(cut) - 1));
+
+    assertEquals(old, choose(null, null));
+    assertTrue(warnings.getLast().contains("--above"), warnings::toString);
+  }
+
+  @Test
   void clustersThatRanSideBySideNeedAChoice() throws Exception {
     backup(A, RESTORED_TERM, "10:00");
     Path ofB = backup(B, 1, "11:00");
