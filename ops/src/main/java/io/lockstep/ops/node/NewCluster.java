@@ -83,20 +83,20 @@ public record NewCluster(ClusterId cluster, long revision, long index) {
         "created cluster " + cluster + " in " + directory + ", beginning at revision " + revision);
   }
 
-  /** Prints the command that starts the node, and what to do with the old members. */
+  /** Prints the steps that lead to a complete cluster, in the order in which they are safe. */
   public static void printNextSteps(PrintWriter out, Path directory, NodeId id) {
+    out.println("next steps (docs/how-to/back-up-and-restore.md has the commands):");
     out.println(
-        "start it: lockstep node --id "
-            + id
-            + " --data "
-            + directory
-            + " --client HOST:PORT --peer HOST:PORT --cluster "
-            + id
-            + "=HOST:PORT");
+        "1. keep the other members of the old cluster from starting again: on each of their hosts,"
+            + " run 'sudo systemctl disable --now lockstep@ID' and move the data directory away");
     out.println(
-        "keep the other members of the old cluster from starting again: on each of their hosts, run"
-            + " 'sudo systemctl disable --now lockstep@ID' and move the data directory away. Then"
-            + " they can join with empty directories");
+        ("2. start this node with id=%1$s, data=%2$s and cluster=%1$s=HOST:PORT (its peer address)"
+                + " in its options. Remove join, replace and peer-address, and keep the others,"
+                + " such as tls")
+            .formatted(id, directory));
+    out.println(
+        "3. start the other nodes with empty directories. In their options, replace cluster with"
+            + " join=URL (this node's client URL) and peer-address=HOST:PORT (their own)");
     out.flush();
   }
 

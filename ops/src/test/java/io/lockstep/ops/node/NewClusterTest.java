@@ -31,6 +31,8 @@ import io.lockstep.raft.storage.DataDirectory;
 import io.lockstep.raft.storage.Disk;
 import io.lockstep.raft.storage.LocalSnapshotDirectory;
 import io.lockstep.raft.storage.SnapshotFiles;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -49,6 +51,17 @@ class NewClusterTest {
   private NewCluster make(Path directory, long above) throws StartupException {
     return NewCluster.make(
         directory, N1, Journal.FILE, new RecoveredState(State.EMPTY, 7, 1, null), above);
+  }
+
+  @Test
+  void nextStepsStopTheOldMembersFirstAndKeepTls() {
+    StringWriter text = new StringWriter();
+    NewCluster.printNextSteps(new PrintWriter(text), Path.of("/data/%s"), N1);
+    List<String> steps = text.toString().lines().skip(1).toList();
+    assertTrue(steps.get(0).contains("systemctl disable --now"), text::toString);
+    assertTrue(steps.get(1).contains("data=/data/%s and cluster=n1=HOST:PORT"), text::toString);
+    assertTrue(steps.get(1).contains("keep the others, such as tls"), text::toString);
+    assertTrue(steps.get(2).contains("replace cluster with join=URL"), text::toString);
   }
 
   @Test

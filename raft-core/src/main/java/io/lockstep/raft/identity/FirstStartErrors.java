@@ -43,7 +43,10 @@ final class FirstStartErrors {
         + peer.node()
         + (peer.cluster() == null ? " names " : " belongs to a cluster of ")
         + peer.nodes()
-        + ". The ids must be the same on all nodes (the addresses may differ)";
+        + ". The ids must be the same on all nodes (the addresses may differ)"
+        + (peer.cluster() == null
+            ? ""
+            : ". To add " + own.node() + " to that cluster, give it --join instead of --cluster");
   }
 
   static String copied(NodeId twin, Introduction peer) {

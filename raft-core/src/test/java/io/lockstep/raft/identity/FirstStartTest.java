@@ -102,6 +102,8 @@ class FirstStartTest {
     SortedMap<NodeId, StorageId> foreign = storages(N2, 2, N3, 3);
     String notListed = refused(member(N2, ClusterId.formedBy(foreign.values()), foreign));
     assertContains(notListed, "n2 belongs to a cluster of [n2, n3]");
+    assertContains(notListed, "To add n1 to that cluster, give it --join instead of --cluster");
+    assertFalse(reason.contains("--join"), "no cluster exists that n1 could join");
   }
 
   @Test

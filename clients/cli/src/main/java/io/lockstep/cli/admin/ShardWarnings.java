@@ -98,7 +98,7 @@ final class ShardWarnings {
       String remedy =
           group.number("worker_count") == 0
               ? "It has no worker: start one, or delete the group with 'lockstep shards delete'."
-              : "'lockstep shards show' has the details.";
+              : "'lockstep shards show GROUP' has the details.";
       String name = group.text("name", group.text("name_b64", ""));
       warnings.add("The group '" + name + "' has " + String.join(", ", counts) + ". " + remedy);
     }

@@ -40,7 +40,8 @@ class ShardWarningsTest {
     assertEquals(
         List.of(
             "The group 'all' has 1 unowned shard, 2 overdue shards, 3 failing shards, 4 given-back"
-                + " shards, 5 long-reserved shards. 'lockstep shards show' has the details.",
+                + " shards, 5 long-reserved shards. 'lockstep shards show GROUP' has the"
+                + " details.",
             "The group 'idle' has 1 unowned shard. It has no worker: start one, or delete the group"
                 + " with 'lockstep shards delete'."),
         read(list(all, starting, IDLE)));
