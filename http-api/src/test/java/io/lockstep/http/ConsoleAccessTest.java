@@ -139,6 +139,9 @@ class ConsoleAccessTest extends ConsoleTestBase {
       page.click("Add a permission");
       page.choose(".permissions li:nth-child(2) select", "lease");
       page.awaitText("dialog", "--allow 'key:read,write:billing/*' --allow lease:read");
+      page.click("Add a permission");
+      page.choose(".permissions li:nth-child(3) select", "tree");
+      page.fill(".permissions li:nth-child(3) input[name=bound]", "/billing/");
       page.confirm("Save");
       page.awaitText("tbody", role, "key read, write prefix billing/", "lease read");
       assertFits("roles");
@@ -168,6 +171,7 @@ class ConsoleAccessTest extends ConsoleTestBase {
       page.click("Edit " + role);
       page.check("input[value=write]");
       page.confirm("Save");
+      page.awaitText("tbody", "key read prefix billing/", "tree read prefix /billing/");
       assertEquals(403, http.put("/v1/kv/billing/a", "y", header).status());
       assertEquals(200, http.get("/v1/kv/billing/a", header).status());
       page.click("Delete " + role);

@@ -29,7 +29,9 @@ public record Permission(Kind kind, Scope scope, Set<Verb> verbs) {
     CLUSTER,
     BACKUP,
     USER,
-    SHARD
+    SHARD,
+    /** The nodes of ZooKeeper's tree. The prefix {@code /app/} covers {@code /app} and below. */
+    TREE
   }
 
   /** The actions on an object. */

@@ -116,6 +116,19 @@ class EtcdAuthTest {
   }
 
   @Test
+  void permissionForTheTreeIsHiddenAndSurvivesChangesOfItsRole() throws Exception {
+    Permission onTree = new Permission(ObjectKind.TREE, Permission.ALL_NAMES, true, true, false);
+    Role role = new Role("zk", List.of(onTree));
+    users.apply(new AccessChange.PutRole(role));
+
+    ok("role/grant", "{'name':'zk','perm':{'key':'YQ=='}}");
+    assertEquals(1, ok("role/get", "{'role':'zk'}").get("perm").size());
+    ok("role/revoke", "{'role':'zk','key':'YQ=='}");
+
+    assertEquals(role, node.coordinator.view().access().role("zk"));
+  }
+
+  @Test
   void userReadsOnlyItsOwnUserAndRoles() throws Exception {
     String app = users.user("app", reads("a"));
     users.user("anonymous", reads("b"));

@@ -45,6 +45,31 @@ class UserFieldsTest {
   }
 
   @Test
+  void permissionForTheTreeNamesANodeOrAWholeSubtree() throws Exception {
+    for (String names :
+        List.of("prefix:/app", "prefix:app/", "prefix:/app//", "name:/app/", "name:", "from:/a")) {
+      String[] parts = names.split(":", -1);
+      JsonNode problem = putRole(400, "'on':'tree','%s':'%s'".formatted(parts[0], parts[1]));
+      assertEquals("permissions[0]." + parts[0], problem.get("field").asText());
+    }
+    putRole(201, "'on':'tree'");
+    for (String names : List.of("'prefix':'/'", "'prefix':'/app/'", "'name':'/app'")) {
+      putRole(200, "'on':'tree'," + names);
+    }
+  }
+
+  @Test
+  void permissionsForTheTreeHaveTheirOwnFieldAndSurviveARoundTrip() throws Exception {
+    JsonNode role = putRole(201, "'on':'tree','prefix':'/app/'");
+    assertEquals(0, role.get("permissions").size());
+    assertEquals("/app/", role.at("/tree_permissions/0/prefix").asText());
+
+    String body = "{'permissions':[],'tree_permissions':" + role.get("tree_permissions") + "}";
+    assertEquals(role, call(200, "PUT", "/v1/roles/r", body));
+    assertFalse(putRole(200, "'on':'key'").has("tree_permissions"));
+  }
+
+  @Test
   void nullThatWouldPermitMoreNamesIsRefused() throws Exception {
     for (String field : List.of("prefix", "name", "from", "to", "prefix_b64", "name_b64")) {
       JsonNode problem = putRole(400, "'on':'key','" + field + "':null");

@@ -20,16 +20,19 @@ import picocli.CommandLine.Parameters;
 /** The commands for roles. */
 public final class RoleCommands {
   private static final String ROLES = "/v1/roles";
+  private static final String ON_TREE = "tree_permissions";
 
   private RoleCommands() {}
 
   private static Table table(List<Json> roles) {
     Table table = new Table("ROLE", "ON", "MAY", "NAMES");
     for (Json role : roles) {
-      if (role.list("permissions").isEmpty()) {
+      List<Json> permissions = new ArrayList<>(role.list("permissions"));
+      permissions.addAll(role.list(ON_TREE));
+      if (permissions.isEmpty()) {
         table.row(role.text("role"), null, null, null);
       }
-      for (Json permission : role.list("permissions")) {
+      for (Json permission : permissions) {
         table.row(
             role.text("role"),
             permission.text("on"),
@@ -86,9 +89,10 @@ public final class RoleCommands {
         paramLabel = "KIND:VERBS[:NAME]",
         description =
             "A permission; repeatable. KIND is key, lock, semaphore, election,"
-                + " sequence, worker, fence, latch, once, shard, lease, cluster, backup or"
+                + " sequence, worker, fence, latch, once, shard, tree, lease, cluster, backup or"
                 + " user. VERBS are read, write and admin, separated by commas. A NAME"
-                + " that ends with * is a prefix. Default: all names.")
+                + " that ends with * is a prefix. For the tree, /app/* covers the node"
+                + " /app and all below it. Default: all names.")
     List<String> allowed = new ArrayList<>();
 
     @Option(
@@ -113,15 +117,17 @@ public final class RoleCommands {
 
     private static Json read(Path file) throws IOException {
       String remedy = ": write it as 'lockstep role get -o json' prints it";
-      Json permissions;
+      Json role;
       try {
-        permissions = Json.parse(SmallFiles.read(file)).get("permissions");
+        role = Json.parse(SmallFiles.read(file));
       } catch (IllegalArgumentException e) {
         throw CommandException.usage(file + " is not JSON (" + e.getMessage() + ")" + remedy);
       }
+      Json permissions = role.get("permissions");
       if (!permissions.isArray()) {
         throw CommandException.usage(file + " has no array \"permissions\"" + remedy);
       }
+      role.list(ON_TREE).forEach(permissions::add);
       return permissions;
     }
   }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Converts users, roles and permissions to and from their forms in the HTTP API. */
 final class AccessJson {
@@ -37,7 +38,11 @@ final class AccessJson {
 
   static AccessControl.Role role(Json json) {
     return new AccessControl.Role(
-        json.text("role"), json.list("permissions").stream().map(AccessJson::permission).toList());
+        json.text("role"),
+        Stream.of("permissions", "tree_permissions")
+            .flatMap(field -> json.list(field).stream())
+            .map(AccessJson::permission)
+            .toList());
   }
 
   private static Permission permission(Json json) {

@@ -20,9 +20,9 @@ export const useMayManage = () => useSession().may.any("user", "admin");
  * Throws unless `field` of a user or role is still `seen`, which is undefined for a new one. These
  * routes have no conditions, so a change between this read and the write stays unnoticed.
  */
-export async function requireUnchanged(target, field, seen) {
+export async function requireUnchanged(target, field, seen, valueOf = (object) => object[field]) {
   const present = await get(target).catch((problem) => (problem.status === 404 ? undefined : Promise.reject(problem)));
-  if (JSON.stringify(present?.[field]) !== JSON.stringify(seen)) {
+  if (JSON.stringify(present && valueOf(present)) !== JSON.stringify(seen)) {
     const detail = seen ? `the ${field} have changed since you opened this dialog` : "this name exists already";
     throw new Problem(409, { detail: `${detail}, so nothing was saved` });
   }

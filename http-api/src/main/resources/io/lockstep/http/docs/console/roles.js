@@ -12,7 +12,7 @@ import { Choices, Filter, html, Input, Loaded, Name, Note, Table, Text, Warning 
 
 const ROWS_MAX = 100;
 
-const NAMED_KINDS = ["key", "lock", "semaphore", "election", "sequence", "worker", "fence", "latch", "once", "shard"];
+const NAMED_KINDS = ["key", "lock", "semaphore", "election", "sequence", "worker", "fence", "latch", "once", "shard", "tree"];
 const KINDS = [...NAMED_KINDS, "lease", "cluster", "backup", "user"];
 const VERBS = ["read", "write", "admin"];
 
@@ -27,9 +27,14 @@ function fromJson(json) {
   return { id: ++lastId, on: json.on, may: json.may, scope, bound: bytesOf(json, scope) ?? "", to: bytesOf(json, "to") ?? "" };
 }
 
+const allOf = ({ permissions, tree_permissions = [] }) => [...permissions, ...tree_permissions];
+
+/** The tree has no ranges. */
+const scopesOf = (on) => Object.entries(SCOPES).filter(([scope]) => on !== "tree" || scope !== "from");
+
 const newPermission = () => fromJson({ on: "key", may: ["read"], prefix: "" });
 
-const scopeOf = ({ on, scope }) => (NAMED_KINDS.includes(on) ? scope : "all");
+const scopeOf = ({ on, scope }) => (!NAMED_KINDS.includes(on) ? "all" : on === "tree" && scope === "from" ? "prefix" : scope);
 
 function toJson(permission) {
   const { on, may, bound, to } = permission;
@@ -39,7 +44,7 @@ function toJson(permission) {
 
 /** An empty prefix or range would cover all names without saying so. */
 const isComplete = (permission) =>
-  permission.may.length > 0 && (scopeOf(permission) === "all" || permission.bound !== "" || (permission.scope === "from" && permission.to !== ""));
+  permission.may.length > 0 && (scopeOf(permission) === "all" || permission.bound !== "" || (scopeOf(permission) === "from" && permission.to !== ""));
 
 /** The value of --allow; null if that option cannot express the permission. */
 function toOption(permission) {
@@ -71,7 +76,7 @@ function PermissionFields({ permission, onChange, onRemove }) {
     <li>
       <${Select} title="Kind" options=${KINDS.map((kind) => [kind, kind])} value=${permission.on} onChange=${set("on")} />
       <${Choices} title="May" options=${VERBS} chosen=${permission.may} onChange=${set("may")} />
-      ${NAMED_KINDS.includes(permission.on) && html`<${Select} title="Names" options=${Object.entries(SCOPES)} value=${scope} onChange=${set("scope")} />`}
+      ${NAMED_KINDS.includes(permission.on) && html`<${Select} title="Names" options=${scopesOf(permission.on)} value=${scope} onChange=${set("scope")} />`}
       ${scope !== "all" && bytes({ prefix: "Prefix", name: "Name", from: "First name" }[scope], "bound")}
       ${scope === "from" && bytes("To before", "to")}
       <button type="button" onClick=${onRemove}>Remove</button>
@@ -81,12 +86,12 @@ function PermissionFields({ permission, onChange, onRemove }) {
 /** Replaces the permissions of `role`, or creates a role. */
 function EditRole({ role }) {
   const [typed, setName] = useState("");
-  const [permissions, setPermissions] = useState(() => role?.permissions.map(fromJson) ?? [newPermission()]);
+  const [permissions, setPermissions] = useState(() => (role ? allOf(role).map(fromJson) : [newPermission()]));
   const name = role?.role ?? typed.trim();
   const allow = permissions.map(toOption);
   const replace = (old, ...next) => setPermissions(permissions.flatMap((each) => (each === old ? next : [each])));
   async function run(send) {
-    await requireUnchanged(roleUrl(name), "permissions", role?.permissions);
+    await requireUnchanged(roleUrl(name), "permissions", role && allOf(role), allOf);
     await send("PUT", roleUrl(name), { permissions: permissions.map(toJson) });
   }
   return html`
@@ -100,6 +105,8 @@ function EditRole({ role }) {
       <p><button type="button" onClick=${() => setPermissions([...permissions, newPermission()])}>Add a permission</button></p>
       ${permissions.some(({ on, may }) => on === "user" && may.includes("admin")) &&
         html`<${Warning}>With admin on user, a user can give itself any role.<//>`}
+      ${permissions.some(({ on }) => on === "tree") &&
+        html`<p>In the tree, the prefix <code>/app/</code> covers the node <code>/app</code> and all below it.</p>`}
       <p>The permissions apply at once to all users with this role. End a prefix with a slash: <code>billing</code> also matches <code>billing-eu/</code>.</p>
     <//>`;
 }
@@ -116,8 +123,8 @@ export function Roles({ route: { query: { prefix = "" } } }) {
   const roles = live.data?.roles.filter(({ role }) => fromText(role).startsWith(prefix));
   const columns = {
     Role: ({ role }) => html`<b><${Text} of=${role} /></b>`,
-    Permissions: ({ permissions }) =>
-      permissions.length > 0 ? html`<ul>${permissions.map((json) => html`<${Described} permission=${fromJson(json)} />`)}</ul>` : "none",
+    Permissions: (role) =>
+      allOf(role).length > 0 ? html`<ul>${allOf(role).map((json) => html`<${Described} permission=${fromJson(json)} />`)}</ul>` : "none",
     "": mayManage && ((role) => html`
       <span class="actions">
         <${Action} name="Edit ${role.role}" dialog=${() => html`<${EditRole} role=${role} />`}>Edit<//>

@@ -295,11 +295,19 @@ class AdministrationIT {
   @Test
   void roleSurvivesARoundTripThroughAFile() throws Exception {
     String role =
-        atSocket("role", "put", "first", "--allow=lock:write:é", "--allow=Lease:Write", "-o=json")
+        atSocket(
+                "role",
+                "put",
+                "first",
+                "--allow=lock:write:é",
+                "--allow=Lease:Write",
+                "--allow=tree:read:/app/*",
+                "-o=json")
             .ok();
     Path file = Files.writeString(folder.resolve("role.json"), "\uFEFF" + role);
     atSocket("role", "put", "other", "--file=" + file).ok();
     assertEquals(role.replace("first", "other"), atSocket("role", "get", "other", "-o=json").ok());
+    assertHas(atSocket("role", "get", "other").ok(), "other +tree +read +prefix /app/\n");
     atSocket("role", "delete", "other").ok();
     atSocket("role", "get", "other").failed(1);
   }

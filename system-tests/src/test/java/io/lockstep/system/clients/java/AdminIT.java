@@ -121,7 +121,8 @@ class AdminIT {
                 Kind.ELECTION,
                 new Permission.Scope.Range(Bytes.of("c"), Optional.of(binary)),
                 Set.of(Verb.READ)),
-            Permission.onAll(Kind.BACKUP, Verb.READ));
+            Permission.onAll(Kind.BACKUP, Verb.READ),
+            Permission.onPrefix(Kind.TREE, "/app/", Verb.READ));
 
     admin.access().putRole("forms", permissions);
 
