@@ -48,11 +48,11 @@ public final class AccessControl {
     return authenticator;
   }
 
-  Permissions permissions() {
+  public Permissions permissions() {
     return permissions;
   }
 
-  PasswordWorkers passwordWorkers() {
+  public PasswordWorkers passwordWorkers() {
     return passwordWorkers;
   }
 

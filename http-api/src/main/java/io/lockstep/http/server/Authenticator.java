@@ -65,6 +65,11 @@ public final class Authenticator {
     };
   }
 
+  /** Identifies the client of a token of the cluster; null if the text is no such token. */
+  public @Nullable Caller identifyToken(KvView view, String token) {
+    return tokenUsers.identify(view, token);
+  }
+
   /** Counts an open wait or stream as a use of its token, so that a login token is extended. */
   void tokenIsInUse(Exchange exchange) {
     String header = exchange.identity().authorization();

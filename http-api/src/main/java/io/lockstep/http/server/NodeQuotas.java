@@ -57,17 +57,17 @@ public final class NodeQuotas {
   }
 
   /** Counts a request and returns 0, or returns the nanoseconds until the rate allows one. */
-  long tryCountRequest(String user, long perSecond, long nowNanos) {
+  public long tryCountRequest(String user, long perSecond, long nowNanos) {
     return count(user, perSecond, nowNanos, SECOND_NANOS);
   }
 
   /** Counts a request that has already passed, even if it exceeds the rate. */
-  void countAfterwards(String user, long perSecond, long nowNanos) {
+  public void countAfterwards(String user, long perSecond, long nowNanos) {
     count(user, perSecond, nowNanos, DEBT_NANOS_MAX);
   }
 
   /** Whether {@link #countAfterwards} has exceeded the rate by the requests of a second. */
-  boolean isInDebt(String user, long nowNanos) {
+  public boolean isInDebt(String user, long nowNanos) {
     AtomicLong usedUntil = usedUntilNanos.get(user);
     return usedUntil != null && usedUntil.get() - nowNanos >= 2 * SECOND_NANOS;
   }
@@ -105,7 +105,7 @@ public final class NodeQuotas {
   }
 
   /** Counts new watches, or throws if the user would have more than {@code max}. */
-  void openWatches(String user, int count, long max) {
+  public void openWatches(String user, int count, long max) {
     watches.compute(
         user,
         (_, before) -> {
@@ -117,7 +117,7 @@ public final class NodeQuotas {
         });
   }
 
-  void closeWatches(String user, int count) {
+  public void closeWatches(String user, int count) {
     watches.computeIfPresent(user, (_, open) -> open == count ? null : open - count);
   }
 
@@ -128,7 +128,7 @@ public final class NodeQuotas {
     return QuotaProblems.of(reached);
   }
 
-  void countRefusal(Failure.QuotaReached reached) {
+  public void countRefusal(Failure.QuotaReached reached) {
     refusals.merge(new Refusal(reached.subject(), reached.limit()), 1L, Long::sum);
   }
 

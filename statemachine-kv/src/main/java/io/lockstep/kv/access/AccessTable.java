@@ -181,7 +181,10 @@ public final class AccessTable {
     }
     User user = users.get(principal.user());
     AccessToken token = user == null ? null : user.token(principal.token());
-    if (user == null || token == null && !principal.token().isEmpty()) {
+    if (user == null
+        || token == null
+            && !principal.token().isEmpty()
+            && !principal.equals(user.passwordPrincipal())) {
       return new Client(text, Rights.NONE, AccessToken.FOREVER);
     }
     List<String> names =

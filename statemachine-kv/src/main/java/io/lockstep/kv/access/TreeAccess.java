@@ -8,13 +8,16 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.TreeError;
+import io.lockstep.kv.command.TreeStep;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.NodePaths;
 import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.tree.Znode;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +56,22 @@ public final class TreeAccess {
       this.rights = rights;
     }
 
+    /** The action of a step. */
+    public static Action of(TreeStep step) {
+      return switch (step) {
+        case TreeStep.Create _ -> CREATE;
+        case TreeStep.Delete _ -> DELETE;
+        case TreeStep.SetData _ -> SET_DATA;
+        case TreeStep.SetAcl _ -> SET_ACL;
+        case TreeStep.Check _ -> EXISTS;
+      };
+    }
+
+    /** The permission for this action on one node. */
+    public Need need(String path) {
+      return new Need.OnName(ObjectKind.TREE, verb, Bytes.utf8(path));
+    }
+
     /** The node whose ACL decides about this action on {@code path}. */
     public String aclPath(String path) {
       return this == CREATE || this == DELETE ? NodePaths.parentOf(path) : path;
@@ -83,6 +102,16 @@ public final class TreeAccess {
     return identities;
   }
 
+  /** See {@link Rights#permissionCount}. */
+  public int permissionCount() {
+    return rights.permissionCount();
+  }
+
+  /** Whether the roles have any permission for the tree, in any mode. */
+  public boolean hasAnyPermission() {
+    return leadsToOwnNodes(NodePaths.ROOT);
+  }
+
   /** Whether the roles and the ACL allow an action. {@code acl} is of {@link Action#aclPath}. */
   public boolean allows(Action action, String path, Acl acl) {
     return roleAllows(action, path)
@@ -97,6 +126,33 @@ public final class TreeAccess {
   /** Whether the roles alone allow an action. They always do unless they are enforced. */
   public boolean roleAllows(Action action, String path) {
     return !isEnforced || missing(action, path) == null;
+  }
+
+  /** As {@link #roleAllows(Action, String)}, and charges for the searches. */
+  public boolean roleAllows(Action action, String path, WorkMeter meter) {
+    meter.visit(isEnforced ? 16L + path.length() / 8 : 0);
+    return roleAllows(action, path);
+  }
+
+  /**
+   * Whether the roles allow writing each of these paths. Each step passes at least one path, and
+   * all other paths of the same permission.
+   */
+  public boolean roleAllowsWritingAll(OrderedMap<String, ?> paths, WorkMeter meter) {
+    String path = paths.firstKey();
+    while (path != null && roleAllows(Action.SET_DATA, path, meter)) {
+      KeyRange range = rights.allowedRange(ObjectKind.TREE, Verb.WRITE, Bytes.utf8(path));
+      String next = path + '\0';
+      if (range != null) {
+        Bytes end = range.end();
+        if (end == null) {
+          return true;
+        }
+        next = Collections.max(List.of(next, end.utf8()));
+      }
+      path = paths.cursor(next).nextKey();
+    }
+    return path == null;
   }
 
   /** Whether the roles allow {@code verb} on a node and on all possible nodes below it. */
@@ -118,7 +174,7 @@ public final class TreeAccess {
         covers(action.verb, path)
             || action.verb == Verb.READ && isPublic(path)
             || action == Action.EXISTS && leadsToOwnNodes(path);
-    return allowed ? null : new Need.OnName(ObjectKind.TREE, action.verb, Bytes.utf8(path));
+    return allowed ? null : action.need(path);
   }
 
   /** The permission that the roles lack for a whole subtree, in any mode; null if none. */

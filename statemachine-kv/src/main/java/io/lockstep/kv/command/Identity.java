@@ -18,6 +18,22 @@ public record Identity(String scheme, String id) {
 
   public static final Identity ANYONE = new Identity(WORLD, "anyone");
 
+  /** Stands in place of the digest for a user of Lockstep. No SHA-1 has this form. */
+  private static final String OF_USER = ":lockstep-user";
+
+  /**
+   * The identity of a client that has logged in as a user of Lockstep. It has no secret, so it
+   * stays the same when the password or the token changes.
+   */
+  public static Identity ofUser(String user) {
+    return new Identity(DIGEST, user.replace("%", "%25").replace(":", "%3A") + OF_USER);
+  }
+
+  /** Whether this is an identity {@link #ofUser}. */
+  public boolean isOfUser() {
+    return scheme.equals(DIGEST) && id.endsWith(OF_USER);
+  }
+
   /** This identity with {@code x} in place of a digest, from which a password can be guessed. */
   public Identity withoutDigest() {
     int colon = id.indexOf(':');

@@ -1,5 +1,6 @@
 package io.lockstep.kv.command;
 
+import io.lockstep.kv.map.Digest;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,14 @@ public record User(String name, List<String> roles, Bytes password, List<AccessT
   public User {
     roles = List.copyOf(roles);
     tokens = List.copyOf(tokens);
+  }
+
+  /**
+   * The principal of a client that has logged in with the present password, and has got no token.
+   * It has the user's rights until the password changes. No token has an id with an asterisk.
+   */
+  public Principal passwordPrincipal() {
+    return new Principal(name, "*" + Long.toHexString(new Digest(0).add(password).value()));
   }
 
   /** The token with this id; null if the user has none. */
