@@ -61,6 +61,11 @@ import io.lockstep.http.server.RequestMemory;
 import io.lockstep.http.server.RetainedStateLimit;
 import io.lockstep.http.server.ServerContext;
 import io.lockstep.http.shards.ShardsResource;
+import io.lockstep.http.tree.HoldersResource;
+import io.lockstep.http.tree.NodeChangesResource;
+import io.lockstep.http.tree.NodesResource;
+import io.lockstep.http.tree.SessionsResource;
+import io.lockstep.http.tree.SizesResource;
 import io.lockstep.http.users.AccessChanges;
 import io.lockstep.http.users.AuthResource;
 import io.lockstep.http.users.RolesResource;
@@ -312,6 +317,7 @@ public final class HttpService {
             new HttpWatchLoop(loop), loop.options().times().progressMillis(), coordinator, watches);
     Router router = newApiRouter(mutations, reads, hub);
     ListResource.addTo(router, reads);
+    addTreeRoutes(router, reads);
     UsageResource usage = new UsageResource(reads, quotas());
     router
         .exact(HistoryResource.PATH, new HistoryResource(coordinator, mutations))
@@ -344,6 +350,16 @@ public final class HttpService {
         .exact("/v1/touch", new TouchResource(mutations))
         .prefix(ChangesResource.PREFIX, new ChangesResource(reads))
         .exact(ChangesResource.PATH, new ChangesResource(reads));
+  }
+
+  private static void addTreeRoutes(Router router, Reads reads) {
+    router
+        .prefix(NodesResource.PREFIX, new NodesResource(reads))
+        .prefix(SizesResource.PREFIX, new SizesResource(reads))
+        .prefix(HoldersResource.PREFIX, new HoldersResource(reads))
+        .prefix(NodeChangesResource.PREFIX, new NodeChangesResource(reads))
+        .prefix(SessionsResource.PREFIX, new SessionsResource(reads))
+        .exact(SessionsResource.PATH, new SessionsResource(reads));
   }
 
   private Router newApiRouter(Mutations mutations, Reads reads, WatchHub hub) {

@@ -351,6 +351,12 @@ public final class KvView {
         : state.leases().require(session.lease()).expiresInMillis(latestMillis);
   }
 
+  /** Whether an operator has removed a session that has not ended yet. */
+  public boolean isSessionRemoved(long id) {
+    Session session = tree().session(id);
+    return session != null && state.leases().require(session.lease()).isOfRemovedSession();
+  }
+
   /** The groups of shards. */
   public ShardTable shards() {
     return state.shards();

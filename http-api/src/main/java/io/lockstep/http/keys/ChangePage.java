@@ -3,33 +3,43 @@ package io.lockstep.http.keys;
 import io.lockstep.http.keys.ChangeQuery.Position;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
-import io.lockstep.http.request.ShardFields;
 import io.lockstep.http.request.Times;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
-import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.EventLog;
-import io.lockstep.kv.watch.Topic;
-import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.kv.work.WorkMeter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds one page of changes in the history, and sends it. The history has no index of keys, so the
+ * Finds one page of changes in the history, and sends it. The history has no index of names, so the
  * search reads every event, in steps on the event loop of the exchange.
  */
-final class ChangePage {
-  private static final int STEP_EVENTS = 2_048;
+public final class ChangePage {
+  /** The work of a step: 2,048 events of keys. */
+  private static final long STEP_UNITS = 2_048 * 200;
+
+  /** The objects whose changes a page lists. */
+  public interface Subject {
+    /** Whether the page lists an event. Charges {@code meter} for all work beyond a search. */
+    boolean selects(Event event, WorkMeter meter);
+
+    /** Writes a selected event into an open object. */
+    void write(JsonWriter json, Event event);
+
+    /** Writes further fields of the page. */
+    default void writeTotals(JsonWriter json) {}
+  }
 
   private final Exchange exchange;
   private final EventLog log;
   private final ChangeQuery query;
 
   /** Null if no name is selected, so that there is nothing to search for. */
-  private final @Nullable Predicate<Bytes> names;
+  private final @Nullable Subject subject;
 
   private final long first;
   private final long last;
@@ -38,6 +48,7 @@ final class ChangePage {
   private final int direction;
 
   private final List<Event> found = new ArrayList<>();
+  private final WorkMeter meter = new WorkMeter();
   private long bytes;
 
   /** The revision that the search is in. */
@@ -46,11 +57,11 @@ final class ChangePage {
   /** The events of {@link #revision} that the search has not read. */
   private List<Event> unread = List.of();
 
-  ChangePage(Exchange exchange, KvView view, ChangeQuery query, @Nullable Predicate<Bytes> names) {
+  public ChangePage(Exchange exchange, KvView view, ChangeQuery query, @Nullable Subject subject) {
     this.exchange = exchange;
     this.log = view.events();
     this.query = query;
-    this.names = names;
+    this.subject = subject;
     first = query.firstRevision(log);
     last = view.revision();
     direction = query.newestFirst() ? -1 : 1;
@@ -74,13 +85,13 @@ final class ChangePage {
   }
 
   /** Runs one step of the search. The last step sends the page. */
-  void search() {
-    if (names == null) {
+  public void search() {
+    if (subject == null) {
       send(false);
       return;
     }
-    int budget = STEP_EVENTS;
-    while (budget > 0) {
+    long end = meter.units() + STEP_UNITS;
+    while (meter.units() < end) {
       if (unread.isEmpty()) {
         revision += direction;
         if (revision < first || revision > last) {
@@ -90,26 +101,22 @@ final class ChangePage {
         unread = log.at(revision).events();
       }
       int size = unread.size();
-      int count = Math.min(budget, size);
-      for (int i = 0; i < count; i++) {
-        if (!take(unread.get(query.newestFirst() ? size - 1 - i : i), names)) {
+      int count = 0;
+      for (; count < size && meter.units() < end; count++) {
+        meter.search(1);
+        if (!take(unread.get(query.newestFirst() ? size - 1 - count : count), subject)) {
           send(true);
           return;
         }
       }
       unread = query.newestFirst() ? unread.subList(0, size - count) : unread.subList(count, size);
-      budget -= Math.max(1, count);
     }
     exchange.later(this::search);
   }
 
   /** Adds the event to the page if it is selected. Returns false if the page has no room for it. */
-  private boolean take(Event event, Predicate<Bytes> selected) {
-    boolean hasKind =
-        query.kind() == ObjectKind.KEY
-            ? event instanceof Event.OfKey
-            : event instanceof Event.OfShard;
-    if (hasKind && selected.test(Topic.name(event))) {
+  private boolean take(Event event, Subject selected) {
+    if (selected.selects(event, meter)) {
       bytes += event.weightBytes(true);
       boolean tooLarge = bytes > exchange.loop().options().sizes().pageBytesMax();
       if (found.size() == query.limit() || tooLarge && !found.isEmpty()) {
@@ -125,13 +132,13 @@ final class ChangePage {
     for (Event change : found) {
       KeyFields.write(
           json.begin().field("revision", change.revision()), log.at(change.revision()).stamp());
-      if (change instanceof Event.OfKey key) {
-        KeyFields.write(json, key, true).end();
-      } else {
-        ShardFields.write(json, (Event.OfShard) change).end();
-      }
+      Objects.requireNonNull(subject).write(json, change);
+      json.end();
     }
     json.endArray().field("more", more);
+    if (subject != null) {
+      subject.writeTotals(json);
+    }
     if (more) {
       json.field("next", Position.textOf(found.getLast()));
     }

@@ -3,7 +3,6 @@ package io.lockstep.http.keys;
 import io.lockstep.http.request.Digits;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.server.Exchange;
-import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.EventLog;
 import java.util.Locale;
@@ -12,23 +11,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The page of changes that a client requests.
  *
- * @param kind keys, or groups of shards
  * @param since selects the changes after this revision
  * @param sinceMillis selects the changes after this time; 0 if {@code since} applies
  * @param after the last change of the previous page; null for the first page
  */
-record ChangeQuery(
-    ObjectKind kind,
-    long since,
-    long sinceMillis,
-    boolean newestFirst,
-    @Nullable Position after,
-    int limit) {
+public record ChangeQuery(
+    long since, long sinceMillis, boolean newestFirst, @Nullable Position after, int limit) {
   private static final int LIMIT_DEFAULT = 100;
   private static final int LIMIT_MAX = 1_000;
 
   /** The position of a change in the history. Its text is the field {@code next}. */
-  record Position(long revision, int ordinal) {
+  public record Position(long revision, int ordinal) {
     static String textOf(Event change) {
       return change.revision() + "." + change.ordinal();
     }
@@ -44,7 +37,8 @@ record ChangeQuery(
     }
   }
 
-  static ChangeQuery of(Exchange exchange) {
+  /** Reads the parameters of a request. */
+  public static ChangeQuery of(Exchange exchange) {
     Query query = exchange.query();
     long sinceMillis = PastRevision.time(exchange, "since_time");
     if (sinceMillis != 0 && query.has("since")) {
@@ -52,20 +46,11 @@ record ChangeQuery(
     }
     String after = query.text("after");
     return new ChangeQuery(
-        kindOf(query.text("kind")),
         query.number("since", 0, Query.EXACT_MAX, 0),
         sinceMillis,
         isNewestFirst(query.text("order")),
         after == null ? null : Position.parse(after),
         (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT));
-  }
-
-  private static ObjectKind kindOf(@Nullable String kind) {
-    return switch (kind == null ? "key" : kind) {
-      case "key" -> ObjectKind.KEY;
-      case "shard" -> ObjectKind.SHARD;
-      default -> throw Query.bad("kind", "must be key or shard");
-    };
   }
 
   private static boolean isNewestFirst(@Nullable String order) {

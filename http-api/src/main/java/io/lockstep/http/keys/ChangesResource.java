@@ -1,7 +1,10 @@
 package io.lockstep.http.keys;
 
 import io.lockstep.http.request.Consistency;
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.KeyFields;
 import io.lockstep.http.request.Query;
+import io.lockstep.http.request.ShardFields;
 import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
@@ -14,6 +17,9 @@ import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.watch.Event;
+import io.lockstep.kv.watch.Topic;
+import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +45,7 @@ public final class ChangesResource implements Resource {
     Bytes name = Keys.of(exchange, PREFIX);
     Query query = exchange.query();
     boolean prefix = query.flag("prefix");
+    ObjectKind kind = kindOf(query.text("kind"));
     ChangeQuery wanted = ChangeQuery.of(exchange);
     Consistency consistency = Consistency.of(query);
     query.finish();
@@ -49,10 +56,13 @@ public final class ChangesResource implements Resource {
           consistency,
           (x, view) ->
               new ChangePage(
-                      x, view, wanted, readable(x.access().reader(view), wanted.kind(), name))
+                      x,
+                      view,
+                      wanted,
+                      Names.of(kind, readable(x.access().reader(view), kind, name)))
                   .search());
     } else {
-      if (wanted.kind() == ObjectKind.SHARD) {
+      if (kind == ObjectKind.SHARD) {
         Keys.requireGroup(name);
       } else {
         KvGet.requireKey(name, "add ?prefix to list the changes of all keys");
@@ -60,8 +70,39 @@ public final class ChangesResource implements Resource {
       reads.read(
           exchange,
           consistency,
-          new Need.OnName(wanted.kind(), Verb.READ, name),
-          (x, view) -> new ChangePage(x, view, wanted, name::equals).search());
+          new Need.OnName(kind, Verb.READ, name),
+          (x, view) -> new ChangePage(x, view, wanted, new Names(kind, name::equals)).search());
+    }
+  }
+
+  private static ObjectKind kindOf(@Nullable String kind) {
+    return switch (kind == null ? "key" : kind) {
+      case "key" -> ObjectKind.KEY;
+      case "shard" -> ObjectKind.SHARD;
+      default -> throw Query.bad("kind", "must be key or shard");
+    };
+  }
+
+  /** The keys or the groups with some names. */
+  private record Names(ObjectKind kind, Predicate<Bytes> names) implements ChangePage.Subject {
+    static @Nullable Names of(ObjectKind kind, @Nullable Predicate<Bytes> names) {
+      return names == null ? null : new Names(kind, names);
+    }
+
+    @Override
+    public boolean selects(Event event, WorkMeter meter) {
+      boolean hasKind =
+          kind == ObjectKind.KEY ? event instanceof Event.OfKey : event instanceof Event.OfShard;
+      return hasKind && names.test(Topic.name(event));
+    }
+
+    @Override
+    public void write(JsonWriter json, Event event) {
+      if (event instanceof Event.OfKey key) {
+        KeyFields.write(json, key, true);
+      } else {
+        ShardFields.write(json, (Event.OfShard) event);
+      }
     }
   }
 

@@ -3,7 +3,6 @@ package io.lockstep.http.keys;
 import io.lockstep.http.auth.AccessCheck;
 import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.KeyFields;
-import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.resource.ListResponse;
@@ -75,15 +74,6 @@ final class RevertPreview {
   /** Reads the parameter {@code limit}. */
   static int limit(Query query) {
     return (int) query.number("limit", 1, LIMIT_MAX, LIMIT_DEFAULT);
-  }
-
-  /** Throws if the history of {@code view} does not contain {@code revision}. */
-  static void requireInHistory(KvView view, long revision) {
-    if (!view.readable(revision)) {
-      Failure failure =
-          new Failure.RevertOutOfHistory(revision, view.compactedRevision() + 1, view.revision());
-      throw new ProblemException(Problems.of(failure, null));
-    }
   }
 
   private static boolean acceptsKeys(@Nullable LeaseView lease) {

@@ -5,7 +5,6 @@ import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemCode;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Query;
-import io.lockstep.http.request.Times;
 import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.Keys;
@@ -23,7 +22,6 @@ import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.key.Differences;
 import io.lockstep.kv.key.KeyDifferences;
 import io.lockstep.kv.watch.EventLog;
-import io.lockstep.kv.watch.Revision;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Iterator;
 import java.util.List;
@@ -35,9 +33,6 @@ import java.util.List;
 public final class RevertResource implements Resource {
   /** The part of a path before the prefix. */
   public static final String PREFIX = "/v1/revert/";
-
-  /** The last time with a year of four digits. */
-  private static final long TIME_MILLIS_MAX = 253_402_300_799_999L;
 
   private final Mutations mutations;
   private final Reads reads;
@@ -78,19 +73,9 @@ public final class RevertResource implements Resource {
           Differences keys = new KeyDifferences(log.keysAt(revision), log.keys(), prefix);
           Iterator<Differences> oneStep = List.of(keys).iterator();
           new RevertPreview(
-                  x, view, oneStep, limit, (json, _) -> write(json, log.at(revision), target))
+                  x, view, oneStep, limit, (json, _) -> target.write(json, log.at(revision)))
               .advance();
         });
-  }
-
-  private static void write(JsonWriter json, Revision revision, RevertTarget target) {
-    json.field("to_revision", revision.number());
-    if (revision.stamp().isKnown()) {
-      json.field("to_time", Times.text(revision.stamp().timeMillis()));
-    }
-    if (target.timeMillis() != 0) {
-      json.field("requested_time", Times.text(Math.min(target.timeMillis(), TIME_MILLIS_MAX)));
-    }
   }
 
   private void revert(Exchange exchange) {

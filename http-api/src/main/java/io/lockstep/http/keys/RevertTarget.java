@@ -1,9 +1,15 @@
 package io.lockstep.http.keys;
 
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Problems;
 import io.lockstep.http.request.Query;
 import io.lockstep.http.request.TimeParameters;
+import io.lockstep.http.request.Times;
 import io.lockstep.http.server.Exchange;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.watch.Revision;
 import io.lockstep.time.PastPointParser;
 import io.lockstep.time.TimeLikeNumbers;
 import java.time.Instant;
@@ -17,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param timeMillis 0 for a revision
  * @param digits the revision as a person has typed it; null if it cannot be a time
  */
-record RevertTarget(long revision, long timeMillis, @Nullable String digits) {
+public record RevertTarget(long revision, long timeMillis, @Nullable String digits) {
   /** Reads one of the parameters {@code to}, {@code to_revision} and {@code to_time}. */
-  static RevertTarget of(Exchange exchange) {
+  public static RevertTarget of(Exchange exchange) {
     Query query = exchange.query();
     String typed = query.text("to");
     long revision = query.revision("to_revision");
@@ -61,13 +67,33 @@ record RevertTarget(long revision, long timeMillis, @Nullable String digits) {
   }
 
   /** The revision in {@code view}. Throws if it is not in the history. */
-  long in(KvView view) {
+  public long in(KvView view) {
     String advice = advice(view.compactedRevision() + 1, view.revision());
     if (advice != null) {
       throw Query.bad("to", "is wrong: " + advice);
     }
     long target = revision == 0 ? PastRevision.at(view, timeMillis) : revision;
-    RevertPreview.requireInHistory(view, target);
+    requireInHistory(view, target);
     return target;
+  }
+
+  /** Throws if the history of {@code view} does not contain {@code revision}. */
+  public static void requireInHistory(KvView view, long revision) {
+    if (!view.readable(revision)) {
+      Failure failure =
+          new Failure.RevertOutOfHistory(revision, view.compactedRevision() + 1, view.revision());
+      throw new ProblemException(Problems.of(failure, null));
+    }
+  }
+
+  /** Writes the fields that name the earlier state, which is {@code revision}. */
+  public void write(JsonWriter json, Revision revision) {
+    json.field("to_revision", revision.number());
+    if (revision.stamp().isKnown()) {
+      json.field("to_time", Times.text(revision.stamp().timeMillis()));
+    }
+    if (timeMillis != 0) {
+      json.field("requested_time", Times.text(Math.min(timeMillis, Times.MILLIS_MAX)));
+    }
   }
 }

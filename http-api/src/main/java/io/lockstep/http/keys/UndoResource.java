@@ -74,7 +74,7 @@ public final class UndoResource implements Resource {
         exchange,
         new Consistency.Linearizable(),
         (x, view) -> {
-          RevertPreview.requireInHistory(view, revision);
+          RevertTarget.requireInHistory(view, revision);
           boolean inSteps = allowsSteps && view.undoSteps(revision).areSeveral();
           if (inSteps && view.level() < Level.FIFTH) {
             throw new ProblemException(Problems.of(new Failure.LevelTooLow(Level.FIFTH), null));

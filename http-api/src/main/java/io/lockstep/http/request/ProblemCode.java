@@ -47,6 +47,11 @@ public enum ProblemCode {
           + " header Authorization, or use a client certificate."),
   FORBIDDEN(
       403, "Forbidden", "The client's user has no role with the permission in the field needs."),
+  ACL_DENIED(
+      403,
+      "Denied by an ACL",
+      "The ACL of a node in ZooKeeper's tree names none of the client's identities. Send digest"
+          + " credentials in the header Lockstep-Digest."),
   CROSS_ORIGIN(
       403,
       "Cross-origin request",
@@ -65,6 +70,11 @@ public enum ProblemCode {
   NAME_NOT_FOUND(404, "Name not found", "Nothing is stored under this name."),
   GROUP_NOT_FOUND(404, "Group not found", "No group of shards has this name."),
   WORKER_NOT_FOUND(404, "Worker not found", "The group has no worker with this name or lease."),
+  NODE_NOT_FOUND(404, "Node not found", "ZooKeeper's tree has no node with this path."),
+  SESSION_NOT_FOUND(
+      404,
+      "Session not found",
+      "The session of a ZooKeeper client has ended, or has never existed."),
   MEMBER_NOT_FOUND(404, "Member not found", "The cluster has no such member."),
   REQUEST_NOT_FOUND(
       404,

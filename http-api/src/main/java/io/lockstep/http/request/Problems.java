@@ -127,7 +127,7 @@ public final class Problems {
       case Failure.NoLeaseToKeep none -> noLeaseToKeep();
       case Failure.ConditionFailed failed -> ofCondition(failed, condition);
       case Failure.SessionRefused _ ->
-          throw new IllegalArgumentException("no route submits the command of a session");
+          Problem.of(ProblemCode.SESSION_NOT_FOUND, "the session has ended, or has never existed");
       case Failure.KeyWithoutLease none ->
           Problem.of(ProblemCode.KEY_WITHOUT_LEASE, "the key has no lease, and never expires");
       case Failure.LeaseNotFound none ->

@@ -5,6 +5,9 @@ import java.time.ZoneOffset;
 
 /** Writes wall-clock times, which the code holds as milliseconds since 1970. */
 public final class Times {
+  /** The last time with a year of four digits. */
+  public static final long MILLIS_MAX = 253_402_300_799_999L;
+
   private Times() {}
 
   /**

@@ -45,6 +45,7 @@ final class StateScript {
     backupSchedules();
     sequences();
     new ShardScript(contract, node).run();
+    new TreeScript(contract, node).run();
     lists();
     requests();
     signatures();

@@ -95,7 +95,11 @@ public record Lease(
 
   /** Whether the lease is the deadline of a ZooKeeper session. */
   public boolean isForSession() {
-    return kind == LeaseKind.OF_SESSION;
+    return kind == LeaseKind.OF_SESSION || isOfRemovedSession();
+  }
+
+  public boolean isOfRemovedSession() {
+    return kind == LeaseKind.OF_REMOVED_SESSION;
   }
 
   /** The time left until the lease expires, as of {@code clusterTimeMillis}. */
@@ -152,6 +156,11 @@ public record Lease(
   /** Returns this lease with a deadline that no renewal postpones. */
   public Lease ofRemovedWorker() {
     return withEnd(ttlMillis, deadlineMillis, LeaseKind.OF_REMOVED_WORKER);
+  }
+
+  /** Returns the lease of a session with the same deadline, and the mark of its removal. */
+  public Lease ofRemovedSession() {
+    return withEnd(ttlMillis, deadlineMillis, LeaseKind.OF_REMOVED_SESSION);
   }
 
   private Lease withEnd(long newTtlMillis, long newDeadlineMillis, LeaseKind newKind) {

@@ -23,7 +23,9 @@ public enum LeaseKind {
    * The deadline of a ZooKeeper session. No command for leases finds it. Exists from the fifth
    * level on.
    */
-  OF_SESSION(6);
+  OF_SESSION(6),
+  /** The deadline of a session that an operator has removed. */
+  OF_REMOVED_SESSION(7);
 
   private final int code;
 

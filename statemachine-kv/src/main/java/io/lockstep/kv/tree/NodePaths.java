@@ -53,6 +53,12 @@ public final class NodePaths {
     return path.substring(0, Math.max(1, path.lastIndexOf('/')));
   }
 
+  /** Whether {@code path} is {@code top}, or the path of a node below it. */
+  public static boolean isWithin(String path, String top) {
+    return path.startsWith(top)
+        && (path.length() == top.length() || top.equals(ROOT) || path.charAt(top.length()) == '/');
+  }
+
   /** Whether a text has more than {@link TreeLimits#PATH_BYTES_MAX} bytes. */
   public static boolean isTooLong(String path) {
     return path.length() > TreeLimits.PATH_BYTES_MAX / 3

@@ -1,0 +1,75 @@
+package io.lockstep.http.tree;
+
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.tree.ChildCursor;
+import io.lockstep.kv.tree.NodeKind;
+import io.lockstep.kv.tree.Znode;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code GET /v1/tree/holders/{path}}: lists the ephemeral nodes at a path or directly below it,
+ * with their sessions. The oldest is first, so it holds the lock. The route is for operators: it
+ * ignores ACLs, and so shows neither data nor ACLs.
+ */
+public final class HoldersResource implements Resource {
+  /** The part of a path before the path of the node. */
+  public static final String PREFIX = "/v1/tree/holders/";
+
+  private static final Comparator<Znode> OLDEST_FIRST =
+      Comparator.comparingLong(Znode::czxid).thenComparing(Znode::key);
+
+  private final Reads reads;
+
+  public HoldersResource(Reads reads) {
+    this.reads = reads;
+  }
+
+  @Override
+  public void serve(Exchange exchange) {
+    exchange.route("GET /v1/tree/holders");
+    TreeReader.begin(exchange);
+    String path = TreeTargets.path(exchange, PREFIX);
+    Ranking<Znode> oldest = new Ranking<>(OLDEST_FIRST, TreeTargets.limit(exchange.query()));
+    List<Need> needs = List.of(SessionsResource.TO_READ, TreeReader.onSubtree(Verb.READ, path));
+    TreeReader.read(
+        reads,
+        exchange,
+        needs,
+        reader -> {
+          offer(reader, oldest, reader.existing(path));
+          ChildCursor children = new ChildCursor(reader.view.tree(), path, null);
+          reader.inSteps(
+              () -> offer(reader, oldest, children.next()), () -> send(reader, path, oldest));
+        });
+  }
+
+  private static boolean offer(TreeReader reader, Ranking<Znode> oldest, @Nullable Znode node) {
+    if (node == null) {
+      return false;
+    }
+    reader.meter.search(node.key());
+    if (node.kind() == NodeKind.EPHEMERAL) {
+      oldest.offer(node);
+    }
+    return true;
+  }
+
+  private static void send(TreeReader reader, String path, Ranking<Znode> oldest) {
+    reader.send(
+        reader
+            .response()
+            .then(json -> json.field("path", path).field("count", oldest.offered()))
+            .list(
+                "holders",
+                oldest.first(),
+                (json, node) ->
+                    TreeFields.owner(TreeFields.ephemeral(json.begin(), node), reader.view, node)
+                        .end()));
+  }
+}

@@ -1,0 +1,149 @@
+package io.lockstep.http.tree;
+
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.request.Problems;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.SessionRefusal;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.kv.map.OrderedMap;
+import io.lockstep.kv.tree.Session;
+import io.lockstep.kv.tree.Znode;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /v1/tree/sessions}: lists, shows and removes the sessions of ZooKeeper's clients. A
+ * session is a lease, so the permissions for all leases apply. ACLs do not.
+ */
+public final class SessionsResource implements Resource {
+  public static final String PATH = "/v1/tree/sessions";
+
+  /** The part of a path before the id. */
+  public static final String PREFIX = PATH + "/";
+
+  static final Need TO_READ = Need.on(ObjectKind.LEASE, Verb.READ);
+
+  private final Reads reads;
+
+  public SessionsResource(Reads reads) {
+    this.reads = reads;
+  }
+
+  @Override
+  public void serve(Exchange exchange) {
+    if (exchange.target().path().equals(PATH)) {
+      list(exchange);
+      return;
+    }
+    switch (exchange.method()) {
+      case "GET", "HEAD" -> show(exchange);
+      default -> {
+        exchange.route("tree-sessions");
+        AllowedMethods.notAllowed(exchange, "GET, HEAD");
+      }
+    }
+  }
+
+  private void list(Exchange exchange) {
+    exchange.route("GET /v1/tree/sessions");
+    TreeReader.begin(exchange);
+    long after = TreeTargets.sessionAfter(exchange.query());
+    int limit = TreeTargets.limit(exchange.query());
+    TreeReader.read(reads, exchange, List.of(TO_READ), reader -> sendPage(reader, after, limit));
+  }
+
+  private static void sendPage(TreeReader reader, long after, int limit) {
+    OrderedMap<Long, Session> all = reader.view.tree().sessions();
+    MapCursor<Long, Session> cursor = all.cursor(after);
+    List<Session> page = new ArrayList<>();
+    Session next = cursor.nextValue();
+    for (; next != null && page.size() < limit; next = cursor.nextValue()) {
+      if (next.id() != after) {
+        page.add(next);
+      }
+    }
+    String last = next == null ? null : TreeTargets.sessionText(page.getLast().id());
+    reader.send(
+        reader
+            .response()
+            .list(
+                "sessions",
+                page,
+                (json, session) -> TreeFields.session(json.begin(), reader.view, session).end())
+            .then(json -> TreeFields.next(json.field("count", all.size()), last)));
+  }
+
+  private void show(Exchange exchange) {
+    exchange.route("GET /v1/tree/sessions/{id}");
+    TreeReader.begin(exchange);
+    long id = idOf(exchange);
+    String after = TreeTargets.nameAfter(exchange.query());
+    int limit = TreeTargets.limit(exchange.query());
+    TreeReader.read(
+        reads,
+        exchange,
+        List.of(TO_READ),
+        reader -> {
+          Session session = reader.view.tree().session(id);
+          if (session == null) {
+            throw new ProblemException(
+                Problems.of(new Failure.SessionRefused(SessionRefusal.ENDED), null));
+          }
+          new Ephemerals(reader, session, after, limit).run();
+        });
+  }
+
+  private static long idOf(Exchange exchange) {
+    return TreeTargets.session(exchange.target().textFrom(PREFIX.length()));
+  }
+
+  /** A session with a page of those of its nodes that the client's roles cover. */
+  private static final class Ephemerals {
+    private final TreeReader reader;
+    private final Session session;
+    private final MapCursor<String, Boolean> paths;
+    private final int limit;
+    private final List<Znode> page = new ArrayList<>();
+    private boolean more;
+
+    Ephemerals(TreeReader reader, Session session, @Nullable String after, int limit) {
+      this.reader = reader;
+      this.session = session;
+      this.paths = session.ephemerals().cursor(after == null ? "" : after + '\0');
+      this.limit = limit;
+    }
+
+    void run() {
+      reader.inSteps(this::addNode, this::send);
+    }
+
+    private boolean addNode() {
+      String path = paths.nextKey();
+      if (path != null && reader.roleAllows(path)) {
+        more = page.size() == limit;
+        if (!more) {
+          page.add(reader.existing(path));
+        }
+      }
+      return path != null && !more;
+    }
+
+    private void send() {
+      reader.send(
+          reader
+              .response()
+              .then(json -> TreeFields.session(json, reader.view, session))
+              .list(
+                  "ephemerals", page, (json, one) -> TreeFields.ephemeral(json.begin(), one).end())
+              .then(json -> TreeFields.next(json, more ? page.getLast().path() : null)));
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.lockstep.http.tree;
+
+import io.lockstep.http.auth.AccessCheck;
+import io.lockstep.http.request.Consistency;
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.ListResponse;
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.access.TreeAccess;
+import io.lockstep.kv.command.Identity;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.tree.Acl;
+import io.lockstep.kv.tree.SubtreeSize;
+import io.lockstep.kv.tree.Znode;
+import io.lockstep.kv.work.WorkMeter;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** One request's view of the tree: checks what its client may see, and runs long reads in steps. */
+final class TreeReader {
+  /** About half a millisecond. */
+  private static final long STEP_UNITS = 500_000;
+
+  final Exchange exchange;
+  final KvView view;
+  final TreeAccess access;
+  final WorkMeter meter = new WorkMeter();
+
+  private TreeReader(Exchange exchange, KvView view, List<Identity> identities) {
+    this.exchange = exchange;
+    this.view = view;
+    this.access = view.treeAccess(exchange.identity().get().principal().text(), identities);
+  }
+
+  /** Checks the method and the media type of a request that only reads. */
+  static void begin(Exchange exchange) {
+    AllowedMethods.readOnly(exchange);
+    AcceptHeader.json(exchange);
+  }
+
+  /**
+   * Reads the current state. The route must have read its parameters.
+   *
+   * @param needs the permissions that the client needs; {@code then} may require more
+   */
+  static void read(Reads reads, Exchange exchange, List<Need> needs, Consumer<TreeReader> then) {
+    exchange.query().finish();
+    List<Identity> identities = TreeCaller.identities(exchange);
+    Reads.Reading reading = (x, view) -> then.accept(new TreeReader(x, view, identities));
+    if (needs.isEmpty()) {
+      reads.readOwn(exchange, new Consistency.Linearizable(), reading);
+    } else {
+      reads.read(exchange, new Consistency.Linearizable(), needs, reading);
+    }
+  }
+
+  /** The permission for a node and all nodes below it. */
+  static Need onSubtree(Verb verb, String path) {
+    return new Need.OnRange(ObjectKind.TREE, verb, TreeAccess.subtree(path));
+  }
+
+  /** Throws unless the client's roles let it read a node. */
+  void requireRole(String path) {
+    Need missing = access.missing(TreeAccess.Action.READ, path);
+    if (missing != null) {
+      exchange.access().require(view, new AccessCheck.ForNeed(missing));
+    }
+  }
+
+  /** A node, whatever its ACL. Throws if it does not exist. */
+  Znode existing(String path) {
+    Znode node = view.tree().node(path);
+    if (node == null) {
+      throw new ProblemException(
+          ProblemCode.NODE_NOT_FOUND,
+          "the tree has no node with this path: its history in /v1/tree/changes shows a deletion");
+    }
+    return node;
+  }
+
+  /** A node. Throws if it does not exist, or if the client may not read it. */
+  Znode readable(String path) {
+    requireRole(path);
+    Znode node = existing(path);
+    if (!mayRead(path, node.acl())) {
+      throw new ProblemException(
+          ProblemCode.ACL_DENIED,
+          "the node's ACL does not let you read it: send its digest credentials in the header "
+              + TreeCaller.HEADER
+              + ", or ask an administrator");
+    }
+    return node;
+  }
+
+  /** Whether the roles let the client read a path. */
+  boolean roleAllows(String path) {
+    meter.search(2L + path.length() / 32);
+    return access.roleAllows(TreeAccess.Action.READ, path);
+  }
+
+  /** Whether the roles and an ACL let the client read a path. */
+  boolean mayRead(String path, Acl acl) {
+    return roleAllows(path) && access.aclAllows(TreeAccess.Action.READ, path, acl, meter);
+  }
+
+  SubtreeSize sizeOf(Znode node) {
+    meter.search(node.children().count() == 0 ? 0 : 8L + node.key().length() / 16);
+    return SubtreeSize.of(view.tree(), node);
+  }
+
+  /**
+   * Calls {@code advance} until it returns false, and then {@code done}. Other requests run between
+   * two steps. {@code advance} charges {@link #meter} for all work beyond a visit.
+   */
+  void inSteps(BooleanSupplier advance, Runnable done) {
+    long end = meter.units() + STEP_UNITS;
+    while (meter.units() < end) {
+      meter.visit(1);
+      if (!advance.getAsBoolean()) {
+        done.run();
+        return;
+      }
+    }
+    exchange.later(() -> inSteps(advance, done));
+  }
+
+  /** Begins a response with status 200. */
+  ListResponse response() {
+    return new ListResponse(exchange, view.revision()).then(JsonWriter::begin);
+  }
+
+  /** Ends a {@link #response} with the revision, and sends it. */
+  void send(ListResponse response) {
+    response.then(json -> json.field("revision", view.revision()).end()).send();
+  }
+}

@@ -1,0 +1,49 @@
+package io.lockstep.http.openapi;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.tree.TreeWriter;
+import io.lockstep.kv.tree.Acl;
+import java.io.IOException;
+import java.util.List;
+
+/** Reads and repairs ZooKeeper's tree for {@link ContractTest}. */
+final class TreeScript {
+  private final Contract contract;
+  private final HttpTestNode node;
+
+  TreeScript(Contract contract, HttpTestNode node) {
+    this.contract = contract;
+    this.node = node;
+  }
+
+  void run() throws IOException {
+    TreeWriter client = new TreeWriter(node);
+    client.create("/app", "1");
+    client.create("/app/secret", "s", TreeWriter.ONLY_ANN);
+    client.createEphemeral("/app/leader", Acl.OPEN.entries());
+    client.create("/app/old", "1");
+    client.set("/app", "2");
+    client.setAcl("/app/old", TreeWriter.ONLY_ANN);
+    client.delete("/app/old");
+    for (String route : List.of("nodes", "sizes", "holders")) {
+      request(200, "GET", route + "/app", "");
+      request(200, "GET", route + "/app/leader?limit=1", "");
+      request(404, "GET", route + "/app/old", "");
+    }
+    request(403, "GET", "nodes/app/secret", "");
+    request(403, "GET", "sizes/app/secret", "");
+    request(200, "GET", "changes/app?subtree", "", TreeWriter.ANN_HEADER);
+    request(200, "GET", "sessions", "");
+    request(200, "GET", "sessions/" + client.id(), "");
+    request(404, "GET", "sessions/0x0", "");
+    client.close();
+  }
+
+  private JsonNode request(int status, String method, String route, String body, String... headers)
+      throws IOException {
+    return contract
+        .request(node.client(), status, method, "/v1/tree/" + route, body, headers)
+        .json();
+  }
+}

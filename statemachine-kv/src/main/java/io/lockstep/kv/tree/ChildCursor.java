@@ -1,0 +1,28 @@
+package io.lockstep.kv.tree;
+
+import io.lockstep.kv.map.MapCursor;
+import io.lockstep.raft.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/** Walks the children of one node, in the order of their names' bytes. Owned by one thread. */
+public final class ChildCursor {
+  private final Bytes prefix;
+  private final MapCursor<Bytes, Znode> nodes;
+
+  /**
+   * A cursor before a child of {@code path}.
+   *
+   * @param after the cursor begins after this name; null for the first child
+   */
+  public ChildCursor(Tree tree, String path, @Nullable String after) {
+    String range = (path.equals(NodePaths.ROOT) ? path : path + '/') + '\0';
+    prefix = Bytes.utf8(range);
+    nodes = tree.nodes().cursor(after == null ? prefix : Bytes.utf8(range + after + '\0'));
+  }
+
+  /** The next child; null after the last. */
+  public @Nullable Znode next() {
+    Znode node = nodes.nextValue();
+    return node != null && node.key().startsWith(prefix) ? node : null;
+  }
+}
