@@ -12,13 +12,17 @@ import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.RenewalResult;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.SessionRefusal;
+import io.lockstep.kv.command.TreeCodec;
 import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.kv.command.TreeResult;
 import io.lockstep.kv.command.TreeResult.Connected;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lease.LeaseKind;
 import io.lockstep.kv.tree.NodeChange;
 import io.lockstep.kv.tree.Session;
+import io.lockstep.kv.tree.Session.LastWrites;
 import io.lockstep.kv.tree.Znode;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +37,30 @@ final class SessionCommands {
       case CloseSession close -> close(draft, close);
       case WriteTree write -> {
         Failure refusal = refusalToServe(draft, write.session(), write.connection());
-        yield refusal == null ? TreeWrites.apply(draft, write) : refusal;
+        yield refusal == null ? writeOnce(draft, write) : refusal;
       }
     };
+  }
+
+  private static Result writeOnce(Draft draft, WriteTree write) {
+    LastWrites last = draft.tree.sessions().require(write.session()).written();
+    if (write.sequence() > 0 && write.sequence() <= last.sequence()) {
+      draft.meter.bytes(last.result().length());
+      return write.sequence() == last.sequence() && !last.result().isEmpty()
+          ? TreeCodec.decode(last.result())
+          : new Failure.RequestSuperseded();
+    }
+    Result result = TreeWrites.apply(draft, write);
+    if (write.sequence() > 0 && result instanceof TreeResult.Written written) {
+      LastWrites next = new LastWrites(write.sequence(), TreeCodec.encode(written));
+      long growth = next.weightBytes() - last.weightBytes();
+      if (growth > 0 && draft.growthRefusal(growth) != null) {
+        next = new LastWrites(write.sequence(), Bytes.EMPTY);
+      }
+      draft.meter.change(1);
+      draft.tree = draft.tree.with(draft.tree.sessions().require(write.session()).with(next));
+    }
+    return result;
   }
 
   private static Result open(Draft draft, OpenSession open) {

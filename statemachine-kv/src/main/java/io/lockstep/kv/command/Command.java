@@ -448,14 +448,29 @@ public sealed interface Command {
    * result is {@link TreeResult.Written}, or {@link Failure.QuotaReached} if the user's budget for
    * history admits not even the first write yet.
    *
+   * @param sequence numbers the commands of a connection from 1 on, so that a node can submit one
+   *     again. A repetition of the latest command that has written gets the same result. An earlier
+   *     command gets {@link Failure.RequestSuperseded}, and so does a repetition if a full quota
+   *     had no room for the result. 0 for a command that is never repeated
    * @param identities of the connection; at most {@link TreeLimits#IDENTITIES_MAX}
    * @param writes 1 to {@link TreeLimits#WRITES_MAX}
    */
-  record WriteTree(long session, long connection, List<Identity> identities, List<TreeWrite> writes)
+  record WriteTree(
+      long session,
+      long connection,
+      long sequence,
+      List<Identity> identities,
+      List<TreeWrite> writes)
       implements OfTree {
     public WriteTree {
       identities = List.copyOf(identities);
       writes = List.copyOf(writes);
+    }
+
+    /** A command that is never repeated. */
+    public WriteTree(
+        long session, long connection, List<Identity> identities, List<TreeWrite> writes) {
+      this(session, connection, 0, identities, writes);
     }
 
     /** Whether no write can make the tree grow. */

@@ -43,7 +43,7 @@ public final class TreeCodec {
       case CloseSession(long session, long connection) ->
           out.u8(CLOSE).varint(session).varint(connection);
       case WriteTree tree -> {
-        out.u8(WRITE).varint(tree.session()).varint(tree.connection());
+        out.u8(WRITE).varint(tree.session()).varint(tree.connection()).varint(tree.sequence());
         out.varint(tree.identities().size());
         tree.identities().forEach(identity -> out.text(identity.scheme()).text(identity.id()));
         out.varint(tree.writes().size());
@@ -62,6 +62,7 @@ public final class TreeCodec {
       case CLOSE -> new CloseSession(in.varint(), in.varint());
       case WRITE ->
           new WriteTree(
+              in.varint(),
               in.varint(),
               in.varint(),
               list(in, TreeLimits.IDENTITIES_MAX, TreeCodec::identityOfClient),
@@ -123,6 +124,21 @@ public final class TreeCodec {
 
   static void write(ByteWriter out, Failure.SessionRefused refused) {
     out.u8(REFUSED).u8(Fields.code(REFUSALS, refused.reason()));
+  }
+
+  /** The form in which a session stores the result of its latest command. */
+  public static Bytes encode(TreeResult.Written written) {
+    ByteWriter out = new ByteWriter(64);
+    write(out, written);
+    return out.toBytes();
+  }
+
+  /** The inverse of {@link #encode}. */
+  public static TreeResult decode(Bytes written) {
+    ByteReader in = new ByteReader(written);
+    TreeResult result = readResult(in.u8(), in);
+    in.end();
+    return result;
   }
 
   static TreeResult readResult(int tag, ByteReader in) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the log index of the entry that has opened it
  * @param connection the latest connection
+ * @param written the latest command of that connection that has written
  * @param ephemerals the paths of its ephemeral nodes. They follow from the nodes, so the hash and
  *     snapshots do not contain them
  * @param ephemeralCharacters the length of these paths together
@@ -25,6 +26,7 @@ public record Session(
     long id,
     Bytes passwordHash,
     Connection connection,
+    LastWrites written,
     OrderedMap<String, Boolean> ephemerals,
     long ephemeralCharacters)
     implements Weighted {
@@ -41,9 +43,27 @@ public record Session(
    */
   public record Connection(long number, int timeoutMillis, SessionOrigin origin, String user) {}
 
+  /**
+   * The command that a node submits again if it does not learn the outcome.
+   *
+   * @param result encoded; empty if the quota had no room for it
+   */
+  public record LastWrites(long sequence, Bytes result) {
+    public static final LastWrites NONE = new LastWrites(0, Bytes.EMPTY);
+
+    /**
+     * {@link Session#WEIGHT_BYTES} covers a result of this size, such as that of one usual write.
+     */
+    private static final int COVERED_BYTES = 256;
+
+    public long weightBytes() {
+      return Math.max(0, result.length() - COVERED_BYTES);
+    }
+  }
+
   /** A session without nodes. */
   public Session(long id, Bytes passwordHash, Connection connection) {
-    this(id, passwordHash, connection, NO_PATHS, 0);
+    this(id, passwordHash, connection, LastWrites.NONE, NO_PATHS, 0);
   }
 
   public LeaseId lease() {
@@ -55,7 +75,11 @@ public record Session(
   }
 
   public Session with(Connection next) {
-    return new Session(id, passwordHash, next, ephemerals, ephemeralCharacters);
+    return new Session(id, passwordHash, next, LastWrites.NONE, ephemerals, ephemeralCharacters);
+  }
+
+  public Session with(LastWrites next) {
+    return new Session(id, passwordHash, connection, next, ephemerals, ephemeralCharacters);
   }
 
   /**
@@ -83,17 +107,18 @@ public record Session(
 
   Session withEphemeral(String path) {
     long characters = ephemeralCharacters + path.length();
-    return new Session(id, passwordHash, connection, ephemerals.put(path, true), characters);
+    return new Session(
+        id, passwordHash, connection, written, ephemerals.put(path, true), characters);
   }
 
   Session withoutEphemeral(String path) {
     long characters = ephemeralCharacters - path.length();
-    return new Session(id, passwordHash, connection, ephemerals.remove(path), characters);
+    return new Session(id, passwordHash, connection, written, ephemerals.remove(path), characters);
   }
 
   @Override
   public long weightBytes() {
-    return WEIGHT_BYTES;
+    return WEIGHT_BYTES + written.weightBytes();
   }
 
   long digest() {
@@ -104,6 +129,8 @@ public record Session(
         .add(connection.origin.address())
         .add(connection.origin.member())
         .add(connection.user)
+        .add(written.sequence)
+        .add(written.result)
         .value();
   }
 }

@@ -3,6 +3,7 @@ package io.lockstep.kv.tree;
 import io.lockstep.kv.command.FieldCodec;
 import io.lockstep.kv.command.Fields;
 import io.lockstep.kv.command.TreeCodec;
+import io.lockstep.kv.command.TreeResult;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.tree.Znode.Children;
 import io.lockstep.kv.tree.Znode.Content;
@@ -36,6 +37,7 @@ public final class TreeTableCodec {
       ByteWriter item = out.begin().varint(session.id()).bytes(session.passwordHash());
       item.varint(connection.number()).varint(connection.timeoutMillis());
       TreeCodec.write(item, connection.origin()).text(connection.user());
+      item.varint(session.written().sequence()).bytes(session.written().result());
       out.end();
     }
     Fields.writeCount(out, written.nodes().size());
@@ -58,7 +60,7 @@ public final class TreeTableCodec {
               TreeCodec.timeout(item),
               TreeCodec.origin(item),
               FieldCodec.text(item));
-      tree = tree.with(new Session(id, hash, connection));
+      tree = tree.with(new Session(id, hash, connection).with(readLastWrites(item)));
       item.end();
     }
     for (long left = Fields.readCount(in); left > 0; left--) {
@@ -69,6 +71,15 @@ public final class TreeTableCodec {
       item.end();
     }
     return tree == Tree.BLANK ? Tree.INITIAL : checked(tree);
+  }
+
+  private static Session.LastWrites readLastWrites(ByteReader in) {
+    Session.LastWrites written = new Session.LastWrites(Fields.number(in), in.bytes());
+    if (!written.result().isEmpty()
+        && !(TreeCodec.decode(written.result()) instanceof TreeResult.Written)) {
+      throw new Malformed("a session has a result that is not that of writes");
+    }
+    return written;
   }
 
   /** Checks what the commands rely on: each node has its parent, its children and its owner. */
