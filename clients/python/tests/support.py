@@ -126,6 +126,7 @@ class ScriptedNode(http.server.ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.responses = list(responses)
         self.keep_alive = keep_alive
+        self.announces_close = True
         self.response_headers = {"Lockstep-Revision": "1"}
         self.requests = []
         self.disconnected = threading.Event()
@@ -155,6 +156,9 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         for name, value in self.server.response_headers.items():
             self.send_header(name, value)
         self.send_header("Content-Length", str(len(content)))
+        # Without this header, the client's next request would race with the close.
+        if not self.server.keep_alive and self.server.announces_close:
+            self.send_header("Connection", "close")
         self.end_headers()
         self.wfile.write(content)
         self.close_connection = not self.server.keep_alive

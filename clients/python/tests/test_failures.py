@@ -65,6 +65,7 @@ class FailuresTest(TestCase):
 
     def test_closed_idle_connection_causes_no_failover(self):
         first, second = ScriptedNode(self, WRITTEN), ScriptedNode(self, WRITTEN)
+        first.announces_close = False
         ls = self.connect([first.url, second.url])
         ls.kv.put("a", "1")
         self.assertTrue(first.disconnected.wait(BOUND))
