@@ -176,7 +176,8 @@ class BadLinkIT {
     Awaitility.await("writes go on")
         .atMost(Duration.ofSeconds(30))
         .pollInterval(Duration.ofMillis(10))
-        .until(() -> writes.count() >= goal);
+        .untilAsserted(
+            () -> assertTrue(writes.count() >= goal, () -> "failed: " + writes.latestFailures()));
   }
 
   private static TestNodeProcess anotherThan(FaultyCluster cluster, TestNodeProcess leader) {
