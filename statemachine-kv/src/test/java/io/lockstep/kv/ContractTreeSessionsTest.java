@@ -10,14 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.apply.State;
-import io.lockstep.kv.command.AccessChange;
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.RenewalResult;
-import io.lockstep.kv.command.Request;
-import io.lockstep.kv.command.RequestCodec;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.SessionRefusal;
 import io.lockstep.kv.command.TreeStep.Create;
@@ -27,7 +23,6 @@ import io.lockstep.kv.snapshot.KvSnapshot;
 import io.lockstep.kv.snapshot.NewEpoch;
 import io.lockstep.kv.tree.Session;
 import io.lockstep.kv.tree.Tree;
-import io.lockstep.raft.EntryKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -115,21 +110,6 @@ class ContractTreeSessionsTest {
     assertEquals(List.of(), cluster.view().leases(null, _ -> true, 10, 10, null).items());
     assertEquals(0, cluster.view().metrics().leases());
     assertEndsAfter(TestSession.TTL - 1_000);
-  }
-
-  @Test
-  void enforcedPermissionsServeNoSessionButLetItsDeadlinePass() {
-    Command enforce = new Command.ChangeAccess(0, new AccessChange.SetMode(AuthMode.ENFORCE));
-    cluster.entry(EntryKind.COMMAND, RequestCodec.encode(new Request("lockstep", null, enforce)));
-    Failure refused = refused(SessionRefusal.PERMISSIONS_ENFORCED);
-    Command resume =
-        new Command.ResumeSession(client.id(), 40_000, TestSession.PASSWORD, TestSession.ORIGIN);
-
-    assertEquals(refused, cluster.apply(TestSession.OPEN));
-    assertEquals(refused, cluster.apply(resume));
-    assertEquals(refused, write(client));
-    assertEquals(new RenewalResult.Refused(refused), client.renew());
-    assertEndsAfter(TestSession.TTL);
   }
 
   @Test

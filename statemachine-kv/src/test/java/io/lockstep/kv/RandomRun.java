@@ -107,6 +107,9 @@ final class RandomRun {
     this.resultCounts = resultCounts;
     members = new MemberGenerator(new SplittableRandom(seed));
     access = new AccessGenerator(new SplittableRandom(seed));
+    if (profile.tree()) {
+      access.addTree();
+    }
     if (profile.shards()) {
       access.addShards();
       if (lastLevel == Level.NEWEST) {

@@ -192,7 +192,7 @@ public final class EntryApplier {
       case LockForce force -> LockCommands.force(draft, force);
       case OfIds ids -> SequenceCommands.execute(draft, ids);
       case Command.OfBackups backups -> BackupCommands.execute(draft, backups);
-      case Command.OfTree tree -> SessionCommands.execute(draft, tree);
+      case Command.OfTree tree -> SessionCommands.execute(draft, tree, request.principal());
       case Command.OfShards shards -> ShardCommands.execute(draft, shards);
       case OfLatchesAndPeriods latchesAndPeriods ->
           LatchOnceCommands.execute(draft, latchesAndPeriods);

@@ -27,8 +27,7 @@ final class LeaseOwners {
   /** Records the owner of the leases that {@code request} has just created. */
   static void record(Draft draft, Request request, Charge charge, Result result) {
     Principal client = Principal.parse(request.principal());
-    boolean isUser = !client.isTrusted() && !client.user().equals(Principal.ANONYMOUS.user());
-    if (isUser && draft.level >= Level.SECOND) {
+    if (canOwn(client) && draft.level >= Level.SECOND) {
       List<LeaseId> created = leaseIn(result);
       if (created.isEmpty() && draft.level >= Level.THIRD) {
         created =
@@ -43,6 +42,10 @@ final class LeaseOwners {
         recordTicket(draft, ticket.acquire(), client.user());
       }
     }
+  }
+
+  static boolean canOwn(Principal client) {
+    return !client.isTrusted() && !client.user().equals(Principal.ANONYMOUS.user());
   }
 
   /** Records the user of the ticket that {@code acquire} has created, if it has created one. */

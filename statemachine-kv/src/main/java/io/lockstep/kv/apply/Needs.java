@@ -174,7 +174,7 @@ public final class Needs {
       case OfLatchesAndPeriods latchOrPeriod -> latchOrPeriod(latchOrPeriod);
       case Compact _, EtcdCompact _, SetLimits _, RaiseLevel _, RaiseRevision _, SetLeaderZone _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
-      // Roles do not cover the tree. SessionCommands serves no session while they are enforced.
+      // A refused write must not stop the next, so TreeSteps checks each step by itself.
       case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> {}
       case ClaimBackup _, ReportBackup _ -> out.accept(Need.on(ObjectKind.BACKUP, Verb.READ));
       case Command.SetQuota _, RetireBackups _ ->

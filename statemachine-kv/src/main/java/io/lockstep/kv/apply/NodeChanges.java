@@ -14,11 +14,13 @@ final class NodeChanges {
   static void add(Draft draft, Znode parent, Znode node, Session writer) {
     draft.meter.change(parent.key());
     draft.tree = draft.tree.withChild(parent, node);
+    ObjectBudget.chargeNode(draft, node.key(), 0, node.weightBytes());
     report(draft, NodeChange.CREATED, node, parent.acl(), null, writer);
   }
 
   static void replace(Draft draft, NodeChange change, Znode before, Znode after, Session writer) {
     draft.tree = draft.tree.replace(before, after);
+    ObjectBudget.chargeNode(draft, after.key(), before.weightBytes(), after.weightBytes());
     Znode previous = change == NodeChange.ACL_SET ? before.withoutData() : before;
     report(draft, change, after, Acl.OPEN, previous, writer);
   }
@@ -28,6 +30,7 @@ final class NodeChanges {
     Znode parent = draft.tree.parentOf(node.path());
     draft.meter.change(parent.key());
     draft.tree = draft.tree.withoutChild(parent, node, draft.nextRevision(), draft.now);
+    ObjectBudget.chargeNode(draft, node.key(), node.weightBytes(), 0);
     report(draft, change, node, parent.acl(), node, session);
   }
 

@@ -102,6 +102,41 @@ final class ObjectBudget {
     }
   }
 
+  /**
+   * Charges a node of the tree to the author that has last made it grow. A node that shrinks or
+   * goes lowers the charge, whoever changes it.
+   *
+   * @param earlier the size of the node before the change; 0 if it is new
+   * @param bytes its size after the change; 0 if it is removed
+   */
+  static void chargeNode(Draft draft, Bytes key, long earlier, long bytes) {
+    QuotaTable quotas = draft.access.quotas();
+    if (quotas.isEmpty() || bytes == earlier) {
+      return;
+    }
+    String user = quotas.objects().firstUserOf(ObjectKind.TREE, key);
+    ObjectCharges charges = quotas.objects().without(ObjectKind.TREE, key);
+    if (bytes > earlier) {
+      boolean isLimited = quotas.max(draft.author, QuotaLimit.OBJECT_BYTES) != Quota.UNLIMITED;
+      user = isLimited ? draft.author : null;
+    }
+    if (user != null && bytes > 0) {
+      charges = charges.plus(new ObjectCharges.Key(ObjectKind.TREE, key, user), bytes);
+    }
+    draft.meter.change(key);
+    draft.access = draft.access.with(quotas.with(charges));
+  }
+
+  static long usedBy(Draft draft, String user) {
+    return draft.access.quotas().objects().totals().of(user);
+  }
+
+  /** Whether the author uses more than its limit, and more than the {@code earlier} bytes. */
+  static boolean hasGrownAboveLimit(Draft draft, long earlier) {
+    long max = draft.access.quotas().max(draft.author, QuotaLimit.OBJECT_BYTES);
+    return usedBy(draft, draft.author) > Math.max(earlier, max);
+  }
+
   private static long groupBytes(ShardTable table, Bytes name) {
     ShardGroup group = table.groups().get(name);
     return group == null ? 0 : group.weightBytes();

@@ -1,6 +1,5 @@
 package io.lockstep.kv.apply;
 
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.CloseSession;
 import io.lockstep.kv.command.Command.OpenSession;
@@ -30,19 +29,19 @@ import org.jspecify.annotations.Nullable;
 final class SessionCommands {
   private SessionCommands() {}
 
-  static Result execute(Draft draft, Command.OfTree command) {
+  static Result execute(Draft draft, Command.OfTree command, String principal) {
     return switch (command) {
-      case OpenSession open -> open(draft, open);
+      case OpenSession open -> open(draft, open, principal);
       case ResumeSession resume -> resume(draft, resume);
       case CloseSession close -> close(draft, close);
       case WriteTree write -> {
-        Failure refusal = refusalToServe(draft, write.session(), write.connection());
-        yield refusal == null ? writeOnce(draft, write) : refusal;
+        Failure refusal = refusalOfConnection(draft, write.session(), write.connection());
+        yield refusal == null ? writeOnce(draft, write, principal) : refusal;
       }
     };
   }
 
-  private static Result writeOnce(Draft draft, WriteTree write) {
+  private static Result writeOnce(Draft draft, WriteTree write, String principal) {
     LastWrites last = draft.tree.sessions().require(write.session()).written();
     if (write.sequence() > 0 && write.sequence() <= last.sequence()) {
       draft.meter.bytes(last.result().length());
@@ -50,7 +49,7 @@ final class SessionCommands {
           ? TreeCodec.decode(last.result())
           : new Failure.RequestSuperseded();
     }
-    Result result = TreeWrites.apply(draft, write);
+    Result result = TreeWrites.apply(draft, write, principal);
     if (write.sequence() > 0 && result instanceof TreeResult.Written written) {
       LastWrites next = new LastWrites(write.sequence(), TreeCodec.encode(written));
       long growth = next.weightBytes() - last.weightBytes();
@@ -63,10 +62,8 @@ final class SessionCommands {
     return result;
   }
 
-  private static Result open(Draft draft, OpenSession open) {
-    if (isEnforced(draft)) {
-      return new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
-    }
+  /** Needs no permission, because a client logs in only after it has a session. */
+  private static Result open(Draft draft, OpenSession open, String principal) {
     if (draft.tree.sessions().size() >= TreeLimits.SESSIONS_MAX) {
       return new SessionRefused(SessionRefusal.TOO_MANY_SESSIONS);
     }
@@ -75,7 +72,7 @@ final class SessionCommands {
       return refusal;
     }
     int timeout = open.timeoutMillis();
-    Session.Connection first = new Session.Connection(1, timeout, open.origin(), draft.author);
+    Session.Connection first = new Session.Connection(1, timeout, open.origin(), principal);
     Session session = new Session(draft.index, open.passwordHash(), first);
     long ttl = TreeLimits.ttlMillis(timeout);
     draft.meter.change(2);
@@ -87,19 +84,19 @@ final class SessionCommands {
 
   private static Result resume(Draft draft, ResumeSession resume) {
     Session session = draft.tree.session(resume.session());
-    if (isEnforced(draft)) {
-      return new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
-    }
     if (session == null) {
       return new SessionRefused(SessionRefusal.ENDED);
     }
     if (!session.passwordHash().equals(resume.passwordHash())) {
       return new SessionRefused(SessionRefusal.WRONG_PASSWORD);
     }
+    if (!SessionOwners.mayExtend(draft, session)) {
+      return new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
+    }
+    String owner = session.connection().owner();
     long number = session.connection().number() + 1;
     int timeout = resume.timeoutMillis();
-    Session resumed =
-        session.with(new Session.Connection(number, timeout, resume.origin(), draft.author));
+    Session resumed = session.with(new Session.Connection(number, timeout, resume.origin(), owner));
     draft.meter.change(1);
     draft.tree = draft.tree.with(resumed);
     extend(draft, resumed);
@@ -107,7 +104,7 @@ final class SessionCommands {
   }
 
   static RenewalResult renew(Draft draft, Renewal.OfSession renewal) {
-    Failure refusal = refusalToServe(draft, renewal.session(), renewal.connection());
+    Failure refusal = refusalToRenew(draft, renewal.session(), renewal.connection());
     if (refusal != null) {
       return new RenewalResult.Refused(refusal);
     }
@@ -151,10 +148,11 @@ final class SessionCommands {
         : 0;
   }
 
-  private static @Nullable Failure refusalToServe(Draft draft, long id, long connection) {
-    return isEnforced(draft)
-        ? new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED)
-        : refusalOfConnection(draft, id, connection);
+  private static @Nullable Failure refusalToRenew(Draft draft, long id, long connection) {
+    Failure refusal = refusalOfConnection(draft, id, connection);
+    return refusal != null || SessionOwners.mayExtend(draft, draft.tree.sessions().require(id))
+        ? refusal
+        : new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
   }
 
   private static @Nullable Failure refusalOfConnection(Draft draft, long id, long connection) {
@@ -165,9 +163,5 @@ final class SessionCommands {
     return session.connection().number() == connection
         ? null
         : new SessionRefused(SessionRefusal.MOVED);
-  }
-
-  private static boolean isEnforced(Draft draft) {
-    return draft.access.table().mode() == AuthMode.ENFORCE;
   }
 }

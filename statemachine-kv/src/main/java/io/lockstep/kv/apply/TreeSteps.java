@@ -2,8 +2,9 @@ package io.lockstep.kv.apply;
 
 import static io.lockstep.kv.command.TreeError.BAD_ARGUMENTS;
 
+import io.lockstep.kv.access.TreeAccess;
+import io.lockstep.kv.access.TreeAccess.Action;
 import io.lockstep.kv.command.AclEntry;
-import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.TreeError;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.command.TreeStep;
@@ -41,12 +42,12 @@ final class TreeSteps {
 
   private final Draft draft;
   private final long sessionId;
-  private final List<Identity> identities;
+  private final TreeAccess access;
 
-  TreeSteps(Draft draft, long sessionId, List<Identity> identities) {
+  TreeSteps(Draft draft, long sessionId, TreeAccess access) {
     this.draft = draft;
     this.sessionId = sessionId;
-    this.identities = identities;
+    this.access = access;
   }
 
   StepResult apply(TreeStep step) throws Refusal {
@@ -60,7 +61,7 @@ final class TreeSteps {
       case TreeStep.SetAcl set -> setAcl(set);
       case TreeStep.Check check -> {
         require(NodePaths.isValid(check.path()), BAD_ARGUMENTS);
-        requireVersion(node(check.path(), AclEntry.READ).content().version(), check.version());
+        requireVersion(node(Action.EXISTS, check.path()).content().version(), check.version());
         yield StepResult.NONE;
       }
     };
@@ -71,8 +72,14 @@ final class TreeSteps {
     Lifetime lifetime = lifetime(create, session);
     require(NodePaths.hasParent(create.path()) && fits(create.data()), BAD_ARGUMENTS);
     Acl acl = acl(create.acl());
-    Znode parent = node(NodePaths.parentOf(create.path()), AclEntry.CREATE);
-    String path = create.isSequential() ? create.path() + sequenceNumber(parent) : create.path();
+    String path = create.isSequential() ? create.path() + sequenceNumber(create) : create.path();
+    if (!access.roleAllows(Action.CREATE, path, draft.meter)) {
+      // Programs create each ancestor of their nodes, and ignore only this error.
+      boolean exists =
+          access.roleAllows(Action.EXISTS, path, draft.meter) && draft.tree.node(path) != null;
+      throw new Refusal(exists ? TreeError.NODE_EXISTS : TreeError.NO_AUTH);
+    }
+    Znode parent = nodeWithAcl(Action.CREATE, path);
     require(NodePaths.isValid(path), BAD_ARGUMENTS);
     require(draft.tree.node(path) == null, TreeError.NODE_EXISTS);
     require(parent.kind() != NodeKind.EPHEMERAL, TreeError.NO_CHILDREN_FOR_EPHEMERALS);
@@ -101,8 +108,9 @@ final class TreeSteps {
   }
 
   /** Ten characters, or eleven for some numbers after the counter has overflowed. */
-  private static String sequenceNumber(Znode parent) {
-    long number = parent.children().created();
+  private String sequenceNumber(Create create) {
+    Znode parent = draft.tree.node(NodePaths.parentOf(create.path()));
+    long number = parent == null ? 0 : parent.children().created();
     String sign = number < 0 ? "-" : "";
     String digits = Long.toString(Math.abs(number));
     int zeros = Math.max(0, SEQUENCE_DIGITS - sign.length() - digits.length());
@@ -112,7 +120,7 @@ final class TreeSteps {
   private StepResult delete(TreeStep.Delete delete) throws Refusal {
     String path = delete.path();
     require(NodePaths.hasParent(path) && !NodePaths.isBuiltIn(path), BAD_ARGUMENTS);
-    node(NodePaths.parentOf(path), AclEntry.DELETE);
+    node(Action.DELETE, path);
     Znode node = node(path);
     requireVersion(node.content().version(), delete.version());
     require(node.children().count() == 0, TreeError.NOT_EMPTY);
@@ -122,7 +130,7 @@ final class TreeSteps {
 
   private StepResult setData(TreeStep.SetData set) throws Refusal {
     require(NodePaths.isValid(set.path()) && fits(set.data()), BAD_ARGUMENTS);
-    Znode node = node(set.path(), AclEntry.WRITE);
+    Znode node = node(Action.SET_DATA, set.path());
     requireVersion(node.content().version(), set.version());
     Znode changed = node.withData(set.data(), draft.nextRevision(), time(), draft.now);
     NodeChanges.replace(draft, NodeChange.DATA_SET, node, changed, session());
@@ -132,7 +140,7 @@ final class TreeSteps {
   private StepResult setAcl(TreeStep.SetAcl set) throws Refusal {
     require(NodePaths.isValid(set.path()), BAD_ARGUMENTS);
     Acl acl = acl(set.acl());
-    Znode node = node(set.path(), AclEntry.ADMIN);
+    Znode node = node(Action.SET_ACL, set.path());
     requireVersion(node.aversion(), set.version());
     Znode changed = node.withAcl(acl);
     NodeChanges.replace(draft, NodeChange.ACL_SET, node, changed, session());
@@ -140,18 +148,24 @@ final class TreeSteps {
   }
 
   private Acl acl(List<AclEntry> entries) throws Refusal {
-    Acl acl = Acl.requested(entries, identities, draft.meter);
+    Acl acl = Acl.requested(entries, access.identities(), draft.meter);
     if (acl == null) {
       throw new Refusal(TreeError.INVALID_ACL);
     }
     return acl;
   }
 
-  /** An existing node on which the client has this right. */
-  private Znode node(String path, int right) throws Refusal {
-    Znode node = node(path);
-    require(node.acl().allows(right, identities, draft.meter), TreeError.NO_AUTH);
+  /** The existing node whose ACL decides about an action, if that ACL allows it. */
+  private Znode nodeWithAcl(Action action, String path) throws Refusal {
+    Znode node = node(action.aclPath(path));
+    require(access.aclAllows(action, path, node.acl(), draft.meter), TreeError.NO_AUTH);
     return node;
+  }
+
+  /** As {@link #nodeWithAcl}, if the roles allow the action too. */
+  private Znode node(Action action, String path) throws Refusal {
+    require(access.roleAllows(action, path, draft.meter), TreeError.NO_AUTH);
+    return nodeWithAcl(action, path);
   }
 
   private Znode node(String path) throws Refusal {

@@ -1,7 +1,9 @@
 package io.lockstep.kv.apply;
 
+import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.Quota;
 import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.Result;
@@ -12,6 +14,7 @@ import io.lockstep.kv.command.TreeStep;
 import io.lockstep.kv.command.TreeWrite;
 import io.lockstep.kv.command.WriteOutcome;
 import io.lockstep.kv.command.WriteOutcome.StepResult;
+import io.lockstep.kv.tree.Session;
 import io.lockstep.kv.work.WorkMeter;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +28,11 @@ final class TreeWrites {
   private TreeWrites() {}
 
   /** The session must exist. */
-  static Result apply(Draft draft, WriteTree command) {
-    TreeSteps steps = new TreeSteps(draft, command.session(), command.identities());
+  static Result apply(Draft draft, WriteTree command, String principal) {
+    TreeAccess access = SessionOwners.access(draft, principal, command.identities());
+    TreeSteps steps = new TreeSteps(draft, command.session(), access);
+    Session session = draft.tree.sessions().require(command.session());
+    TreeError notOwner = SessionOwners.transfer(draft, session, principal);
     List<WriteOutcome> outcomes = new ArrayList<>();
     long unitsEnd = draft.meter.units() + ENTRY_UNITS;
     long stepsLeft = TreeLimits.STEPS_MAX;
@@ -36,7 +42,10 @@ final class TreeWrites {
         break;
       }
       State before = draft.state();
-      WriteOutcome outcome = applyWithinMeter(draft, steps, write);
+      WriteOutcome outcome =
+          notOwner != null && (write.steps().isEmpty() || !write.onlyRemoves())
+              ? new WriteOutcome.Refused(draft.revision(), 0, notOwner)
+              : applyWithinMeter(draft, steps, write);
       Failure pause = outcome instanceof WriteOutcome.Applied ? charge(draft, before, write) : null;
       if (pause != null || outcome instanceof WriteOutcome.Refused) {
         draft.rollBack(before);
@@ -45,8 +54,21 @@ final class TreeWrites {
         return outcomes.isEmpty() ? pause : new TreeResult.Written(outcomes);
       }
       outcomes.add(outcome);
+      if (mayLackDigest(command, outcome)) {
+        break;
+      }
     }
     return new TreeResult.Written(outcomes);
+  }
+
+  /**
+   * A node keeps the digest of a user's secret out of the log until an ACL needs it. The entry ends
+   * after such a refusal, so that the node can submit the write again, in order.
+   */
+  private static boolean mayLackDigest(WriteTree command, WriteOutcome outcome) {
+    return outcome instanceof WriteOutcome.Refused refused
+        && refused.error() == TreeError.NO_AUTH
+        && command.identities().stream().anyMatch(Identity::isOfUser);
   }
 
   /** Closes the revision of an applied write. The caller must undo a refused one. */
@@ -55,6 +77,7 @@ final class TreeWrites {
       return new WriteOutcome.Refused(draft.revision(), 0, TreeError.BAD_ARGUMENTS);
     }
     List<StepResult> results = new ArrayList<>(write.steps().size());
+    long objectBytes = ObjectBudget.usedBy(draft, draft.author);
     draft.meter.limit(draft.rules.requestUnitsMax() / 2);
     try {
       draft.meter.change(1);
@@ -68,7 +91,9 @@ final class TreeWrites {
     } finally {
       draft.meter.removeLimit();
     }
-    if (!write.onlyRemoves() && draft.growthRefusal(draft.pendingBytes()) != null) {
+    if (!write.onlyRemoves()
+        && (ObjectBudget.hasGrownAboveLimit(draft, objectBytes)
+            || draft.growthRefusal(draft.pendingBytes()) != null)) {
       int step = (int) write.steps().stream().takeWhile(TreeStep::addsNothing).count();
       return new WriteOutcome.Refused(draft.revision(), step, TreeError.QUOTA_EXCEEDED);
     }

@@ -448,6 +448,8 @@ public sealed interface Command {
    * result is {@link TreeResult.Written}, or {@link Failure.QuotaReached} if the user's budget for
    * history admits not even the first write yet.
    *
+   * <p>The client becomes the session's owner, also by a write without steps.
+   *
    * @param sequence numbers the commands of a connection from 1 on, so that a node can submit one
    *     again. A repetition of the latest command that has written gets the same result. An earlier
    *     command gets {@link Failure.RequestSuperseded}, and so does a repetition if a full quota

@@ -11,7 +11,7 @@ public enum QuotaLimit {
   KEYS(Kind.PREFIX),
   /** The size of keys and values, as the cluster's quota counts it. */
   BYTES(Kind.PREFIX),
-  /** The leases that a user owns, also those that were made for a key, a lock or a waiter. */
+  /** The leases that a user owns, also those that were made for a lock or a session. */
   LEASES(Kind.USER),
   /** The locks, elections and semaphores that a user holds or waits for. */
   LOCKS(Kind.USER),
@@ -23,8 +23,8 @@ public enum QuotaLimit {
   /** The history that writes may create in one period. */
   HISTORY_BYTES(null),
   /**
-   * The bytes that a user has added to sequences, fences, latches, periods, worker pools and shard
-   * groups.
+   * The bytes that a user has added to sequences, fences, latches, periods, worker pools, shard
+   * groups and the tree.
    */
   OBJECT_BYTES(Kind.USER),
   /** The requests without a response, except watches. Each node counts its own. */

@@ -10,6 +10,6 @@ public enum SessionRefusal {
   MOVED,
   /** The cluster has {@link TreeLimits#SESSIONS_MAX} sessions. */
   TOO_MANY_SESSIONS,
-  /** The cluster enforces permissions, and roles do not cover the tree. */
+  /** The owner of the session may no longer write all its ephemeral nodes. */
   PERMISSIONS_ENFORCED
 }

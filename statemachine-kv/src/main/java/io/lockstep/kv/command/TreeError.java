@@ -11,7 +11,7 @@ public enum TreeError {
   NODE_EXISTS(-110),
   NOT_EMPTY(-111),
   INVALID_ACL(-114),
-  /** The cluster's quota is full, or the session has too many ephemeral nodes. */
+  /** A quota of the cluster or the user is full, or the session has too many ephemeral nodes. */
   QUOTA_EXCEEDED(-125);
 
   private final int code;

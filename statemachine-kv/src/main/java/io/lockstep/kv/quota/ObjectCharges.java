@@ -5,6 +5,7 @@ import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.raft.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes that users have added to objects that no lease ends, such as latches. A charge lasts
@@ -35,6 +36,12 @@ public record ObjectCharges(OrderedMap<Key, Long> entries, UserCounts totals) {
     Long before = entries.get(key);
     return new ObjectCharges(
         entries.put(key, before == null ? bytes : before + bytes), totals.plus(key.user(), bytes));
+  }
+
+  /** The first user who is charged for an object; null if there is none. */
+  public @Nullable String firstUserOf(ObjectKind kind, Bytes name) {
+    Key key = entries.cursor(new Key(kind, name, "")).nextKey();
+    return key != null && key.kind() == kind && key.name().equals(name) ? key.user() : null;
   }
 
   /** Removes the charges of all users for one object. */

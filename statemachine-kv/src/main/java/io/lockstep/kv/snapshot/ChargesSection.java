@@ -11,6 +11,7 @@ import io.lockstep.kv.quota.ObjectCharges;
 import io.lockstep.kv.quota.QuotaTable;
 import io.lockstep.raft.bytes.ByteReader;
 import io.lockstep.raft.bytes.ByteReader.Malformed;
+import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.raft.spi.ItemReader;
 import io.lockstep.raft.spi.ItemWriter;
 import java.io.IOException;
@@ -55,9 +56,8 @@ final class ChargesSection {
       if (kind == null) {
         throw new Malformed("a charge names an unknown kind of object");
       }
-      last =
-          Fields.ascending(
-              last, new ObjectCharges.Key(kind, Fields.name(item), FieldCodec.text(item)));
+      Bytes name = kind == ObjectKind.TREE ? item.bytes() : Fields.name(item);
+      last = Fields.ascending(last, new ObjectCharges.Key(kind, name, FieldCodec.text(item)));
       charges = charges.plus(last, Fields.number(item));
       item.end();
     }

@@ -33,9 +33,12 @@ import io.lockstep.kv.primitive.SequenceFenceTable;
 import io.lockstep.kv.primitive.WorkerPool;
 import io.lockstep.kv.primitive.WorkerPool.Slot;
 import io.lockstep.kv.primitive.WorkerTable;
+import io.lockstep.kv.quota.ObjectCharges;
 import io.lockstep.kv.quota.TicketOwners;
 import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardTable;
+import io.lockstep.kv.tree.Session;
+import io.lockstep.kv.tree.Znode;
 import io.lockstep.kv.watch.EventLog;
 import io.lockstep.raft.Invariant;
 import io.lockstep.raft.bytes.Bytes;
@@ -189,7 +192,18 @@ public final class NewEpoch {
         access = access.withoutLease(lease);
       }
     }
-    return access;
+    return access.with(access.quotas().with(chargesWithoutEphemerals()));
+  }
+
+  private ObjectCharges chargesWithoutEphemerals() {
+    ObjectCharges charges = before.access().quotas().objects();
+    MapCursor<Long, Session> sessions = before.tree().sessions().cursor();
+    for (Session session = sessions.nextValue(); session != null; session = sessions.nextValue()) {
+      for (Znode node : before.tree().ephemeralsOf(session)) {
+        charges = charges.without(ObjectKind.TREE, node.key());
+      }
+    }
+    return charges;
   }
 
   private KeySpace keys() {

@@ -75,7 +75,7 @@ public final class Acl {
       }
       List<Identity> named =
           entry.identity().scheme().equals(Identity.AUTH)
-              ? identities.stream().filter(Acl::isProved).toList()
+              ? ofSchemeAuth(identities)
               : isValid(entry.identity()) ? List.of(entry.identity()) : List.of();
       if (named.isEmpty() || result.size() + named.size() > TreeLimits.ACL_ENTRIES_MAX) {
         return null;
@@ -87,6 +87,19 @@ public final class Acl {
       }
     }
     return of(result);
+  }
+
+  /** The identity of a user replaces the digest of its secret, which no ACL should spread. */
+  private static List<Identity> ofSchemeAuth(List<Identity> identities) {
+    Identity user =
+        identities.stream()
+            .filter(Identity::isOfUser)
+            .findFirst()
+            .map(Identity::withoutDigest)
+            .orElse(null);
+    return identities.stream()
+        .filter(one -> isProved(one) && (one.isOfUser() || !one.withoutDigest().equals(user)))
+        .toList();
   }
 
   private static boolean isProved(Identity identity) {

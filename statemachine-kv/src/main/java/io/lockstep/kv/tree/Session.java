@@ -1,6 +1,7 @@
 package io.lockstep.kv.tree;
 
 import io.lockstep.kv.command.LeaseId;
+import io.lockstep.kv.command.Principal;
 import io.lockstep.kv.command.SessionOrigin;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.map.Digest;
@@ -39,9 +40,18 @@ public record Session(
    * The connection that may use a session.
    *
    * @param number 1 for the first; each resume adds one
-   * @param user the user that has opened or resumed the session
+   * @param owner the text of the {@link Principal} that has opened the session, or written last
    */
-  public record Connection(long number, int timeoutMillis, SessionOrigin origin, String user) {}
+  public record Connection(long number, int timeoutMillis, SessionOrigin origin, String owner) {
+    /** The user of the {@link #owner}. */
+    public String user() {
+      return Principal.parse(owner).user();
+    }
+
+    public Connection ownedBy(String principal) {
+      return new Connection(number, timeoutMillis, origin, principal);
+    }
+  }
 
   /**
    * The command that a node submits again if it does not learn the outcome.
@@ -128,7 +138,7 @@ public record Session(
         .add(connection.timeoutMillis)
         .add(connection.origin.address())
         .add(connection.origin.member())
-        .add(connection.user)
+        .add(connection.owner)
         .add(written.sequence)
         .add(written.result)
         .value();

@@ -36,7 +36,7 @@ public final class TreeTableCodec {
       Session.Connection connection = session.connection();
       ByteWriter item = out.begin().varint(session.id()).bytes(session.passwordHash());
       item.varint(connection.number()).varint(connection.timeoutMillis());
-      TreeCodec.write(item, connection.origin()).text(connection.user());
+      TreeCodec.write(item, connection.origin()).text(connection.owner());
       item.varint(session.written().sequence()).bytes(session.written().result());
       out.end();
     }

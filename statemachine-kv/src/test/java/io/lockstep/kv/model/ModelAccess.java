@@ -199,6 +199,15 @@ public final class ModelAccess {
     }
   }
 
+  void setOwner(LeaseId lease, String principal) {
+    String user = Principal.parse(principal).user();
+    owners.compute(lease, (_, _) -> List.of("anonymous", "lockstep").contains(user) ? null : user);
+  }
+
+  boolean isKnown(String principal) {
+    return allows(principal, new Need.OnLease(NO_LEASE, Verb.READ));
+  }
+
   /** The live leases, and those that waiters will get with their locks. */
   private List<LeaseId> presentAndFutureLeases() {
     List<LeaseId> all = new ArrayList<>(model.leases.running.keySet());
@@ -259,8 +268,9 @@ public final class ModelAccess {
     Needs.of(command, needs::add);
     for (Need need : needs) {
       if (!allows(principal, need)) {
-        boolean isKnown = allows(principal, new Need.OnLease(NO_LEASE, Verb.READ));
-        return isKnown && need instanceof Need.OnLease onLease ? leases.missing(onLease) : need;
+        return isKnown(principal) && need instanceof Need.OnLease onLease
+            ? leases.missing(onLease)
+            : need;
       }
     }
     if (command instanceof Command.RenewWithTtl renew) {
@@ -317,7 +327,8 @@ public final class ModelAccess {
     while (true) {
       Bytes before = covered;
       for (Permission permission : permissions) {
-        boolean shows = on != ObjectKind.KEY && on.isNamed() && permission.write();
+        boolean shows =
+            on != ObjectKind.KEY && on != ObjectKind.TREE && on.isNamed() && permission.write();
         boolean gives = permission.allows(verb) || verb == Verb.READ && shows;
         if (permission.on() == on && gives && permission.names().contains(covered)) {
           if (permission.names().end() == null) {

@@ -1,6 +1,5 @@
 package io.lockstep.kv.model;
 
-import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.SessionRefused;
@@ -25,8 +24,10 @@ final class ModelSessions {
     long ttl;
     long deadline;
     String address = "";
+    String owner;
 
-    Session(long id, Bytes password) {
+    Session(long id, Bytes password, String owner) {
+      this.owner = owner;
       lease = new LeaseId(id, 0);
       this.password = password;
     }
@@ -46,16 +47,13 @@ final class ModelSessions {
   }
 
   Result execute(Command.OfTree command) {
-    if (model.access.mode == AuthMode.ENFORCE && !(command instanceof Command.CloseSession)) {
-      return new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
-    }
     return switch (command) {
       case Command.OpenSession c -> {
         Failure full = model.quotaRefusal(1_000);
         yield full != null
             ? full
             : connect(
-                new Session(model.index, c.passwordHash()),
+                new Session(model.index, c.passwordHash(), model.clock.principal),
                 c.timeoutMillis(),
                 c.origin().address());
       }
@@ -64,9 +62,12 @@ final class ModelSessions {
         if (session == null) {
           yield new SessionRefused(SessionRefusal.ENDED);
         }
-        yield session.password.equals(c.passwordHash())
+        if (!session.password.equals(c.passwordHash())) {
+          yield new SessionRefused(SessionRefusal.WRONG_PASSWORD);
+        }
+        yield model.tree.mayOwn(session.owner, session)
             ? connect(session, c.timeoutMillis(), c.origin().address())
-            : new SessionRefused(SessionRefusal.WRONG_PASSWORD);
+            : new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
       }
       case Command.CloseSession c -> {
         Failure refusal = refusal(c.session(), c.connection());
@@ -92,14 +93,14 @@ final class ModelSessions {
   }
 
   RenewalResult renew(Renewal.OfSession renewal) {
-    Failure refusal =
-        model.access.mode == AuthMode.ENFORCE
-            ? new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED)
-            : refusal(renewal.session(), renewal.connection());
+    Failure refusal = refusal(renewal.session(), renewal.connection());
     if (refusal != null) {
       return new RenewalResult.Refused(refusal);
     }
     Session session = open.get(renewal.session());
+    if (!model.tree.mayOwn(session.owner, session)) {
+      return new RenewalResult.Refused(new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED));
+    }
     session.deadline = Math.max(session.deadline, model.now + session.ttl);
     return new RenewalResult.Alive(session.lease, session.ttl, session.deadline - model.now);
   }

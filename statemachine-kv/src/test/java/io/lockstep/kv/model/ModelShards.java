@@ -52,8 +52,12 @@ public final class ModelShards {
             && join.options().initialDelayMillis() + join.options().rebalanceDelayMillis() > 0;
   }
 
-  /** The level that a command lacks for its use of shards; 0 if it lacks none. */
+  /** The level that a command lacks for shards, or for a role for the tree; 0 if it lacks none. */
   int missingLevel(Command command) {
+    if (command instanceof Command.ChangeAccess(_, AccessChange.PutRole(Role role))
+        && role.permissions().stream().anyMatch(one -> one.on() == ObjectKind.TREE)) {
+      return model.level < 5 ? 5 : 0;
+    }
     int needed = command instanceof Command.OfShards shards && needsFifthLevel(shards) ? 5 : 4;
     return model.level < needed && namesShards(command) ? needed : 0;
   }

@@ -4,14 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AclEntry;
+import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.Identity;
+import io.lockstep.kv.command.KeyRange;
+import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Stat;
 import io.lockstep.kv.command.TreeError;
 import io.lockstep.kv.command.TreeResult;
 import io.lockstep.kv.command.TreeStep;
 import io.lockstep.kv.command.TreeWrite;
+import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.command.WriteOutcome;
 import io.lockstep.kv.command.WriteOutcome.StepResult;
 import io.lockstep.kv.model.ModelSessions.Session;
@@ -29,6 +34,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Contract (ZooKeeper's protocol): the nodes. It knows only the ids of {@code TreeGenerator}. */
@@ -91,7 +97,46 @@ final class ModelTree {
   Result write(WriteTree command, Session session) {
     identities = command.identities();
     writer = session;
-    return new TreeResult.Written(command.writes().stream().map(this::write).toList());
+    String client = model.clock.principal;
+    boolean owns = client.equals(session.owner) || mayOwn(client, session);
+    if (owns) {
+      session.owner = client;
+      model.access.setOwner(session.lease, client);
+    }
+    List<WriteOutcome> outcomes = new ArrayList<>();
+    for (TreeWrite write : command.writes()) {
+      outcomes.add(
+          owns || write.onlyRemoves() && !write.steps().isEmpty()
+              ? write(write)
+              : new WriteOutcome.Refused(model.revision(), 0, TreeError.NO_AUTH));
+    }
+    return new TreeResult.Written(outcomes);
+  }
+
+  boolean mayOwn(String client, Session session) {
+    return nodes.keySet().stream()
+        .filter(path -> node(path).owner == session.lease.index())
+        .allMatch(path -> roleAllows(client, Verb.WRITE, path));
+  }
+
+  private boolean roleAllows(String client, Verb verb, String path) {
+    KeyRange subtree = KeyRange.prefix(Bytes.utf8(path.equals("/") ? path : path + "/"));
+    return model.access.mode != AuthMode.ENFORCE
+        || model.access.allows(client, new Need.OnName(ObjectKind.TREE, verb, Bytes.utf8(path)))
+        || model.access.allows(client, new Need.OnRange(ObjectKind.TREE, verb, subtree));
+  }
+
+  /** The generated permissions cover the whole tree, or the subtree of a child of the root. */
+  private boolean sees(String path) {
+    String client = model.clock.principal;
+    return Stream.of(Verb.values()).anyMatch(verb -> roleAllows(client, verb, path))
+        || path.equals("/") && Stream.of("/a", "/b").anyMatch(this::sees)
+        || path.equals("/zookeeper/config")
+        || !path.equals("/") && BUILT_IN.contains(path) && model.access.isKnown(client);
+  }
+
+  private void requireRole(String path) {
+    require(roleAllows(model.clock.principal, Verb.WRITE, path), TreeError.NO_AUTH);
   }
 
   private WriteOutcome write(TreeWrite write) {
@@ -127,14 +172,18 @@ final class ModelTree {
       }
       case TreeStep.Delete delete -> {
         require(hasParent(path) && !BUILT_IN.contains(path), TreeError.BAD_ARGUMENTS);
+        requireRole(path);
         allowed(parentOf(path), AclEntry.DELETE);
         requireVersion(node(path).version, delete.version());
         require(children(path).isEmpty(), TreeError.NOT_EMPTY);
         remove(path, NodeChange.DELETED);
       }
-      case TreeStep.Check check ->
-          requireVersion(allowed(path, AclEntry.READ).version, check.version());
+      case TreeStep.Check check -> {
+        require(sees(path), TreeError.NO_AUTH);
+        requireVersion(allowed(path, AclEntry.READ).version, check.version());
+      }
       case TreeStep.SetData set -> {
+        requireRole(path);
         Node node = allowed(path, AclEntry.WRITE);
         requireVersion(node.version, set.version());
         report(NodeChange.DATA_SET, path, node.acl, Acl.OPEN, znode(path));
@@ -144,6 +193,7 @@ final class ModelTree {
       }
       case TreeStep.SetAcl set -> {
         Acl acl = acl(set.acl());
+        requireRole(path);
         Node node = allowed(path, AclEntry.ADMIN);
         requireVersion(node.aversion, set.version());
         report(NodeChange.ACL_SET, path, acl, Acl.OPEN, znode(path).withoutData());
@@ -161,10 +211,14 @@ final class ModelTree {
     require(flags <= 6 && ttlFits && hasParent(create.path()), TreeError.BAD_ARGUMENTS);
     Node node = new Node();
     node.acl = acl(create.acl());
-    Node parent = allowed(parentOf(create.path()), AclEntry.CREATE);
+    int number = nodes.getOrDefault(parentOf(create.path()), new Node()).created;
     boolean isNumbered = List.of(2, 3, 6).contains(flags);
-    String path =
-        create.path() + (isNumbered ? String.format(Locale.ROOT, "%010d", parent.created) : "");
+    String path = create.path() + (isNumbered ? String.format(Locale.ROOT, "%010d", number) : "");
+    if (!roleAllows(model.clock.principal, Verb.WRITE, path)) {
+      throw new Refusal(
+          sees(path) && nodes.containsKey(path) ? TreeError.NODE_EXISTS : TreeError.NO_AUTH);
+    }
+    Node parent = allowed(parentOf(path), AclEntry.CREATE);
     require(isValid(path), TreeError.BAD_ARGUMENTS);
     require(!nodes.containsKey(path), TreeError.NODE_EXISTS);
     require(parent.owner == 0, TreeError.NO_CHILDREN_FOR_EPHEMERALS);
@@ -273,9 +327,13 @@ final class ModelTree {
     if (all.contains(new Identity("ip", "10.0.0.1"))) {
       all.add(new Identity("ip", "10.0.0.0/8"));
     }
+    boolean administers =
+        model.access.mode == AuthMode.ENFORCE
+            && roleAllows(model.clock.principal, Verb.ADMIN, path);
     require(
-        node(path).acl.entries().stream()
-            .anyMatch(entry -> (entry.rights() & right) != 0 && all.contains(entry.identity())),
+        administers
+            || node(path).acl.entries().stream()
+                .anyMatch(entry -> (entry.rights() & right) != 0 && all.contains(entry.identity())),
         TreeError.NO_AUTH);
     return node(path);
   }

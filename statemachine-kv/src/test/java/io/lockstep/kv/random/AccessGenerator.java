@@ -23,6 +23,7 @@ public final class AccessGenerator {
 
   private final SplittableRandom random;
   private boolean shards;
+  private boolean tree;
 
   public AccessGenerator(SplittableRandom random) {
     this.random = random;
@@ -31,6 +32,11 @@ public final class AccessGenerator {
   /** Also generates permissions for shards, which need the fourth level. */
   public void addShards() {
     shards = true;
+  }
+
+  /** Also generates permissions for the tree, which need the fifth level. */
+  public void addTree() {
+    tree = true;
   }
 
   public Request next() {
@@ -86,6 +92,16 @@ public final class AccessGenerator {
       permissions.add(
           new Permission(
               kind, names, random.nextBoolean(), random.nextBoolean(), random.nextInt(3) == 0));
+    }
+    for (int i = 0; tree && i < 2; i++) {
+      KeyRange names = KeyRange.prefix(Bytes.utf8(any(List.of("", "/", "/a/", "/b/"))));
+      permissions.add(
+          new Permission(
+              ObjectKind.TREE,
+              names,
+              random.nextBoolean(),
+              random.nextInt(4) > 0,
+              random.nextInt(4) == 0));
     }
     return new Role(any(ROLES), permissions);
   }
