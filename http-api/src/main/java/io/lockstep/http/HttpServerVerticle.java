@@ -25,6 +25,7 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.VertxConnection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -132,6 +133,11 @@ final class HttpServerVerticle implements Deployable {
     return httpServer == null ? Future.succeededFuture() : httpServer.close();
   }
 
+  /** The loop of a server that is deployed. */
+  HttpLoop loop() {
+    return Objects.requireNonNull(loop);
+  }
+
   /** The port that the server listens on, once it is deployed. */
   int actualPort() {
     HttpServer httpServer = server;
@@ -171,7 +177,7 @@ final class HttpServerVerticle implements Deployable {
    * thread.
    */
   Future<Void> drain() {
-    return runAndAwait(HttpLoop::beginClosing, httpLoop -> httpLoop.openExchanges() == 0);
+    return runAndAwait(HttpLoop::beginClosing, HttpLoop::isDrained);
   }
 
   /** Completes when the clients of HTTP/2 know that this node stops. Callable from any thread. */

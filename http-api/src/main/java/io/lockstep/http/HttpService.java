@@ -18,6 +18,7 @@ import io.lockstep.http.cluster.MetricsResource;
 import io.lockstep.http.cluster.RevisionResource;
 import io.lockstep.http.cluster.UpgradeResource;
 import io.lockstep.http.connection.ClientLimits;
+import io.lockstep.http.connection.ConnectionLimit;
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.etcd.EtcdService;
 import io.lockstep.http.etcd.LargeResponseLimit;
@@ -274,6 +275,21 @@ public final class HttpService {
     return verticles.stream()
         .map(verticle -> verticle.describeRequestOn(thread))
         .collect(Collectors.joining());
+  }
+
+  /** The event loops for clients, after {@link #start}. Another protocol can run on them too. */
+  public List<HttpLoop> loops() {
+    return verticles.stream().limit(options.loops()).map(HttpServerVerticle::loop).toList();
+  }
+
+  /** The limits, certificates and access control that all protocols of the node share. */
+  public ServerContext context() {
+    return parts;
+  }
+
+  /** Counts the connections of all protocols. */
+  public ConnectionLimit connectionLimit() {
+    return limits.connections();
   }
 
   /** This node's counts for the quotas of prefixes and users. */

@@ -28,7 +28,8 @@ public final class UnsentLimit {
     return bytes.get();
   }
 
-  void add(int length) {
+  /** Counts unread bytes; a negative length removes them. */
+  public void add(int length) {
     bytes.addAndGet(length);
   }
 
@@ -47,7 +48,7 @@ public final class UnsentLimit {
   }
 
   /** Whether a client with this many unsent bytes may get no new data now. */
-  boolean refuses(long clientBytes) {
+  public boolean refuses(long clientBytes) {
     long all = bytes.get();
     return all >= bytesMax || all > bytesMax / 2 && clientBytes > 0;
   }

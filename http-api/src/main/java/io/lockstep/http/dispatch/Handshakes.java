@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * connection does not count towards the limits on connections. If too many handshakes are open, the
  * connection with the oldest handshake is closed. Owned by the loop.
  */
-final class Handshakes {
+public final class Handshakes {
   /** Not a valid request: the HTTP decoder rejects it, and the client gets an error response. */
   private static final byte[] INVALID_REQUEST = "TLS\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -35,7 +35,7 @@ final class Handshakes {
    *
    * @param tls null if the port uses plain HTTP
    */
-  Handshakes(HttpLoop loop, @Nullable ClientPortTls tls) {
+  public Handshakes(HttpLoop loop, @Nullable ClientPortTls tls) {
     this.loop = loop;
     this.tls = tls;
     this.openMax = Math.max(1, loop.options().sizes().connectionsMax() / loop.options().loops());
@@ -50,7 +50,7 @@ final class Handshakes {
    * @param connected runs before the first request arrives: at once without TLS; with TLS after the
    *     handshake, or when the client turns out to use plain HTTP
    */
-  void begin(Channel channel, String address, long nowNanos, Runnable connected) {
+  public void begin(Channel channel, String address, long nowNanos, Runnable connected) {
     ClientPortTls portTls = tls;
     if (portTls == null) {
       channel

@@ -18,6 +18,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -43,8 +44,7 @@ public final class HttpLoop {
   private final RequestLog log = new RequestLog();
   private final Queue<LoopTask> tasks = new ArrayDeque<>();
   private final LongWork longWork = new LongWork(System::nanoTime, this::inNextTurn);
-  private final FairSteps<Connection> fairSteps =
-      new FairSteps<>(System::nanoTime, this::inNextTurn);
+  private final FairSteps<Object> fairSteps = new FairSteps<>(System::nanoTime, this::inNextTurn);
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final Set<BodyReader> bodies = new LinkedHashSet<>();
   private final Set<ResponseStream> streams = new LinkedHashSet<>();
@@ -55,6 +55,7 @@ public final class HttpLoop {
       new StepwiseWalk<>(() -> streams, this::later);
   private final List<LongConsumer> sweeps = new ArrayList<>();
   private final List<Runnable> closings = new ArrayList<>();
+  private final List<BooleanSupplier> closeConditions = new ArrayList<>();
   private final UnsentLimit unsent;
   private boolean stopAnnounced;
   private boolean closing;
@@ -112,6 +113,13 @@ public final class HttpLoop {
       }
     }
     done.run();
+  }
+
+  /** Runs a bounded step at once if the turn has time left, and else in rotation between owners. */
+  public void runFairly(Object owner, Runnable step) {
+    if (!fairSteps.tryRun(step)) {
+      fairSteps.defer(owner, () -> false, step);
+    }
   }
 
   /** Whether the caller runs on this loop. */
@@ -187,9 +195,15 @@ public final class HttpLoop {
     }
   }
 
-  /** The number of open requests. */
-  public int openExchanges() {
-    return connections.stream().mapToInt(Connection::openExchanges).sum();
+  /** Makes a node that stops wait for this condition, as it waits for open requests. */
+  public void closeAfter(BooleanSupplier isDone) {
+    closeConditions.add(isDone);
+  }
+
+  /** Whether no request is open, and all conditions of {@link #closeAfter} hold. */
+  public boolean isDrained() {
+    return connections.stream().allMatch(connection -> connection.openExchanges() == 0)
+        && closeConditions.stream().allMatch(BooleanSupplier::getAsBoolean);
   }
 
   /** Enforces the timeouts of requests and connections. Called a few times per second. */
@@ -249,7 +263,7 @@ public final class HttpLoop {
    *
    * @param work names the step in the log
    */
-  void attempt(String work, Runnable step) {
+  public void attempt(String work, Runnable step) {
     try {
       step.run();
     } catch (RuntimeException e) {
@@ -271,7 +285,7 @@ public final class HttpLoop {
     return sweptNanos;
   }
 
-  FairSteps<Connection> fairSteps() {
+  FairSteps<Object> fairSteps() {
     return fairSteps;
   }
 

@@ -173,7 +173,8 @@ public record HttpOptions(
             + " unless permissions are enforced. Set --tls DIR");
   }
 
-  private static boolean isLoopback(String host) {
+  /** Whether only this machine can reach a port on this host. */
+  public static boolean isLoopback(String host) {
     try {
       return InetAddress.getByName(host).isLoopbackAddress();
     } catch (UnknownHostException unknown) {

@@ -32,6 +32,7 @@ public final class RequestMemory {
   private final long bytesMax;
   private final AtomicLong requestBytes = new AtomicLong();
   private final AtomicLong waitingBytes = new AtomicLong();
+  private final AtomicLong treeWatchBytes = new AtomicLong();
   private final Map<Exchange, Reservation> reservations = new ConcurrentHashMap<>();
 
   /** Creates two budgets of {@code bytesMax}: one for requests, one for watches and waits. */
@@ -75,8 +76,7 @@ public final class RequestMemory {
       return true;
     }
     release(exchange);
-    long limit = bytes <= MEDIUM_BYTES ? bytesMax : bytesMax - bytesMax / 4;
-    return reserve(exchange, new Reservation(requestBytes, bytes), limit);
+    return reserve(exchange, new Reservation(requestBytes, bytes), limitFor(bytes));
   }
 
   private boolean reserve(Exchange exchange, Reservation wanted, long limit) {
@@ -110,6 +110,39 @@ public final class RequestMemory {
       return false;
     }
     return true;
+  }
+
+  /**
+   * Changes the memory that the open requests of a ZooKeeper connection are charged with. Returns
+   * false, and changes nothing, if the budget of requests has no room for an increase.
+   */
+  public boolean resizeRequests(long fromBytes, long toBytes) {
+    long change = Math.max(SMALL_BYTES, toBytes) - Math.max(SMALL_BYTES, fromBytes);
+    if (change == 0) {
+      return true;
+    }
+    long before = requestBytes.getAndAdd(change);
+    if (change > 0 && before > 0 && before + change > limitFor(toBytes)) {
+      requestBytes.addAndGet(-change);
+      return false;
+    }
+    return true;
+  }
+
+  /**
+   * Changes the memory of ZooKeeper's watches, unless an increase exceeds their budget. It is twice
+   * as large as the others, because a client can watch each node of a large tree.
+   */
+  public boolean resizeTreeWatches(long change) {
+    if (treeWatchBytes.addAndGet(change) > 2 * bytesMax && change > 0) {
+      treeWatchBytes.addAndGet(-change);
+      return false;
+    }
+    return true;
+  }
+
+  private long limitFor(long bytes) {
+    return bytes <= MEDIUM_BYTES ? bytesMax : bytesMax - bytesMax / 4;
   }
 
   private boolean moveToWaiting(Exchange exchange) {

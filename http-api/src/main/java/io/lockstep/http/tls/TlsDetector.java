@@ -25,7 +25,7 @@ public final class TlsDetector extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-    if (in.readableBytes() >= HEADER_BYTES) {
+    if (in.readableBytes() >= HEADER_BYTES || in.getUnsignedByte(in.readerIndex()) >= ' ') {
       listener.detected(isTls(in), context, in);
       context.pipeline().remove(this);
     }

@@ -3,6 +3,7 @@ package io.lockstep.ops.cli;
 import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
 import io.lockstep.ops.config.HttpUrl;
+import io.lockstep.ops.config.ZooKeeperPort;
 import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -71,11 +72,12 @@ final class ClientOptions {
         : OptionValues.parse("--client-url", clientUrl, HttpUrl::parse);
   }
 
-  ClientRules rules() {
+  ClientRules rules(@Nullable ZooKeeperPort zookeeper) {
     return new ClientRules(
         allowedOrigins.stream().filter(origin -> !origin.isEmpty()).toList(),
         connections,
         connectionsPerAddress,
-        OptionValues.duration("--etcd-progress-interval", etcdProgressInterval, 100).toMillis());
+        OptionValues.duration("--etcd-progress-interval", etcdProgressInterval, 100).toMillis(),
+        zookeeper);
   }
 }

@@ -71,6 +71,8 @@ public final class NodeCommand implements Callable<Integer> {
 
   @Mixin private final ClientOptions clients = new ClientOptions();
 
+  @Mixin private final ZooKeeperOptions zookeeper = new ZooKeeperOptions();
+
   @Mixin private final MemberOptions member = new MemberOptions();
 
   @Mixin private final TlsOptions tls = new TlsOptions();
@@ -195,7 +197,7 @@ public final class NodeCommand implements Callable<Integer> {
           quotaMebibytes > 0 ? (long) quotaMebibytes << 20 : Runtime.getRuntime().maxMemory() / 2,
           member.join(),
           clients.url(),
-          clients.rules(),
+          clients.rules(zookeeper.port()),
           member.peerAddress(),
           abandonedCluster.isEmpty()
               ? null

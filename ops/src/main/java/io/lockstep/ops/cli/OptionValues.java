@@ -18,11 +18,24 @@ final class OptionValues {
   }
 
   static Duration duration(String option, String text, long millisMin) {
+    return duration(option, text, millisMin, 1);
+  }
+
+  static Duration duration(String option, String text, long millisMin, int hoursMax) {
     try {
-      return Duration.ofMillis(Durations.millis(option, text.strip(), millisMin, 3_600_000));
+      return Duration.ofMillis(
+          Durations.millis(option, text.strip(), millisMin, hoursMax * 3_600_000L));
     } catch (ProblemException wrong) {
       throw new IllegalArgumentException(
-          option + " is a duration from " + millisMin + "ms to 1h, not '" + text + "'", wrong);
+          option
+              + " is a duration from "
+              + millisMin
+              + "ms to "
+              + hoursMax
+              + "h, not '"
+              + text
+              + "'",
+          wrong);
     }
   }
 }

@@ -53,6 +53,11 @@ public record Address(String host, int port) {
             || loopback && accepts(urlHost.replace("localhost", "127.0.0.1"), port));
   }
 
+  /** Whether two servers of one machine cannot listen on this address and the other. */
+  boolean overlaps(Address other) {
+    return equals(other) || accepts(other.host, other.port) || other.accepts(host, port);
+  }
+
   @Override
   public String toString() {
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;

@@ -3,6 +3,7 @@ package io.lockstep.ops.config;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits and rules for clients.
@@ -11,14 +12,16 @@ import java.util.Locale;
  * @param connectionsMax the maximum number of open connections
  * @param connectionsPerAddressMax the maximum number of open connections from one address
  * @param etcdProgressMillis the interval between the progress notifications of etcd's watches
+ * @param zookeeper null if the node does not serve ZooKeeper's protocol
  */
 public record ClientRules(
     List<String> origins,
     int connectionsMax,
     int connectionsPerAddressMax,
-    long etcdProgressMillis) {
+    long etcdProgressMillis,
+    @Nullable ZooKeeperPort zookeeper) {
   /** The defaults of the options. */
-  public static final ClientRules DEFAULT = new ClientRules(List.of(), 20_000, 2_000, 4_000);
+  public static final ClientRules DEFAULT = new ClientRules(List.of(), 20_000, 2_000, 4_000, null);
 
   private static final String ORIGIN_FORM =
       "--allow-origin is scheme, host and port, such as https://console.example";

@@ -180,6 +180,7 @@ public record NodeConfig(
       throw new IllegalArgumentException(
           "--client " + client + " and --peer " + peer + " use the same port: change one of them");
     }
+    checkPort(clients.zookeeper(), client, peer);
     if (new TreeSet<>(addresses(cluster)).size() < cluster.size()) {
       throw new IllegalArgumentException("--cluster lists an address twice: " + addresses(cluster));
     }
@@ -209,6 +210,23 @@ public record NodeConfig(
     if (snapshotEntries < 100) {
       throw new IllegalArgumentException(
           "--snapshot-entries is at least 100, not " + snapshotEntries);
+    }
+  }
+
+  private static void checkPort(
+      @Nullable ZooKeeperPort zookeeper, Address client, PeerAddress peer) {
+    if (zookeeper == null) {
+      return;
+    }
+    Address own = zookeeper.address();
+    boolean isOfClients = own.overlaps(client);
+    if (isOfClients || own.overlaps(new Address(peer.host(), peer.port()))) {
+      throw new IllegalArgumentException(
+          "--zookeeper "
+              + own
+              + " and "
+              + (isOfClients ? "--client " + client : "--peer " + peer)
+              + " use the same port: change one of them");
     }
   }
 

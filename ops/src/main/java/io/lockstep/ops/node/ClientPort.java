@@ -5,15 +5,18 @@ import io.lockstep.http.StartingService;
 import io.lockstep.http.locks.KeyRing;
 import io.lockstep.http.server.AccessOptions;
 import io.lockstep.http.server.HttpOptions;
+import io.lockstep.ops.config.Address;
 import io.lockstep.ops.config.ClientRules;
 import io.lockstep.ops.config.ErrorMessage;
 import io.lockstep.ops.config.ExitCode;
 import io.lockstep.ops.config.NodeConfig;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.config.TokenIssuer;
+import io.lockstep.ops.config.ZooKeeperPort;
 import io.lockstep.ops.metrics.NodeMetrics;
 import io.lockstep.raft.tls.TlsSource;
 import io.lockstep.service.Coordinator;
+import io.lockstep.zookeeper.ZooKeeperService;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -104,6 +107,7 @@ final class ClientPort {
             metrics,
             access(checks));
     awaitPort(http.start());
+    serveZooKeeper(http, coordinator);
     openAdminSocket(http);
     awaitPort(starting.close());
     return http;
@@ -112,6 +116,25 @@ final class ClientPort {
   /** The audit log; null without {@code --audit}, and before {@link #serve}. */
   @Nullable AuditFile audit() {
     return audit;
+  }
+
+  private void serveZooKeeper(HttpService http, Coordinator coordinator) throws StartupException {
+    ZooKeeperPort port = config.clients().zookeeper();
+    if (port == null) {
+      return;
+    }
+    Address address = port.address();
+    ZooKeeperService service = new ZooKeeperService(http, coordinator, port.timeouts());
+    awaitPort(
+        service.start(address.host(), address.port()),
+        "ZooKeeper's clients on " + address + " (--zookeeper)");
+    LOG.info("{} listens for ZooKeeper's clients on {}", config.id(), address);
+    if (certificates == null && !HttpOptions.isLoopback(address.host())) {
+      LOG.warn(
+          "the port {} for ZooKeeper's clients has no TLS: anyone on this network can read"
+              + " data and passwords. Set --tls DIR",
+          address);
+    }
   }
 
   private AccessOptions access(PeriodicChecks checks) throws StartupException {
@@ -140,15 +163,16 @@ final class ClientPort {
 
   /** Waits until the client port is open or closed. If this fails, the error names the port. */
   private <T> T awaitPort(Future<T> listening) throws StartupException {
+    return awaitPort(listening, "clients on " + config.client());
+  }
+
+  private static <T> T awaitPort(Future<T> listening, String purpose) throws StartupException {
     return StartupSteps.await(
         listening.recover(
             failure ->
                 Future.failedFuture(
                     new IOException(
-                        "cannot listen for clients on "
-                            + config.client()
-                            + ": "
-                            + ErrorMessage.of(failure),
+                        "cannot listen for " + purpose + ": " + ErrorMessage.of(failure),
                         failure))),
         ExitCode.PORT_REFUSED);
   }

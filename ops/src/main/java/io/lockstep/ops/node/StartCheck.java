@@ -8,6 +8,7 @@ import io.lockstep.ops.config.NodeConfig.Join;
 import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.config.TlsFolders;
 import io.lockstep.ops.config.TokenIssuer;
+import io.lockstep.ops.config.ZooKeeperPort;
 import io.lockstep.raft.storage.DataDirectoryStatus;
 import io.lockstep.raft.storage.Disk;
 import io.lockstep.settings.Secrets;
@@ -52,6 +53,11 @@ public final class StartCheck {
     check.step("disk", check::disk);
     check.step("client port", () -> check.port(config.client().host(), config.client().port()));
     check.step("peer port", () -> check.port(config.peer().host(), config.peer().port()));
+    ZooKeeperPort zookeeper = config.clients().zookeeper();
+    if (zookeeper != null) {
+      check.step(
+          "zookeeper", () -> check.port(zookeeper.address().host(), zookeeper.address().port()));
+    }
     out.accept(config.id() + (check.result == ExitCode.OK ? " can start." : " cannot start."));
     return check.result;
   }

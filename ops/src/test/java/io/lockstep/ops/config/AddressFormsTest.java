@@ -97,7 +97,8 @@ class AddressFormsTest {
     assertTrue(Address.parse("shop_n1:8400").isMeantBy(URI.create("http://shop_n1:8400")));
     assertEquals(
         List.of("http://shop_console:3000", "http://shop_console"),
-        new ClientRules(List.of("http://Shop_Console:3000/", "http://shop_console:80"), 1, 1, 100)
+        new ClientRules(
+                List.of("http://Shop_Console:3000/", "http://shop_console:80"), 1, 1, 100, null)
             .origins());
   }
 }

@@ -53,6 +53,17 @@ public final class LocalCluster implements AutoCloseable {
     return cluster;
   }
 
+  /** Call before the start. Makes each node serve ZooKeeper's protocol. */
+  public LocalCluster withZooKeeper() {
+    nodes.forEach(TestNodeProcess::withZooKeeper);
+    return this;
+  }
+
+  /** The connect string for ZooKeeper's clients. */
+  public String zookeeperConnectString() {
+    return nodes.stream().map(TestNodeProcess::zookeeperAddress).collect(Collectors.joining(","));
+  }
+
   public void startAll() throws IOException {
     for (TestNodeProcess node : nodes) {
       if (!node.alive()) {

@@ -31,6 +31,7 @@ public final class TestNodeProcess {
   private @Nullable NetworkHost host;
   private Launcher.@Nullable Version release;
   private String address = "127.0.0.1";
+  private int zookeeperPort;
   private boolean tls;
   private boolean turnsJudgedByTest;
   private boolean inheritsOptions = true;
@@ -110,6 +111,17 @@ public final class TestNodeProcess {
     return argument("--tls", files.toString());
   }
 
+  /** Call before the start. Serves ZooKeeper's protocol on a free port. */
+  public TestNodeProcess withZooKeeper() {
+    zookeeperPort = LocalCluster.freePorts(1).getFirst();
+    return this;
+  }
+
+  /** The host and port for ZooKeeper's clients, after {@link #withZooKeeper}. */
+  public String zookeeperAddress() {
+    return uri("").getHost() + ":" + zookeeperPort;
+  }
+
   public URI uri(String path) {
     String current = host == null ? address : host.address(); // A host may move.
     return URI.create((tls ? "https://" : "http://") + current + ":" + clientPort + path);
@@ -138,6 +150,9 @@ public final class TestNodeProcess {
                 listen + peerPort));
     if (!cluster.isEmpty()) {
       command.addAll(List.of("--cluster", cluster));
+    }
+    if (zookeeperPort != 0) {
+      command.addAll(List.of("--zookeeper", listen + zookeeperPort));
     }
     command.addAll(extraArguments);
     ProcessBuilder builder = release == null ? Launcher.command(command) : release.command(command);

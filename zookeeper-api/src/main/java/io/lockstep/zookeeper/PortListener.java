@@ -1,0 +1,145 @@
+package io.lockstep.zookeeper;
+
+import io.lockstep.http.connection.ConnectionLimit;
+import io.lockstep.http.dispatch.Handshakes;
+import io.lockstep.http.server.HttpLoop;
+import io.lockstep.http.tls.ClientPortTls;
+import io.lockstep.raft.peer.TcpKeepAlive;
+import io.lockstep.zookeeper.session.LoopSessions;
+import io.lockstep.zookeeper.session.Peer;
+import io.lockstep.zookeeper.session.SessionParts;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
+import io.vertx.core.Future;
+import io.vertx.core.internal.net.NetSocketInternal;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/** Accepts the connections of one event loop. Owned by the loop. */
+final class PortListener {
+  private static final int BACKLOG = 1_024;
+
+  /** No limit counts the bytes of one read, so they must be few. */
+  private static final int READ_BYTES_MAX = 16 << 10;
+
+  private final VertxLoop loop;
+  private final SessionParts parts;
+  private final ConnectionLimit limit;
+  private final @Nullable ClientPortTls tls;
+  private final Handshakes handshakes;
+  private final LoopSessions sessions;
+
+  PortListener(
+      HttpLoop httpLoop, SessionParts parts, ConnectionLimit limit, @Nullable ClientPortTls tls) {
+    this.loop = new VertxLoop(httpLoop);
+    this.parts = parts;
+    this.limit = limit;
+    this.tls = tls;
+    this.handshakes = new Handshakes(httpLoop, tls);
+    this.sessions = LoopSessions.start(parts, loop);
+    httpLoop.onClosing(sessions::stop);
+    httpLoop.closeAfter(sessions::isEmpty);
+  }
+
+  /** Completes with the port. It closes when the HTTP API does. */
+  Future<Integer> listen(SocketAddress address) {
+    NetServerOptions options =
+        new NetServerOptions().setAcceptBacklog(BACKLOG).setTcpNoDelay(true).setReuseAddress(true);
+    return loop.loop()
+        .context()
+        .owner()
+        .createNetServer(options)
+        .connectHandler(this::connected)
+        .listen(address)
+        .map(NetServer::actualPort);
+  }
+
+  private void connected(NetSocket socket) {
+    TcpKeepAlive.enable(socket);
+    ChannelHandlerContext vertx = ((NetSocketInternal) socket).channelHandlerContext();
+    Channel channel = vertx.channel();
+    channel
+        .config()
+        .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 1_024, READ_BYTES_MAX));
+    NettyWire wire = new NettyWire(channel, loop);
+    channel.pipeline().addBefore(vertx.name(), null, wire);
+    SocketAddress remote = socket.remoteAddress();
+    SocketAddress local = socket.localAddress();
+    if (remote == null || local == null) {
+      wire.close();
+      return;
+    }
+    Peer peer = new Peer(remote.hostAddress(), remote.port(), local.port(), null, "");
+    ClientPortTls portTls = tls;
+    if (portTls == null) {
+      accept(channel, wire, peer);
+    } else {
+      handshakes.begin(
+          channel,
+          peer.host(),
+          parts.coordinator().clock().nanoTime(),
+          () -> acceptSecure(channel, wire, peer, portTls));
+    }
+  }
+
+  private void acceptSecure(Channel channel, NettyWire wire, Peer peer, ClientPortTls portTls) {
+    SslHandler handler = channel.pipeline().get(SslHandler.class);
+    if (handler == null) {
+      refuse(
+          wire,
+          peer,
+          "this port speaks TLS. Set zookeeper.client.secure=true, or the same option of"
+              + " your client");
+      return;
+    }
+    SSLSession session = handler.engine().getSession();
+    accept(
+        channel,
+        wire,
+        new Peer(
+            peer.host(),
+            peer.port(),
+            peer.localPort(),
+            portTls.identify(session),
+            subjectOf(session)));
+  }
+
+  private static String subjectOf(SSLSession session) {
+    try {
+      return session.getPeerPrincipal().getName();
+    } catch (SSLPeerUnverifiedException none) {
+      return "";
+    }
+  }
+
+  private void accept(Channel channel, NettyWire wire, Peer peer) {
+    if (loop.loop().stopAnnounced()) {
+      wire.close();
+      return;
+    }
+    int reached = limit.opened(peer.host());
+    if (reached > 0) {
+      refuse(
+          wire,
+          peer,
+          reached
+              + " connections are open, in total or from its address. Close some, or raise"
+              + " --connections or --connections-per-address");
+      return;
+    }
+    channel.closeFuture().addListener(_ -> limit.closed(peer.host()));
+    wire.serve(sessions.accept(wire, peer));
+  }
+
+  private void refuse(NettyWire wire, Peer peer, String reason) {
+    loop.log(peer.host(), "of ZooKeeper's protocol is refused: " + reason);
+    wire.close();
+  }
+}

@@ -1,0 +1,370 @@
+package io.lockstep.zookeeper.session;
+
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.SessionRefusal;
+import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.kv.command.TreeResult;
+import io.lockstep.kv.command.WriteOutcome;
+import io.lockstep.kv.tree.Session;
+import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.service.RequestRefusal;
+import io.lockstep.zookeeper.session.RequestQueue.Waiting;
+import io.lockstep.zookeeper.wire.ClientRequest;
+import io.lockstep.zookeeper.wire.ClientRequest.ReadNode;
+import io.lockstep.zookeeper.wire.ErrorCodes;
+import io.lockstep.zookeeper.wire.FrameWriter;
+import io.lockstep.zookeeper.wire.OpCode;
+import io.lockstep.zookeeper.wire.Packet;
+import io.lockstep.zookeeper.wire.Replies;
+import io.lockstep.zookeeper.wire.WatchKind;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes and answers the requests of a connection in their order. At most one entry is in flight.
+ * Owned by the loop.
+ */
+final class Pipeline {
+  private static final int STEP_REQUESTS = 64;
+
+  final RequestQueue queue;
+  final WatchTable.Owner watches;
+  private final LoopSessions shared;
+  private final ClientConnection connection;
+  private final Outbox outbox;
+  private final TreeResult.Connected session;
+  private final WatchRequests watchRequests;
+
+  /** Each further read needs a state with the entry that has this index. */
+  private long floorIndex;
+
+  /** The reads up to this number had arrived before a state at {@link #floorIndex} was current. */
+  private long confirmed;
+
+  private long sequence;
+  private @Nullable WriteBatch batch;
+  private @Nullable ReadReply longRead;
+  private boolean confirming;
+  private boolean awaitsFeed;
+  private boolean closesSession;
+
+  /** Whether a request waits for something that will not wake the connection. */
+  private boolean polls;
+
+  private long confirmAtNanos;
+
+  Pipeline(
+      LoopSessions shared, ClientConnection connection, TreeResult.Connected session, long index) {
+    this.shared = shared;
+    this.connection = connection;
+    this.outbox = connection.outbox;
+    this.session = session;
+    queue = new RequestQueue(shared.parts);
+    watches = shared.watches.new Owner(connection);
+    watchRequests = new WatchRequests(connection, watches);
+    floorIndex = index;
+    confirmAtNanos = shared.nanoTime();
+  }
+
+  /** Whether the node has submitted the client's request to end the session. */
+  boolean closesSession() {
+    return closesSession;
+  }
+
+  boolean hasEntryInFlight() {
+    return batch != null;
+  }
+
+  boolean polls() {
+    return polls;
+  }
+
+  void close() {
+    if (batch != null) {
+      batch.cancel();
+    }
+    longRead = null;
+    queue.clear();
+    watches.close();
+  }
+
+  /** Does a bounded part of the work that is possible now. */
+  void advance() {
+    polls = false;
+    for (int i = 0; i < STEP_REQUESTS; i++) {
+      Waiting first = queue.first();
+      if (first == null || !connection.takesRequests() || !serve(first)) {
+        return;
+      }
+    }
+    connection.wake();
+  }
+
+  /** Returns whether the request has its reply. */
+  private boolean serve(Waiting first) {
+    if (batch != null) {
+      return answerWrites(batch, first);
+    }
+    if (longRead != null) {
+      return continueRead(longRead, first);
+    }
+    if (outbox.isBacklogged()) {
+      shared.endLongRead(connection);
+      return false;
+    }
+    return switch (first.packet().request()) {
+      case ClientRequest.Write _ ->
+          submit(
+              new Command.WriteTree(
+                  session.session(),
+                  session.connection(),
+                  ++sequence,
+                  connection.access.identities(),
+                  WriteBatch.firstWrites(queue)));
+      case ClientRequest.Close _ -> {
+        closesSession = true;
+        yield submit(new Command.CloseSession(session.session(), session.connection()));
+      }
+      case ClientRequest.Read read -> {
+        List<ReadNode> watching = WatchRequests.watchingPartsOf(read);
+        yield withState(first, !watching.isEmpty(), view -> beginRead(first, read, watching, view));
+      }
+      case ClientRequest.AddWatch(WatchKind kind, String path) ->
+          withState(
+              first, true, view -> answerAddWatch(first, view, watchRequests.add(kind, path)));
+      case ClientRequest.FindWatches find ->
+          withState(first, true, view -> answer(first, view.revision(), watchRequests.find(find)));
+      case ClientRequest.RestoreWatches restore ->
+          withState(first, true, view -> restore(first, restore, view));
+      case ClientRequest.Auth auth -> authenticate(first, auth);
+      case ClientRequest.Unsupported(int code) -> refuse(first, code);
+      case ClientRequest.Ping _ -> throw new IllegalStateException("a ping waits in no queue");
+    };
+  }
+
+  private boolean submit(Command command) {
+    batch = new WriteBatch(shared, connection, queue.arrived());
+    batch.submit(command, session.timeoutMillis());
+    return false;
+  }
+
+  private boolean answerWrites(WriteBatch submitted, Waiting first) {
+    AppliedResult applied = submitted.result();
+    if (applied == null) {
+      return false;
+    }
+    if (shared.parts.rules().replyAwaitsEvents(!watches.isEmpty())
+        && !shared.feed.hasPassed(applied.index())) {
+      return awaitFeed(applied.index());
+    }
+    batch = null;
+    if (applied.index() >= floorIndex) {
+      floorIndex = applied.index();
+      confirmed = submitted.arrived;
+    }
+    if (applied.result() instanceof TreeResult.Written(List<WriteOutcome> outcomes)) {
+      outcomes.forEach(this::answerWrite);
+      outbox.releaseEvents();
+    } else if (closesSession && hasEnded(applied.result())) {
+      answer(first, applied.revision(), ErrorCodes.OK);
+      connection.sessionClosed();
+    } else {
+      connection.close("is disconnected: " + Refusals.of(applied.result()));
+    }
+    return true;
+  }
+
+  /** An earlier attempt may have ended the session. */
+  private static boolean hasEnded(Result result) {
+    return result instanceof Result.Done
+        || result.equals(new Failure.SessionRefused(SessionRefusal.ENDED));
+  }
+
+  private void answerWrite(WriteOutcome outcome) {
+    Packet packet = Objects.requireNonNull(queue.first()).packet();
+    answer(
+        outcome.revision(),
+        Replies.written(packet, (ClientRequest.Write) packet.request(), outcome));
+  }
+
+  /** Passes a state to {@code action} as soon as there is one for a linearizable read. */
+  private boolean withState(Waiting first, boolean changesWatches, Predicate<KvView> action) {
+    if (first.number() > confirmed) {
+      return confirm();
+    }
+    KvView view =
+        changesWatches || !watches.isEmpty()
+            ? shared.feed.settled(floorIndex)
+            : shared.coordinator.view();
+    if (view == null || view.appliedIndex() < floorIndex) {
+      return awaitFeed(floorIndex);
+    }
+    floorIndex = view.appliedIndex();
+    String refusal = refusal(view);
+    if (refusal != null) {
+      connection.close("is disconnected: " + refusal);
+      return false;
+    }
+    return action.test(view);
+  }
+
+  private @Nullable String refusal(KvView view) {
+    Session present = view.tree().session(session.session());
+    if (present == null || present.connection().number() != session.connection()) {
+      return Refusals.of(present == null ? SessionRefusal.ENDED : SessionRefusal.MOVED);
+    }
+    return connection.access.refusal(view);
+  }
+
+  /** One round confirms all reads that wait. */
+  private boolean confirm() {
+    long now = shared.nanoTime();
+    polls = now - confirmAtNanos < 0;
+    if (!confirming && !polls) {
+      confirming = true;
+      long arrived = queue.arrived();
+      connection.confirm(
+          now + Submitter.attemptNanos(session.timeoutMillis()),
+          refusal -> confirmed(arrived, refusal));
+    }
+    return false;
+  }
+
+  private void confirmed(long arrived, @Nullable RequestRefusal refusal) {
+    confirming = false;
+    if (refusal == null) {
+      confirmed = arrived;
+      floorIndex = Math.max(floorIndex, shared.coordinator.view().appliedIndex());
+    } else if (Submitter.isFinal(refusal)) {
+      connection.close("is disconnected: " + Refusals.of(refusal));
+    } else {
+      confirmAtNanos = shared.nanoTime() + ClientConnection.POLL_NANOS;
+    }
+  }
+
+  private boolean awaitFeed(long index) {
+    if (!awaitsFeed) {
+      awaitsFeed = true;
+      shared.feed.await(index, () -> connection.runNow(() -> awaitsFeed = false));
+    }
+    return false;
+  }
+
+  private boolean beginRead(
+      Waiting first, ClientRequest.Read read, List<ReadNode> watching, KvView view) {
+    ReadReply reply =
+        new ReadReply(
+            view, read, connection.access, view.tree().sessions().require(session.session()));
+    boolean isComplete = reply.step();
+    if (isComplete
+        ? reply.isLarge() && !outbox.takesLargeReply()
+        : shared.parts.unsent().excess() > 0) {
+      shared.endLongRead(connection);
+      polls = true;
+      return false;
+    }
+    if (!isComplete) {
+      shared.longReads.add(connection);
+      if (shared.longReads.getFirst() != connection) {
+        return false;
+      }
+    }
+    int error = watchRequests.add(watching, view);
+    if (error != ErrorCodes.OK) {
+      return answer(first, view.revision(), error);
+    }
+    if (isComplete) {
+      return answer(view.revision(), reply.frame(first.packet().xid()));
+    }
+    longRead = reply;
+    outbox.holdEventsAfter(view.revision());
+    connection.wake();
+    return false;
+  }
+
+  private boolean continueRead(ReadReply reply, Waiting first) {
+    if (reply.step()) {
+      if (reply.isTooLong()) {
+        connection.log(
+            "has asked for a reply of more than "
+                + (ReadReply.BYTES_MAX >> 20)
+                + " MiB, and gets an error");
+      }
+      longRead = null;
+      answer(reply.view.revision(), reply.frame(first.packet().xid()));
+      outbox.releaseEvents();
+    }
+    connection.wake();
+    return false;
+  }
+
+  private boolean answerAddWatch(Waiting first, KvView view, int error) {
+    return error == ErrorCodes.OK
+        ? answer(
+            view.revision(),
+            new FrameWriter().number(error).reply(first.packet().xid(), view.revision()))
+        : answer(first, view.revision(), error);
+  }
+
+  private boolean restore(Waiting first, ClientRequest.RestoreWatches request, KvView view) {
+    if (watchRequests.restore(request, view)) {
+      answer(first, view.revision(), ErrorCodes.OK);
+    }
+    connection.wake();
+    return false;
+  }
+
+  private boolean authenticate(Waiting first, ClientRequest.Auth auth) {
+    boolean isProved = connection.access.authenticate(auth);
+    answerWithoutState(
+        Replies.status(first.packet().xid(), 0, isProved ? ErrorCodes.OK : ErrorCodes.AUTH_FAILED));
+    if (!isProved) {
+      connection.log(
+          "has failed to authenticate: the schemes are digest, ip and x509, for at most "
+              + TreeLimits.IDENTITIES_MAX
+              + " identities");
+      connection.end();
+    }
+    connection.wake();
+    return false;
+  }
+
+  private boolean refuse(Waiting first, int code) {
+    OpCode operation = first.packet().operation();
+    int xid = first.packet().xid();
+    String name = operation == OpCode.UNKNOWN ? Integer.toString(code) : operation.text();
+    connection.log("has sent the operation " + name + ", which Lockstep does not serve");
+    switch (operation) {
+      // A ZooKeeper without SASL answers with no token, and the client reports the failure.
+      case SASL -> answerWithoutState(new FrameWriter().data(null).reply(xid, 0));
+      case RECONFIG -> answer(first, outbox.lastZxid(), ErrorCodes.RECONFIG_DISABLED);
+      default -> {
+        answer(first, outbox.lastZxid(), ErrorCodes.UNIMPLEMENTED);
+        connection.end();
+      }
+    }
+    return true;
+  }
+
+  private void answerWithoutState(List<Bytes> frame) {
+    outbox.add(frame);
+    queue.answered(shared.nanoTime());
+  }
+
+  private boolean answer(Waiting first, long revision, int error) {
+    return answer(revision, Replies.status(first.packet().xid(), revision, error));
+  }
+
+  private boolean answer(long revision, List<Bytes> frame) {
+    outbox.addReply(revision, frame);
+    queue.answered(shared.nanoTime());
+    shared.endLongRead(connection);
+    return true;
+  }
+}

@@ -1,0 +1,69 @@
+package io.lockstep.zookeeper.session;
+
+import io.lockstep.zookeeper.wire.OpCode;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The counts of a node's port, for its metrics and the four-letter words. Thread-safe. */
+public final class ProtocolStats {
+  final LongAdder connections = new LongAdder();
+  final LongAdder sessions = new LongAdder();
+  final LongAdder watches = new LongAdder();
+  final LongAdder outstanding = new LongAdder();
+  final LongAdder received = new LongAdder();
+  final LongAdder events = new LongAdder();
+  final LongAccumulator nanosMin = new LongAccumulator(Math::min, Long.MAX_VALUE);
+  final LongAccumulator nanosMax = new LongAccumulator(Math::max, 0);
+  private final Map<OpCode, Answered> answered = new EnumMap<>(OpCode.class);
+
+  private record Answered(LongAdder count, LongAdder nanos) {}
+
+  public ProtocolStats() {
+    for (OpCode operation : OpCode.values()) {
+      answered.put(operation, new Answered(new LongAdder(), new LongAdder()));
+    }
+  }
+
+  /** The open connections, also those without a session. */
+  public long connections() {
+    return connections.sum();
+  }
+
+  /** The open connections that have a session. */
+  public long sessions() {
+    return sessions.sum();
+  }
+
+  public long watches() {
+    return watches.sum();
+  }
+
+  /** The requests that wait for their replies. */
+  public long outstanding() {
+    return outstanding.sum();
+  }
+
+  /** The number of answered requests. */
+  public long requests(OpCode operation) {
+    return of(operation).count.sum();
+  }
+
+  /** The sum of the times from the arrival of these requests to their replies. */
+  public long nanos(OpCode operation) {
+    return of(operation).nanos.sum();
+  }
+
+  void answered(OpCode operation, long nanos) {
+    of(operation).count.increment();
+    of(operation).nanos.add(nanos);
+    nanosMin.accumulate(nanos);
+    nanosMax.accumulate(nanos);
+  }
+
+  private Answered of(OpCode operation) {
+    return Objects.requireNonNull(answered.get(operation));
+  }
+}

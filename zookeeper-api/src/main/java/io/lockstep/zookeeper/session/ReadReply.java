@@ -1,0 +1,193 @@
+package io.lockstep.zookeeper.session;
+
+import io.lockstep.http.connection.UnsentLimit;
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.Identity;
+import io.lockstep.kv.command.TreeError;
+import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.kv.tree.NodePaths;
+import io.lockstep.kv.tree.Session;
+import io.lockstep.kv.tree.Tree;
+import io.lockstep.kv.tree.Znode;
+import io.lockstep.raft.bytes.Bytes;
+import io.lockstep.zookeeper.wire.ClientRequest;
+import io.lockstep.zookeeper.wire.ClientRequest.ReadNode;
+import io.lockstep.zookeeper.wire.ErrorCodes;
+import io.lockstep.zookeeper.wire.FrameWriter;
+import io.lockstep.zookeeper.wire.OpCode;
+import io.lockstep.zookeeper.wire.Replies;
+import io.lockstep.zookeeper.wire.WatchKind;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the reply to a read from one state, in steps. It changes nothing. */
+final class ReadReply {
+  /** A longer reply becomes an error. */
+  static final int BYTES_MAX = 32 << 20;
+
+  private static final int STEP_ITEMS = 2_048;
+  private static final int STEP_BYTES = 256 << 10;
+  private static final int PAGE_NAMES = 64;
+
+  /** Returns the names after one name, or the first names for null. */
+  private interface Pages {
+    List<String> after(@Nullable String name);
+  }
+
+  final KvView view;
+  private final SessionAccess access;
+  private final FrameWriter out = new FrameWriter();
+  private Iterator<ReadNode> steps = Collections.emptyIterator();
+  private Runnable afterSteps = () -> {};
+  private @Nullable Pages pages;
+  private Runnable afterPages = () -> {};
+  private @Nullable String lastName;
+  private int names;
+  private int work;
+  private int error = ErrorCodes.OK;
+
+  ReadReply(KvView view, ClientRequest.Read read, SessionAccess access, Session session) {
+    this.view = view;
+    this.access = access;
+    switch (read) {
+      case ReadNode node -> error = write(node, false);
+      case ClientRequest.MultiRead(List<ReadNode> reads) when reads.size() > TreeLimits.STEPS_MAX ->
+          error = TreeError.BAD_ARGUMENTS.code();
+      case ClientRequest.MultiRead(List<ReadNode> reads) -> {
+        steps = reads.iterator();
+        afterSteps = out::endOfSteps;
+      }
+      case ClientRequest.GetEphemerals(String prefix) -> {
+        String start = prefix.isBlank() || prefix.trim().equals(NodePaths.ROOT) ? "" : prefix;
+        list(after -> session.ephemerals(start, after, PAGE_NAMES), () -> out.prepend(names));
+      }
+      case ClientRequest.Sync(String path) -> out.text(path);
+      case ClientRequest.WhoAmI _ -> {
+        out.number(access.identities().size());
+        access.identities().forEach(identity -> out.text(identity.scheme()).text(userOf(identity)));
+      }
+    }
+  }
+
+  /** The watch that a read sets in this state; null for none. */
+  static @Nullable WatchKind watchOf(ReadNode read, KvView view, SessionAccess access) {
+    if (!read.watch() || isInvalid(read)) {
+      return null;
+    }
+    boolean watches =
+        switch (access.read(view, read)) {
+          case Tree.Found _ -> true;
+          case Tree.Refused(TreeError refusal) ->
+              refusal == TreeError.NO_NODE && read.operation() == OpCode.EXISTS;
+        };
+    boolean ofData = read.operation() == OpCode.EXISTS || read.operation() == OpCode.GET_DATA;
+    return !watches ? null : ofData ? WatchKind.DATA : WatchKind.CHILDREN;
+  }
+
+  /** Writes a bounded part. Returns whether the reply is complete. */
+  boolean step() {
+    long end = out.length() + STEP_BYTES;
+    for (work = 0; work < STEP_ITEMS && out.length() < end; ) {
+      if (out.length() > BYTES_MAX) {
+        error = ErrorCodes.MARSHALLING;
+        return true;
+      } else if (pages != null) {
+        writePage(pages);
+      } else if (steps.hasNext()) {
+        int refusal = write(steps.next(), true);
+        if (refusal != ErrorCodes.OK) {
+          out.failedStep(refusal);
+        }
+      } else {
+        afterSteps.run();
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean isLarge() {
+    return out.length() > UnsentLimit.SMALL_BODY_BYTES;
+  }
+
+  boolean isTooLong() {
+    return error == ErrorCodes.MARSHALLING;
+  }
+
+  List<Bytes> frame(int xid) {
+    return error == ErrorCodes.OK
+        ? out.reply(xid, view.revision())
+        : Replies.status(xid, view.revision(), error);
+  }
+
+  /** Returns the error, and then has written nothing. */
+  private int write(ReadNode read, boolean isStep) {
+    work += 4;
+    if (isInvalid(read)) {
+      return TreeError.BAD_ARGUMENTS.code();
+    }
+    Znode present = view.tree().node(read.path());
+    work += present == null ? 0 : access.cost(present.acl());
+    return switch (access.read(view, read)) {
+      case Tree.Refused(TreeError refusal) -> refusal.code();
+      case Tree.Found(Znode node) -> {
+        if (isStep) {
+          out.step(read.operation());
+        }
+        write(read, node);
+        yield ErrorCodes.OK;
+      }
+    };
+  }
+
+  private void write(ReadNode read, Znode node) {
+    Tree tree = view.tree();
+    Pages children = after -> tree.children(read.path(), after, PAGE_NAMES);
+    switch (read.operation()) {
+      case GET_DATA -> out.data(node.data()).stat(node.stat());
+      case GET_ACL -> out.acl(node.acl().entriesFor(access.identities())).stat(node.stat());
+      case GET_ALL_CHILDREN_NUMBER -> out.number(tree.countBelow(read.path()));
+      case GET_CHILDREN -> {
+        out.number(node.children().count());
+        list(children, () -> {});
+      }
+      case GET_CHILDREN2 -> {
+        out.number(node.children().count());
+        list(children, () -> out.stat(node.stat()));
+      }
+      default -> out.stat(node.stat());
+    }
+  }
+
+  private static boolean isInvalid(ReadNode read) {
+    return NodePaths.isTooLong(read.path())
+        || (read.operation() == OpCode.EXISTS && read.path().indexOf('\0') >= 0);
+  }
+
+  private void list(Pages all, Runnable after) {
+    pages = all;
+    afterPages = after;
+    lastName = null;
+  }
+
+  private void writePage(Pages all) {
+    List<String> page = all.after(lastName);
+    page.forEach(out::text);
+    names += page.size();
+    work += 4 + page.size();
+    if (page.size() == PAGE_NAMES) {
+      lastName = page.getLast();
+    } else {
+      pages = null;
+      afterPages.run();
+    }
+  }
+
+  private static String userOf(Identity identity) {
+    return identity.scheme().equals(Identity.DIGEST)
+        ? identity.id().split(":", 2)[0]
+        : identity.id();
+  }
+}

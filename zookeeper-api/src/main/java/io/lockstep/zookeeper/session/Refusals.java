@@ -1,0 +1,70 @@
+package io.lockstep.zookeeper.session;
+
+import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Level;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.SessionRefusal;
+import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.service.Coordinator;
+import io.lockstep.service.RequestRefusal;
+import org.jspecify.annotations.Nullable;
+
+/** Says in the log why a node does not serve a client. */
+final class Refusals {
+  static final String ENFORCED =
+      "the cluster enforces permissions, and roles do not cover ZooKeeper's protocol";
+
+  private Refusals() {}
+
+  /** Why this node serves no session now; null if it does. */
+  static @Nullable String ofNode(Coordinator coordinator) {
+    if (!coordinator.recovery().isDone()) {
+      return coordinator.recovery().reason();
+    }
+    if (!coordinator.mayServe()) {
+      return of(RequestRefusal.DIVERGED);
+    }
+    int level = coordinator.view().level();
+    return level >= Level.FIFTH
+        ? null
+        : "ZooKeeper's protocol needs the cluster level "
+            + Level.FIFTH
+            + ", and the cluster is at level "
+            + level
+            + ". Upgrade all members, and run 'lockstep upgrade'";
+  }
+
+  static String of(RequestRefusal refusal) {
+    return switch (refusal) {
+      case SHUTTING_DOWN -> "this node is stopping";
+      case DIVERGED -> "this node's state differs from that of the other members";
+      case TOO_LARGE -> "the request does not fit into a log entry";
+      case OVERLOADED -> "this node is overloaded";
+      case NO_SPACE -> "the leader's disk is full";
+      case NO_LEADER, NOT_CONFIRMED, NOT_REACHED -> "this node reaches no leader with a majority";
+    };
+  }
+
+  static String of(Result result) {
+    if (result instanceof Failure.SessionRefused(SessionRefusal reason)) {
+      return of(reason);
+    }
+    if (result instanceof Failure.RequestSuperseded) {
+      return "the outcome of its writes is unknown, because the quota had no room to store it";
+    }
+    if (result instanceof Failure.QuotaExceeded) {
+      return "the cluster's quota is full. Delete data, or raise quota_bytes";
+    }
+    return "the cluster has answered " + result;
+  }
+
+  static String of(SessionRefusal reason) {
+    return switch (reason) {
+      case ENDED -> "its session has ended";
+      case WRONG_PASSWORD -> "it has sent a wrong password for its session";
+      case MOVED -> "a later connection has resumed its session";
+      case TOO_MANY_SESSIONS -> "the cluster has " + TreeLimits.SESSIONS_MAX + " sessions";
+      case PERMISSIONS_ENFORCED -> ENFORCED;
+    };
+  }
+}

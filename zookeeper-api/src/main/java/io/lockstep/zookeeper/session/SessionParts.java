@@ -1,0 +1,19 @@
+package io.lockstep.zookeeper.session;
+
+import io.lockstep.http.connection.UnsentLimit;
+import io.lockstep.http.server.RequestMemory;
+import io.lockstep.service.Coordinator;
+
+/**
+ * The objects that the connections of all loops share.
+ *
+ * @param memory limits the requests that wait, and the watches
+ * @param unsent limits the replies and events that wait
+ */
+public record SessionParts(
+    Coordinator coordinator,
+    SessionTimeouts timeouts,
+    RequestMemory memory,
+    UnsentLimit unsent,
+    ProtocolStats stats,
+    SessionRules rules) {}

@@ -1,0 +1,120 @@
+package io.lockstep.zookeeper.session;
+
+import io.lockstep.kv.KvView;
+import io.lockstep.kv.command.TreeError;
+import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.kv.tree.Acl;
+import io.lockstep.kv.tree.NodePaths;
+import io.lockstep.kv.tree.Znode;
+import io.lockstep.zookeeper.wire.ClientRequest;
+import io.lockstep.zookeeper.wire.ClientRequest.ReadNode;
+import io.lockstep.zookeeper.wire.ClientRequest.Restored;
+import io.lockstep.zookeeper.wire.ErrorCodes;
+import io.lockstep.zookeeper.wire.EventType;
+import io.lockstep.zookeeper.wire.Replies;
+import io.lockstep.zookeeper.wire.WatchKind;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Adds and removes the watches of one connection. Each method needs the settled state. */
+final class WatchRequests {
+  private static final int STEP_ITEMS = 2_048;
+  private static final String NO_MEMORY =
+      "this node has no memory for more watches. Remove watches, use another node, or raise --heap";
+
+  private final ClientConnection connection;
+  private final WatchTable.Owner watches;
+
+  /** The number of watches of the first request that are restored. */
+  private int restored;
+
+  WatchRequests(ClientConnection connection, WatchTable.Owner watches) {
+    this.connection = connection;
+    this.watches = watches;
+  }
+
+  /** The parts of a read that ask for a watch. */
+  static List<ReadNode> watchingPartsOf(ClientRequest.Read read) {
+    return switch (read) {
+      case ReadNode node -> node.watch() ? List.of(node) : List.of();
+      case ClientRequest.MultiRead(List<ReadNode> reads) ->
+          reads.size() > TreeLimits.STEPS_MAX
+              ? List.of()
+              : reads.stream().filter(ReadNode::watch).toList();
+      case ClientRequest.GetEphemerals _, ClientRequest.Sync _, ClientRequest.WhoAmI _ -> List.of();
+    };
+  }
+
+  /** Adds the watches of a read, and returns the error. */
+  int add(List<ReadNode> reads, KvView view) {
+    for (ReadNode read : reads) {
+      WatchKind kind = ReadReply.watchOf(read, view, connection.access);
+      int error = kind == null ? ErrorCodes.OK : add(kind, read.path());
+      if (error != ErrorCodes.OK) {
+        return error;
+      }
+    }
+    return ErrorCodes.OK;
+  }
+
+  /** Adds a watch, and returns the error. */
+  int add(WatchKind kind, String path) {
+    if (NodePaths.isTooLong(path)) {
+      return TreeError.BAD_ARGUMENTS.code();
+    }
+    if (watches.add(kind, path)) {
+      return ErrorCodes.OK;
+    }
+    connection.log("gets no watch: " + NO_MEMORY);
+    return TreeError.QUOTA_EXCEEDED.code();
+  }
+
+  /** Returns the error. */
+  int find(ClientRequest.FindWatches find) {
+    boolean found = find.kinds().stream().anyMatch(kind -> watches.has(kind, find.path()));
+    if (find.remove()) {
+      find.kinds().forEach(kind -> watches.remove(kind, find.path()));
+    }
+    return found ? ErrorCodes.OK : ErrorCodes.NO_WATCHER;
+  }
+
+  /** Restores a bounded number of watches. Returns whether all are restored. */
+  boolean restore(ClientRequest.RestoreWatches request, KvView view) {
+    for (int work = 0; restored < request.watches().size(); restored++) {
+      if (work >= STEP_ITEMS || watches.isClosed()) {
+        return false;
+      }
+      Restored watch = request.watches().get(restored);
+      Znode node = view.tree().node(watch.path());
+      Acl acl = node == null ? Acl.OPEN : node.acl();
+      work += 1 + connection.access.cost(acl);
+      EventType missed = missedEvent(watch, node, request.zxid());
+      if (missed != null) {
+        if (connection.access.mayWatch(view, watch.path(), acl)) {
+          connection.event(view.revision(), Replies.event(missed, watch.path(), Replies.NO_ZXID));
+        }
+      } else if (!NodePaths.isTooLong(watch.path()) && !watches.add(watch.kind(), watch.path())) {
+        // Clients ignore an error of this request, and would wait for events that never come.
+        connection.close("is disconnected: " + NO_MEMORY);
+      }
+    }
+    restored = 0;
+    return !watches.isClosed();
+  }
+
+  private static @Nullable EventType missedEvent(Restored watch, @Nullable Znode node, long zxid) {
+    if (!watch.kind().firesOnce()) {
+      return null;
+    }
+    if (watch.wasMissing()) {
+      return node == null ? null : EventType.CREATED;
+    }
+    if (node == null) {
+      return EventType.DELETED;
+    }
+    if (watch.kind() == WatchKind.DATA) {
+      return node.content().mzxid() > zxid ? EventType.DATA_CHANGED : null;
+    }
+    return node.children().pzxid() > zxid ? EventType.CHILDREN_CHANGED : null;
+  }
+}
