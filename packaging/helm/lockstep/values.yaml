@@ -36,6 +36,10 @@ priorityClassName: ""
 podLabels: {}
 podAnnotations: {}
 
+# Opens port 2181 for ZooKeeper's clients, with TLS.
+zookeeper:
+  enabled: false
+
 # More options and variables for `lockstep node`, such as --timing=wan.
 extraArgs: []
 extraEnv: []

@@ -61,6 +61,9 @@ spec:
             - --cluster={{ include "lockstep.founders" $ }}
             - --join=https://{{ $name }}:8400
             - --tls=/etc/lockstep/tls
+            {{- if $.Values.zookeeper.enabled }}
+            - --zookeeper=0.0.0.0:2181
+            {{- end }}
             {{- with $zone }}
             - --zone={{ . }}
             {{- end }}
@@ -81,6 +84,9 @@ spec:
           ports:
             - {name: client, containerPort: 8400}
             - {name: peer, containerPort: 8500}
+            {{- if $.Values.zookeeper.enabled }}
+            - {name: zookeeper, containerPort: 2181}
+            {{- end }}
           resources: {{- toYaml $.Values.resources | nindent 12 }}
           # /livez and /readyz need no client certificate. A node that waits for others is alive, but not ready.
           startupProbe:

@@ -8,6 +8,9 @@ spec:
   selector: {app: {{ quote $name }}}
   ports:
     - {name: client, port: 8400, targetPort: client}
+    {{- if .Values.zookeeper.enabled }}
+    - {name: zookeeper, port: 2181, targetPort: zookeeper}
+    {{- end }}
 ---
 # Gives each pod a name, such as {{ $name }}-n1-0.{{ $name }}-peers. Names must resolve before the pods are ready, because nodes need each other to become ready.
 apiVersion: v1
@@ -22,3 +25,6 @@ spec:
   ports:
     - {name: client, port: 8400, targetPort: client}
     - {name: peer, port: 8500, targetPort: peer}
+    {{- if .Values.zookeeper.enabled }}
+    - {name: zookeeper, port: 2181, targetPort: zookeeper}
+    {{- end }}

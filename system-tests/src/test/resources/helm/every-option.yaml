@@ -13,6 +13,7 @@ tolerations: [{key: stateful, operator: Exists}]
 priorityClassName: system-cluster-critical
 podLabels: {team: platform}
 podAnnotations: {note: "a: {{ b }} # c"}
+zookeeper: {enabled: true}
 extraArgs: [--timing=wan]
 extraEnv: [{name: LOCKSTEP_LOG_LEVEL, value: DEBUG}]
 certManager:

@@ -123,6 +123,25 @@ class ExamplesTest {
   }
 
   @Test
+  void secondComposeFilePublishesZooKeepersPortOfEachNode() throws Exception {
+    JsonNode added = yaml("docker/compose.zookeeper.yaml").get(0).get("services");
+    List<String> published = new ArrayList<>();
+    for (var service : yaml("docker/compose.yaml").get(0).get("services").properties()) {
+      JsonNode more = added.get(service.getKey());
+      Map<String, String> environment = new TreeMap<>();
+      for (JsonNode part : List.of(service.getValue(), more)) {
+        part.get("environment")
+            .properties()
+            .forEach(set -> environment.put(set.getKey(), set.getValue().asText()));
+      }
+      String ports = more.at("/ports/0").asText();
+      assertEquals("0.0.0.0:" + port(ports), value(node(environment), "--zookeeper"));
+      published.add(ports.split(":", -1)[1]);
+    }
+    assertEquals(List.of("2181", "2182", "2183"), published);
+  }
+
+  @Test
   void dockerImageHasTheLicensesOfItsLibraries() throws Exception {
     String dockerfile = Files.readString(EXAMPLES.resolve("docker/Dockerfile"));
     List<String> copied = new ArrayList<>();

@@ -96,6 +96,15 @@ class HelmChartIT {
   }
 
   @Test
+  void zooKeepersPortIsOpenOnlyOnRequest() throws Exception {
+    assertEquals(List.of(), all("(?i)(zookeeper)", user.run(TEMPLATE)));
+    String objects = user.run(TEMPLATE + "--set zookeeper.enabled=true");
+    assertEquals(List.of("2181", "2181", "2181"), all("--zookeeper=0.0.0.0:(\\d+)", objects));
+    assertEquals(3, all("(name: zookeeper, containerPort: 2181)", objects).size());
+    assertEquals(2, all("(port: 2181, targetPort: zookeeper)", objects).size());
+  }
+
+  @Test
   void releaseNameThatCannotNameAServiceIsRefused() throws Exception {
     try (Program helm = user.start("helm template lock.step lockstep-chart-*.tgz")) {
       helm.failsWith("cannot name a Service");
