@@ -110,9 +110,11 @@ public final class NodeMetrics implements NodeListener, RequestListener, Metrics
     damages = event("lockstep.storage.damages", "Damaged files found at the last start");
   }
 
-  private Timer timer(String name, String description) {
+  /** Registers a histogram of times. {@code tags} has pairs of a label and its value. */
+  Timer timer(String name, String description, String... tags) {
     return Timer.builder(name)
         .description(description)
+        .tags(tags)
         .serviceLevelObjectives(TIMES)
         .register(registry);
   }

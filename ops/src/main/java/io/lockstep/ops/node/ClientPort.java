@@ -14,6 +14,7 @@ import io.lockstep.ops.config.StartupException;
 import io.lockstep.ops.config.TokenIssuer;
 import io.lockstep.ops.config.ZooKeeperPort;
 import io.lockstep.ops.metrics.NodeMetrics;
+import io.lockstep.ops.metrics.TreeMeters;
 import io.lockstep.raft.tls.TlsSource;
 import io.lockstep.service.Coordinator;
 import io.lockstep.zookeeper.ZooKeeperService;
@@ -107,7 +108,7 @@ final class ClientPort {
             metrics,
             access(checks));
     awaitPort(http.start());
-    serveZooKeeper(http, coordinator);
+    serveZooKeeper(http, coordinator, metrics);
     openAdminSocket(http);
     awaitPort(starting.close());
     return http;
@@ -118,13 +119,15 @@ final class ClientPort {
     return audit;
   }
 
-  private void serveZooKeeper(HttpService http, Coordinator coordinator) throws StartupException {
+  private void serveZooKeeper(HttpService http, Coordinator coordinator, NodeMetrics metrics)
+      throws StartupException {
     ZooKeeperPort port = config.clients().zookeeper();
     if (port == null) {
       return;
     }
     Address address = port.address();
     ZooKeeperService service = new ZooKeeperService(http, coordinator, port.timeouts());
+    TreeMeters.bindPort(metrics, service.stats());
     awaitPort(
         service.start(address.host(), address.port()),
         "ZooKeeper's clients on " + address + " (--zookeeper)");

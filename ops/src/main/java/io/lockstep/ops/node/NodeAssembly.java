@@ -14,6 +14,7 @@ import io.lockstep.ops.metrics.QuotaMeters;
 import io.lockstep.ops.metrics.RaftMeters;
 import io.lockstep.ops.metrics.ServiceMeters;
 import io.lockstep.ops.metrics.StallMeters;
+import io.lockstep.ops.metrics.TreeMeters;
 import io.lockstep.ops.stall.CountingTransport;
 import io.lockstep.ops.stall.StallDetector;
 import io.lockstep.raft.Membership;
@@ -201,6 +202,7 @@ final class NodeAssembly {
       NodeMetrics metrics, Coordinator coordinator, PeerTransport transport) {
     ServiceMeters.bind(
         metrics, () -> coordinator.local().view(), transport::stats, coordinator::openRequests);
+    TreeMeters.bind(metrics, () -> coordinator.local().view());
     BackupMeters.bind(metrics, () -> coordinator.local().view(), coordinator::wallMillis);
     metrics.gauge(
         "lockstep.predecessor.members",

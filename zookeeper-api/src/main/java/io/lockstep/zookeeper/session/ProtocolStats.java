@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.ObjLongConsumer;
 
 /** The counts of a node's port, for its metrics and the four-letter words. Thread-safe. */
 public final class ProtocolStats {
@@ -18,6 +19,7 @@ public final class ProtocolStats {
   final LongAccumulator nanosMin = new LongAccumulator(Math::min, Long.MAX_VALUE);
   final LongAccumulator nanosMax = new LongAccumulator(Math::max, 0);
   private final Map<OpCode, Answered> answered = new EnumMap<>(OpCode.class);
+  private volatile ObjLongConsumer<OpCode> listener = (_, _) -> {};
 
   private record Answered(LongAdder count, LongAdder nanos) {}
 
@@ -46,6 +48,16 @@ public final class ProtocolStats {
     return outstanding.sum();
   }
 
+  /** The events that watches have sent. */
+  public long events() {
+    return events.sum();
+  }
+
+  /** Gives the time of each later request, in nanoseconds, to a listener that must not block. */
+  public void onAnswer(ObjLongConsumer<OpCode> listener) {
+    this.listener = listener;
+  }
+
   /** The number of answered requests. */
   public long requests(OpCode operation) {
     return of(operation).count.sum();
@@ -61,6 +73,7 @@ public final class ProtocolStats {
     of(operation).nanos.add(nanos);
     nanosMin.accumulate(nanos);
     nanosMax.accumulate(nanos);
+    listener.accept(operation, nanos);
   }
 
   private Answered of(OpCode operation) {
