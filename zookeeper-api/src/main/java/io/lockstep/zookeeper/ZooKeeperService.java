@@ -4,6 +4,7 @@ import io.lockstep.http.HttpService;
 import io.lockstep.http.server.HttpLoop;
 import io.lockstep.http.server.ServerContext;
 import io.lockstep.service.Coordinator;
+import io.lockstep.zookeeper.access.PortAccess;
 import io.lockstep.zookeeper.session.ProtocolStats;
 import io.lockstep.zookeeper.session.SessionParts;
 import io.lockstep.zookeeper.session.SessionRules;
@@ -31,6 +32,7 @@ public final class ZooKeeperService {
     this.parts =
         new SessionParts(
             coordinator,
+            new PortAccess(coordinator, context.requireAccess(), context.audit()),
             timeouts,
             context.requestMemory(),
             context.unsent(),

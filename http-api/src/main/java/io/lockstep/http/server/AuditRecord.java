@@ -1,6 +1,7 @@
 package io.lockstep.http.server;
 
 import io.lockstep.http.audit.AuditChanges;
+import io.lockstep.http.audit.AuditLines;
 import io.lockstep.http.audit.AuditLog;
 import io.lockstep.http.audit.AuditObjects;
 import io.lockstep.http.auth.AccessCheck;
@@ -14,7 +15,6 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.Result;
 import io.lockstep.raft.MembershipChange;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -106,13 +106,12 @@ public final class AuditRecord {
   private JsonWriter begin() {
     long wallMillis = exchange.serverContext().nodeInfo().wallMillis();
     JsonWriter json =
-        new JsonWriter(256)
-            .begin()
-            .field("at", Instant.ofEpochMilli(wallMillis).toString())
-            .field("user", exchange.identity().user())
-            .field("by", exchange.identity().credential())
-            .field("from", exchange.address())
-            .field("route", exchange.record().operation());
+        AuditLines.begin(
+            wallMillis,
+            exchange.identity().user(),
+            exchange.identity().credential(),
+            exchange.address(),
+            exchange.record().operation());
     return login == null ? json : json.field("login", login);
   }
 

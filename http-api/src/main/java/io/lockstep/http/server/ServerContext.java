@@ -53,7 +53,7 @@ public record ServerContext(
   }
 
   /** The access control, for code that runs only on a node that serves data. */
-  AccessControl requireAccess() {
+  public AccessControl requireAccess() {
     return Invariant.present(access, "a node that serves data has access control");
   }
 

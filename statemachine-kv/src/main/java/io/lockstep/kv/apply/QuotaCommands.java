@@ -58,7 +58,7 @@ final class QuotaCommands {
     return !draft.access.quotas().isEmpty()
         && switch (charge) {
           case Charge.OnObject _, Charge.Claim _, Charge.ShardMoves _ -> true;
-          case Charge.EachWrite _ -> traits.grows();
+          case Charge.EachWrite _ -> false;
           case Charge.ShardRelease _ -> draft.level >= Level.FIFTH;
           case Charge.Free _, Charge.Events _, Charge.Puts _, Charge.UndoStep _, Charge.Ticket _ ->
               traits.grows();

@@ -1,5 +1,6 @@
 package io.lockstep.zookeeper.session;
 
+import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.command.TreeResult;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.ReadCallback;
@@ -52,6 +53,7 @@ public final class ClientConnection {
   private boolean pushesBack;
 
   private long lastWriteNanos;
+  private int timeoutMillis;
   private boolean sessionClosed;
   private boolean stopping;
 
@@ -67,7 +69,7 @@ public final class ClientConnection {
     this.shared = shared;
     this.wire = wire;
     this.peer = peer;
-    access = new SessionAccess(peer);
+    access = new SessionAccess(shared.parts, peer);
     outbox = new Outbox(shared.parts);
     frameBeganNanos = shared.nanoTime();
     lastWriteNanos = frameBeganNanos;
@@ -101,6 +103,7 @@ public final class ClientConnection {
       return;
     }
     closed = true;
+    freePlaceOfGuest();
     if (handshake != null) {
       handshake.cancel();
     }
@@ -116,6 +119,16 @@ public final class ClientConnection {
     outbox.clear();
     shared.remove(this);
     wire.close();
+  }
+
+  /** A guest keeps its place for as long as its session can outlive the connection. */
+  private void freePlaceOfGuest() {
+    if (access.user.isGuest() && (session == null ? !ending : !sessionClosed)) {
+      long ttlMillis = TreeLimits.ttlMillis(timeoutMillis);
+      shared.loop.schedule(TimeUnit.MILLISECONDS.toNanos(ttlMillis), access.user::leave);
+    } else {
+      access.user.leave();
+    }
   }
 
   void close(String reason) {
@@ -284,6 +297,7 @@ public final class ClientConnection {
     if (frame != null) {
       awaitsFrame = false;
       handshake = new Handshake(shared, this, RequestParser.hello(frame));
+      timeoutMillis = handshake.timeoutMillis();
       handshake.begin();
     }
   }
@@ -309,6 +323,11 @@ public final class ClientConnection {
       open.lease.frameArrived(now);
       if (packet.operation() == OpCode.PING) {
         open.pings.arrived(now);
+        // No change of users tells that a token has expired.
+        checkAccess();
+        if (closed) {
+          return;
+        }
       }
     }
     wake();

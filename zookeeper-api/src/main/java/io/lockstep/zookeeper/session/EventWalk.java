@@ -129,11 +129,11 @@ final class EventWalk {
       owner.remove(matching.kind, sent.watched);
     }
     SessionAccess access = owner.connection.access;
-    if (owner.lastEvent != sent.number && access.mayWatch(target, sent.path, sent.acl)) {
+    if (owner.lastEvent != sent.number && access.mayWatch(matching.kind, sent.path, sent.acl)) {
       owner.lastEvent = sent.number;
       frame = frame == null ? Replies.event(sent.type, sent.path, revision) : frame;
       owner.connection.event(revision, frame);
     }
-    return access.cost(sent.acl);
+    return access.cost(sent.path, sent.acl);
   }
 }

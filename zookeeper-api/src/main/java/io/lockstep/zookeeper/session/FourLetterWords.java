@@ -54,7 +54,10 @@ final class FourLetterWords {
     if (!SERVED.contains(word)) {
       return null;
     }
-    String refusal = connection.access.refusal(coordinator.view());
+    String refusal =
+        word.equals("envi")
+            ? connection.access.refusal(coordinator.view())
+            : connection.access.refusalOfFigures(coordinator.view());
     if (refusal != null) {
       connection.log("gets no answer to " + word + ": " + refusal);
     }

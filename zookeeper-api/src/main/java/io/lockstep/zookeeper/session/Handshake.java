@@ -46,6 +46,10 @@ final class Handshake implements Submitter.Listener {
     return deadlineNanos;
   }
 
+  int timeoutMillis() {
+    return timeoutMillis;
+  }
+
   void begin() {
     KvView view = shared.coordinator.view();
     String ofNode = Refusals.ofNode(shared.coordinator);
@@ -82,6 +86,12 @@ final class Handshake implements Submitter.Listener {
   }
 
   private void submit() {
+    if (!connection.access.user.enter(shared.coordinator.view(), hello.session())) {
+      refuse(
+          "too many sessions have no permission on the tree, from its address or in total."
+ + " Give the clients a user");
+      return;
+    }
     Bytes hash = SessionAccess.hash("SHA-256", password);
     SessionOrigin origin =
         new SessionOrigin(connection.peer.address(), shared.coordinator.self().text());

@@ -4,14 +4,18 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
+import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.SessionRefusal;
-import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.kv.command.TreeError;
 import io.lockstep.kv.command.TreeResult;
+import io.lockstep.kv.command.TreeStep;
+import io.lockstep.kv.command.TreeWrite;
 import io.lockstep.kv.command.WriteOutcome;
 import io.lockstep.kv.tree.Session;
 import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.service.RequestRefusal;
+import io.lockstep.zookeeper.access.AuditTrail;
 import io.lockstep.zookeeper.session.RequestQueue.Waiting;
 import io.lockstep.zookeeper.wire.ClientRequest;
 import io.lockstep.zookeeper.wire.ClientRequest.ReadNode;
@@ -20,7 +24,7 @@ import io.lockstep.zookeeper.wire.FrameWriter;
 import io.lockstep.zookeeper.wire.OpCode;
 import io.lockstep.zookeeper.wire.Packet;
 import io.lockstep.zookeeper.wire.Replies;
-import io.lockstep.zookeeper.wire.WatchKind;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -40,6 +44,8 @@ final class Pipeline {
   private final Outbox outbox;
   private final TreeResult.Connected session;
   private final WatchRequests watchRequests;
+  private final SessionAccess access;
+  private final AuditTrail audit;
 
   /** Each further read needs a state with the entry that has this index. */
   private long floorIndex;
@@ -47,6 +53,16 @@ final class Pipeline {
   /** The reads up to this number had arrived before a state at {@link #floorIndex} was current. */
   private long confirmed;
 
+  /** The requests up to this number are counted against the user's rate. */
+  private long admitted;
+
+  /** The reads up to this number are checked for the audit log. */
+  private long reported;
+
+  /** The number of writes in {@link #batch}. */
+  private int batchWrites;
+
+  private @Nullable Authentication authentication;
   private long sequence;
   private @Nullable WriteBatch batch;
   private @Nullable ReadReply longRead;
@@ -65,6 +81,8 @@ final class Pipeline {
     this.connection = connection;
     this.outbox = connection.outbox;
     this.session = session;
+    access = connection.access;
+    audit = new AuditTrail(access.user, session.session());
     queue = new RequestQueue(shared.parts);
     watches = shared.watches.new Owner(connection);
     watchRequests = new WatchRequests(connection, watches);
@@ -88,6 +106,11 @@ final class Pipeline {
   void close() {
     if (batch != null) {
       batch.cancel();
+      Iterator<Waiting> unanswered = queue.iterator();
+      for (int i = 0; i < batchWrites; i++) {
+        Packet packet = unanswered.next().packet();
+        audit.outcomeUnknown(packet.operation(), stepsOf(packet));
+      }
     }
     longRead = null;
     queue.clear();
@@ -118,15 +141,16 @@ final class Pipeline {
       shared.endLongRead(connection);
       return false;
     }
+    if (!admits(first)) {
+      polls = true;
+      return false;
+    }
     return switch (first.packet().request()) {
-      case ClientRequest.Write _ ->
-          submit(
-              new Command.WriteTree(
-                  session.session(),
-                  session.connection(),
-                  ++sequence,
-                  connection.access.identities(),
-                  WriteBatch.firstWrites(queue)));
+      case ClientRequest.Write _ -> {
+        List<TreeWrite> writes = WriteBatch.firstWrites(queue, this::admits);
+        batchWrites = writes.size();
+        yield submit(writes);
+      }
       case ClientRequest.Close _ -> {
         closesSession = true;
         yield submit(new Command.CloseSession(session.session(), session.connection()));
@@ -135,9 +159,9 @@ final class Pipeline {
         List<ReadNode> watching = WatchRequests.watchingPartsOf(read);
         yield withState(first, !watching.isEmpty(), view -> beginRead(first, read, watching, view));
       }
-      case ClientRequest.AddWatch(WatchKind kind, String path) ->
+      case ClientRequest.AddWatch watch ->
           withState(
-              first, true, view -> answerAddWatch(first, view, watchRequests.add(kind, path)));
+              first, true, view -> answerAddWatch(first, view, watchRequests.add(watch, view)));
       case ClientRequest.FindWatches find ->
           withState(first, true, view -> answer(first, view.revision(), watchRequests.find(find)));
       case ClientRequest.RestoreWatches restore ->
@@ -146,6 +170,23 @@ final class Pipeline {
       case ClientRequest.Unsupported(int code) -> refuse(first, code);
       case ClientRequest.Ping _ -> throw new IllegalStateException("a ping waits in no queue");
     };
+  }
+
+  private boolean admits(Waiting request) {
+    if (request.number() > admitted && access.quota.admit(request.packet().request())) {
+      admitted = request.number();
+    }
+    return request.number() <= admitted;
+  }
+
+  private boolean submit(List<TreeWrite> writes) {
+    return submit(
+        new Command.WriteTree(
+            session.session(),
+            session.connection(),
+            ++sequence,
+            access.identities.forLog(),
+            writes));
   }
 
   private boolean submit(Command command) {
@@ -164,15 +205,26 @@ final class Pipeline {
       return awaitFeed(applied.index());
     }
     batch = null;
+    batchWrites = 0;
     if (applied.index() >= floorIndex) {
       floorIndex = applied.index();
       confirmed = submitted.arrived;
     }
     if (applied.result() instanceof TreeResult.Written(List<WriteOutcome> outcomes)) {
-      outcomes.forEach(this::answerWrite);
+      access.user.ownerMayHaveChanged(shared.coordinator.view(), session.session());
+      if (first.packet().request() instanceof ClientRequest.Auth) {
+        answerLogin(first, outcomes.getFirst());
+      } else {
+        outcomes.forEach(this::answerWrite);
+      }
+      outbox.releaseEvents();
+    } else if (applied.result() instanceof Failure.QuotaReached reached) {
+      access.quota.refused(reached);
+      answerWrite(new WriteOutcome.Refused(applied.revision(), 0, TreeError.QUOTA_EXCEEDED));
       outbox.releaseEvents();
     } else if (closesSession && hasEnded(applied.result())) {
       answer(first, applied.revision(), ErrorCodes.OK);
+      audit.closed(first.packet().operation(), applied.revision());
       connection.sessionClosed();
     } else {
       connection.close("is disconnected: " + Refusals.of(applied.result()));
@@ -188,9 +240,24 @@ final class Pipeline {
 
   private void answerWrite(WriteOutcome outcome) {
     Packet packet = Objects.requireNonNull(queue.first()).packet();
+    KvView view = shared.coordinator.view();
+    List<TreeStep> steps = stepsOf(packet);
+    if (outcome instanceof WriteOutcome.Refused refused
+        && !steps.isEmpty()
+        && refused.error() == TreeError.NO_AUTH
+        && access.identities.revealFor(view.tree(), steps, steps.get(refused.step()))) {
+      // The entry has ended at this write, so the write keeps its place when it is submitted again.
+      return;
+    }
+    access.quota.written(steps, outcome);
+    audit.written(view, packet.operation(), steps, outcome);
     answer(
         outcome.revision(),
         Replies.written(packet, (ClientRequest.Write) packet.request(), outcome));
+  }
+
+  private static List<TreeStep> stepsOf(Packet write) {
+    return ((ClientRequest.Write) write.request()).write().steps();
   }
 
   /** Passes a state to {@code action} as soon as there is one for a linearizable read. */
@@ -210,6 +277,10 @@ final class Pipeline {
     if (refusal != null) {
       connection.close("is disconnected: " + refusal);
       return false;
+    }
+    if (first.number() > reported) {
+      reported = first.number();
+      access.report(view, first.packet(), audit);
     }
     return action.test(view);
   }
@@ -321,14 +392,51 @@ final class Pipeline {
   }
 
   private boolean authenticate(Waiting first, ClientRequest.Auth auth) {
-    boolean isProved = connection.access.authenticate(auth);
+    Bytes credentials = auth.credentials();
+    if (!auth.scheme().equals(Identity.DIGEST) || credentials == null) {
+      boolean isProved = access.hasScheme(auth.scheme());
+      if (!isProved) {
+        connection.log(Authentication.NOT_SERVED);
+      }
+      return answerAuth(first, isProved);
+    }
+    if (authentication == null) {
+      return withState(
+          first,
+          false,
+          view -> {
+            authentication =
+                new Authentication(shared, connection, session, view, credentials.utf8());
+            return false;
+          });
+    }
+    return switch (authentication.advance(shared.coordinator.view(), audit)) {
+      case WAIT -> false;
+      case ACCEPT -> answerAuth(first, true);
+      case TAKE_SESSION -> submit(List.of(TreeWrite.of()));
+      case FAIL -> answerAuth(first, false);
+    };
+  }
+
+  /** The login holds even if the user has not got the session. Each write then tries again. */
+  private void answerLogin(Waiting first, WriteOutcome taken) {
+    if (taken instanceof WriteOutcome.Refused refused) {
+      connection.log(
+          "can only read and delete, because the user '"
+              + access.user.name()
+              + "' "
+              + (refused.error() == TreeError.QUOTA_EXCEEDED
+                  ? "has reached the limit leases of its quota"
+                  : "may not write all ephemeral nodes of the session"));
+    }
+    answerAuth(first, true);
+  }
+
+  private boolean answerAuth(Waiting first, boolean isProved) {
+    authentication = null;
     answerWithoutState(
         Replies.status(first.packet().xid(), 0, isProved ? ErrorCodes.OK : ErrorCodes.AUTH_FAILED));
     if (!isProved) {
-      connection.log(
-          "has failed to authenticate: the schemes are digest, ip and x509, for at most "
-              + TreeLimits.IDENTITIES_MAX
-              + " identities");
       connection.end();
     }
     connection.wake();

@@ -2,9 +2,11 @@ package io.lockstep.zookeeper.session;
 
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.TreeError;
 import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.NodePaths;
 import io.lockstep.kv.tree.Session;
 import io.lockstep.kv.tree.Tree;
@@ -20,6 +22,7 @@ import io.lockstep.zookeeper.wire.WatchKind;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the reply to a read from one state, in steps. It changes nothing. */
@@ -43,6 +46,7 @@ final class ReadReply {
   private Runnable afterSteps = () -> {};
   private @Nullable Pages pages;
   private Runnable afterPages = () -> {};
+  private Predicate<String> shown = _ -> true;
   private @Nullable String lastName;
   private int names;
   private int work;
@@ -61,12 +65,16 @@ final class ReadReply {
       }
       case ClientRequest.GetEphemerals(String prefix) -> {
         String start = prefix.isBlank() || prefix.trim().equals(NodePaths.ROOT) ? "" : prefix;
+        shown = path -> access.in(view).roleAllows(TreeAccess.Action.EXISTS, path);
         list(after -> session.ephemerals(start, after, PAGE_NAMES), () -> out.prepend(names));
       }
       case ClientRequest.Sync(String path) -> out.text(path);
       case ClientRequest.WhoAmI _ -> {
-        out.number(access.identities().size());
-        access.identities().forEach(identity -> out.text(identity.scheme()).text(userOf(identity)));
+        out.number(access.identities.forLog().size());
+        access
+            .identities
+            .forLog()
+            .forEach(identity -> out.text(identity.scheme()).text(userOf(identity)));
       }
     }
   }
@@ -129,7 +137,7 @@ final class ReadReply {
       return TreeError.BAD_ARGUMENTS.code();
     }
     Znode present = view.tree().node(read.path());
-    work += present == null ? 0 : access.cost(present.acl());
+    work += access.cost(read.path(), present == null ? Acl.OPEN : present.acl());
     return switch (access.read(view, read)) {
       case Tree.Refused(TreeError refusal) -> refusal.code();
       case Tree.Found(Znode node) -> {
@@ -147,7 +155,7 @@ final class ReadReply {
     Pages children = after -> tree.children(read.path(), after, PAGE_NAMES);
     switch (read.operation()) {
       case GET_DATA -> out.data(node.data()).stat(node.stat());
-      case GET_ACL -> out.acl(node.acl().entriesFor(access.identities())).stat(node.stat());
+      case GET_ACL -> out.acl(access.in(view).entriesOf(read.path(), node.acl())).stat(node.stat());
       case GET_ALL_CHILDREN_NUMBER -> out.number(tree.countBelow(read.path()));
       case GET_CHILDREN -> {
         out.number(node.children().count());
@@ -174,8 +182,14 @@ final class ReadReply {
 
   private void writePage(Pages all) {
     List<String> page = all.after(lastName);
-    page.forEach(out::text);
-    names += page.size();
+    for (String name : page) {
+      if (shown.test(name)) {
+        out.text(name);
+        names++;
+      } else {
+        work += name.length() / 64;
+      }
+    }
     work += 4 + page.size();
     if (page.size() == PAGE_NAMES) {
       lastName = page.getLast();

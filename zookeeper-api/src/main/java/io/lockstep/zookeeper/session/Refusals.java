@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Says in the log why a node does not serve a client. */
 final class Refusals {
-  static final String ENFORCED =
-      "the cluster enforces permissions, and roles do not cover ZooKeeper's protocol";
 
   private Refusals() {}
 
@@ -55,6 +53,9 @@ final class Refusals {
     if (result instanceof Failure.QuotaExceeded) {
       return "the cluster's quota is full. Delete data, or raise quota_bytes";
     }
+    if (result instanceof Failure.QuotaReached reached) {
+      return "its user has reached the limit " + reached.limit().text() + " of its quota";
+    }
     return "the cluster has answered " + result;
   }
 
@@ -64,7 +65,8 @@ final class Refusals {
       case WRONG_PASSWORD -> "it has sent a wrong password for its session";
       case MOVED -> "a later connection has resumed its session";
       case TOO_MANY_SESSIONS -> "the cluster has " + TreeLimits.SESSIONS_MAX + " sessions";
-      case PERMISSIONS_ENFORCED -> ENFORCED;
+      case PERMISSIONS_ENFORCED ->
+          "its user may no longer write all ephemeral nodes of its session";
     };
   }
 }

@@ -3,6 +3,7 @@ package io.lockstep.zookeeper.session;
 import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.server.RequestMemory;
 import io.lockstep.service.Coordinator;
+import io.lockstep.zookeeper.access.PortAccess;
 
 /**
  * The objects that the connections of all loops share.
@@ -12,6 +13,7 @@ import io.lockstep.service.Coordinator;
  */
 public record SessionParts(
     Coordinator coordinator,
+    PortAccess access,
     SessionTimeouts timeouts,
     RequestMemory memory,
     UnsentLimit unsent,

@@ -27,6 +27,9 @@ final class Submitter {
   private static final long ATTEMPT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
   private static final long ATTEMPT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
+  /** A write waits for about a second for its user's budget for history. */
+  private static final int BUDGET_ATTEMPTS_MAX = 10;
+
   /** Receives the outcome on the loop, unless the call was cancelled. */
   interface Listener {
     /** The state machine has answered the attempt that began at this time. */
@@ -135,7 +138,7 @@ final class Submitter {
       }
       inFlight.remove(this);
       switch (result) {
-        case SubmissionResult.Done done when !isTransient(done.applied().result()) ->
+        case SubmissionResult.Done done when !awaitsBudget(done.applied().result()) ->
             finish(() -> listener.applied(done.applied(), submittedNanos));
         case SubmissionResult.NotApplied(RequestRefusal refusal) when isFinal(refusal) ->
             finish(() -> listener.refused(refusal));
@@ -145,6 +148,11 @@ final class Submitter {
           repeatSoon();
         }
       }
+    }
+
+    /** Gives up soon, so that later requests can pass, unless an earlier attempt may be applied. */
+    private boolean awaitsBudget(Result result) {
+      return isTransient(result) && (mayHaveEffect || attempts < BUDGET_ATTEMPTS_MAX);
     }
 
     private void finish(Runnable report) {

@@ -1,6 +1,7 @@
 package io.lockstep.zookeeper.session;
 
 import io.lockstep.kv.KvView;
+import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.TreeError;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.tree.Acl;
@@ -19,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /** Adds and removes the watches of one connection. Each method needs the settled state. */
 final class WatchRequests {
   private static final int STEP_ITEMS = 2_048;
-  private static final String NO_MEMORY =
-      "this node has no memory for more watches. Remove watches, use another node, or raise --heap";
+  private static final String NO_ROOM =
+      "its user has reached the limit watches of its quota, or this node has no memory for"
+ + " more watches. Remove watches, use another node, or raise the quota or --heap";
 
   private final ClientConnection connection;
   private final WatchTable.Owner watches;
@@ -57,15 +59,22 @@ final class WatchRequests {
     return ErrorCodes.OK;
   }
 
+  /** Adds a watch that stays, and returns the error. The roles must allow reading its node. */
+  int add(ClientRequest.AddWatch watch, KvView view) {
+    return connection.access.in(view).roleAllows(TreeAccess.Action.READ, watch.path())
+        ? add(watch.kind(), watch.path())
+        : TreeError.NO_AUTH.code();
+  }
+
   /** Adds a watch, and returns the error. */
-  int add(WatchKind kind, String path) {
+  private int add(WatchKind kind, String path) {
     if (NodePaths.isTooLong(path)) {
       return TreeError.BAD_ARGUMENTS.code();
     }
     if (watches.add(kind, path)) {
       return ErrorCodes.OK;
     }
-    connection.log("gets no watch: " + NO_MEMORY);
+    connection.log("gets no watch: " + NO_ROOM);
     return TreeError.QUOTA_EXCEEDED.code();
   }
 
@@ -87,15 +96,15 @@ final class WatchRequests {
       Restored watch = request.watches().get(restored);
       Znode node = view.tree().node(watch.path());
       Acl acl = node == null ? Acl.OPEN : node.acl();
-      work += 1 + connection.access.cost(acl);
+      work += 1 + connection.access.cost(watch.path(), acl);
       EventType missed = missedEvent(watch, node, request.zxid());
       if (missed != null) {
-        if (connection.access.mayWatch(view, watch.path(), acl)) {
+        if (connection.access.mayWatch(watch.kind(), watch.path(), acl)) {
           connection.event(view.revision(), Replies.event(missed, watch.path(), Replies.NO_ZXID));
         }
       } else if (!NodePaths.isTooLong(watch.path()) && !watches.add(watch.kind(), watch.path())) {
         // Clients ignore an error of this request, and would wait for events that never come.
-        connection.close("is disconnected: " + NO_MEMORY);
+        connection.close("is disconnected: " + NO_ROOM);
       }
     }
     restored = 0;

@@ -145,13 +145,18 @@ final class WatchTable {
       return own.getOrDefault(kind, Map.of()).containsKey(path);
     }
 
-    /** Returns false if the node has no memory for the watch. */
+    /** Returns false if the node has no memory for the watch, or the user has too many. */
     boolean add(WatchKind kind, String path) {
       if (has(kind, path)) {
         return true;
       }
+      if (!connection.access.quota.openWatch()) {
+        return false;
+      }
       Watch watch = link(this, kind, path);
-      if (watch != null) {
+      if (watch == null) {
+        connection.access.quota.closeWatches(1);
+      } else {
         own.computeIfAbsent(kind, _ -> new HashMap<>()).put(watch.path, watch);
         sizeMax = Math.max(sizeMax, ++size);
       }
@@ -165,6 +170,7 @@ final class WatchTable {
         return;
       }
       unlink(watch);
+      connection.access.quota.closeWatches(1);
       if (--size < sizeMax / 64) {
         // The array of a map never shrinks, and no limit counts its empty part.
         own.replaceAll((_, watches) -> new HashMap<>(watches));
@@ -175,6 +181,7 @@ final class WatchTable {
     /** Removes all watches, in steps. None of them fires from now on. */
     void close() {
       closed = true;
+      connection.access.quota.closeWatches(size);
       own.values().forEach(watches -> unlinkInSteps(watches.values().iterator()));
       own.clear();
     }

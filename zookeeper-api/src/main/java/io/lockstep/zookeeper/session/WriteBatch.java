@@ -11,6 +11,7 @@ import io.lockstep.service.RequestRefusal;
 import io.lockstep.zookeeper.wire.ClientRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Consecutive writes of a connection in one log entry, from its submission to its replies. */
@@ -33,14 +34,16 @@ final class WriteBatch implements Submitter.Listener {
   }
 
   /** The writes at the start of a queue that one entry can hold. */
-  static List<TreeWrite> firstWrites(RequestQueue queue) {
+  static List<TreeWrite> firstWrites(RequestQueue queue, Predicate<RequestQueue.Waiting> admits) {
     List<TreeWrite> writes = new ArrayList<>();
     long bytes = 0;
     for (RequestQueue.Waiting next : queue) {
       bytes += next.frameBytes();
       boolean fits =
           writes.isEmpty() || (bytes <= FRAME_BYTES_MAX && writes.size() < TreeLimits.WRITES_MAX);
-      if (!fits || !(next.packet().request() instanceof ClientRequest.Write write)) {
+      if (!fits
+          || !(next.packet().request() instanceof ClientRequest.Write write)
+          || !admits.test(next)) {
         break;
       }
       writes.add(write.write());

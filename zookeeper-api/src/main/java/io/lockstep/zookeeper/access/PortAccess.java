@@ -1,0 +1,27 @@
+package io.lockstep.zookeeper.access;
+
+import io.lockstep.http.audit.AuditLog;
+import io.lockstep.http.server.AccessControl;
+import io.lockstep.service.Coordinator;
+import org.jspecify.annotations.Nullable;
+
+/** The objects that the access checks of all connections of a node share. Thread-safe. */
+public final class PortAccess {
+  final Coordinator coordinator;
+  final AccessControl control;
+  final @Nullable AuditLog audit;
+  final Guests guests = new Guests();
+  final DigestLogins logins;
+
+  /**
+   * Uses the logins, quotas and refused requests of the HTTP API.
+   *
+   * @param audit null if the node has no audit log
+   */
+  public PortAccess(Coordinator coordinator, AccessControl control, @Nullable AuditLog audit) {
+    this.coordinator = coordinator;
+    this.control = control;
+    this.audit = audit;
+    this.logins = new DigestLogins(control);
+  }
+}
