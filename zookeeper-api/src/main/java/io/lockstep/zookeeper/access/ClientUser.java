@@ -59,7 +59,7 @@ public final class ClientUser {
           : "its login as '"
               + name()
               + "' has ended: the token has expired or is revoked,"
- + " the password has changed, or the user is deleted";
+              + " the password has changed, or the user is deleted";
     }
     return certificate instanceof ClientIdentity.Anonymous && !isEnforced(view)
         ? "it has sent no certificate. Create one: lockstep certs user NAME --ca CA --out DIR"

@@ -89,7 +89,7 @@ final class Handshake implements Submitter.Listener {
     if (!connection.access.user.enter(shared.coordinator.view(), hello.session())) {
       refuse(
           "too many sessions have no permission on the tree, from its address or in total."
- + " Give the clients a user");
+              + " Give the clients a user");
       return;
     }
     Bytes hash = SessionAccess.hash("SHA-256", password);

@@ -22,7 +22,7 @@ final class WatchRequests {
   private static final int STEP_ITEMS = 2_048;
   private static final String NO_ROOM =
       "its user has reached the limit watches of its quota, or this node has no memory for"
- + " more watches. Remove watches, use another node, or raise the quota or --heap";
+          + " more watches. Remove watches, use another node, or raise the quota or --heap";
 
   private final ClientConnection connection;
   private final WatchTable.Owner watches;

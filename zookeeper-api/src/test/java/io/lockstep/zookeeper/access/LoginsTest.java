@@ -1,6 +1,5 @@
 package io.lockstep.zookeeper.access;
 
-import java.net.InetAddress;
 import static io.lockstep.zookeeper.access.SecuredPort.subtree;
 import static io.lockstep.zookeeper.access.SecuredPort.tokenIn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,6 +19,7 @@ import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.TreeStep;
 import io.lockstep.kv.tree.Tree;
 import io.lockstep.zookeeper.access.SecuredPort.Client;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.lockstep.zookeeper.access;
 
-import java.net.InetAddress;
 import static io.lockstep.zookeeper.access.SecuredPort.subtree;
 import static io.lockstep.zookeeper.access.SecuredPort.tokenIn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,6 +16,7 @@ import io.lockstep.kv.command.Permission;
 import io.lockstep.kv.command.Role;
 import io.lockstep.zookeeper.access.SecuredPort.Client;
 import io.lockstep.zookeeper.wire.OpCode;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
