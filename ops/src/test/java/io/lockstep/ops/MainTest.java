@@ -75,6 +75,11 @@ class MainTest {
           --quota-mib=536870912           | a number without a unit counts MiB, not bytes
           --quota-mib=17592186044416      | a number without a unit counts MiB, not bytes
           --segment-mib=67108864          | a number without a unit counts MiB, not bytes
+          --zookeeper=2181                | --zookeeper: an address is host:port
+          --zookeeper=0.0.0.0:8400        | and --client 127.0.0.1:8400 use the same port
+          --zookeeper=localhost:8500      | and --peer 127.0.0.1:8500 use the same port
+          --zookeeper-timeout-max=25h     | is a duration from 500ms to 24h
+          --zookeeper-timeout-min=90s     | is above --zookeeper-timeout-max
           --connections=0                 | at least 1
           --connections=99999999999       | '--connections'
           --snapshot-entries=-1           | at least 100

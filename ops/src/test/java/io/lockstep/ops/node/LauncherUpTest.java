@@ -70,13 +70,30 @@ class LauncherUpTest {
     assertTrue(Files.readAllLines(directory.resolve("data/n3.log")).contains("-Xmx614m"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"--zookeeper,2181", "--zookeeper --base-port 9000,9050"})
+  void upWithZooKeeperPassesThePortsAndPrintsTheConnectString(String options, int first)
+      throws Exception {
+    Run up = up("! grep -q -e --zookeeper " + directory.resolve("data/n3.log"), "starts", options);
+    String last = "127.0.0.1:" + (first + 2);
+    assertTrue(
+        up.output()
+            .contains("to 127.0.0.1:" + first + ",127.0.0.1:" + (first + 1) + "," + last + "\n"),
+        up.output());
+    assertTrue(Files.readString(directory.resolve("data/n3.log")).contains(last));
+  }
+
+  private Run up(String notReady, String detail) throws Exception {
+    return up(notReady, detail, "");
+  }
+
   /**
    * Runs {@code up} with a fast clock until it ends or prints its greeting.
    *
    * @param notReady a shell condition; nodes answer 503 while it is true
    * @param detail the reason that a node gives for the 503
    */
-  private Run up(String notReady, String detail) throws Exception {
+  private Run up(String notReady, String detail, String options) throws Exception {
     Path library =
         Stream.of("x86_64", "aarch64")
             .map(of -> Path.of("/usr/lib/" + of + "-linux-gnu/faketime/libfaketime.so.1"))
@@ -103,7 +120,7 @@ class LauncherUpTest {
             .replace("DETAIL", detail));
     String untilUp =
         """
-        "$0" up --data "$1" > "$1.out" 2>&1 & up=$!
+        "$0" up --data "$1" $2 > "$1.out" 2>&1 & up=$!
         until grep -q 'Lockstep is up' "$1.out" || ! kill -0 $up 2> /dev/null; do sleep 5; done
         kill $up 2> /dev/null; wait $up; status=$?; cat "$1.out"; exit $status
         """;
@@ -113,7 +130,8 @@ class LauncherUpTest {
             "-c",
             untilUp,
             checkout.resolve("bin/lockstep").toString(),
-            directory.resolve("data").toString()),
+            directory.resolve("data").toString(),
+            options),
         Map.of("LD_PRELOAD", library.toString(), "FAKETIME", "+0 x100"));
   }
 }

@@ -1,15 +1,16 @@
 package io.lockstep.zookeeper.session;
 
+import static io.lockstep.zookeeper.session.TestClient.addWatch;
+import static io.lockstep.zookeeper.session.TestClient.newNode;
+import static io.lockstep.zookeeper.session.TestClient.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import org.junit.jupiter.api.AutoClose;
-import java.util.List;
+
+import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
 import io.lockstep.zookeeper.wire.OpCode;
-import io.lockstep.http.fixture.Trio;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import static io.lockstep.zookeeper.session.TestClient.addWatch;
-import static io.lockstep.zookeeper.session.TestClient.create;
-import static io.lockstep.zookeeper.session.TestClient.read;
 
 /** Sessions at the followers of a cluster. */
 class FailoverTest {
@@ -23,10 +24,14 @@ class FailoverTest {
     // The leader commits the writes, but never reports their outcomes.
     Runnable resume = trio.leader.pauseApplying();
     try {
-      client.send(create("/n-", 2), create("/n-", 2));
-      Waiting.until("the follower has both", () -> trio.follower.coordinator.view().tree().totals().nodes() == 6);
+      client.send(newNode("/n-", 2), newNode("/n-", 2));
+      Waiting.until(
+          "the follower has both",
+          () -> trio.follower.coordinator.view().tree().totals().nodes() == 6);
       trio.network.disconnect(trio.leader.id);
-      assertEquals(List.of("CREATED /n-0000000000", "reply 2", "CREATED /n-0000000001", "reply 3"), client.summaries(4));
+      assertEquals(
+          List.of("CREATED /n-0000000000", "reply 2", "CREATED /n-0000000001", "reply 3"),
+          client.summaries(4));
       assertEquals(List.of(), client.seen());
       assertEquals(6, trio.follower.coordinator.view().tree().totals().nodes());
     } finally {
@@ -38,7 +43,7 @@ class FailoverTest {
   void sessionResumesAtAnotherNodeWhoseReadsAreCurrent() {
     TestClient first = TestClient.open(new TestLoop(trio.leader));
     TestClient writer = TestClient.open(first.loop);
-    first.call(create("/mine", 1));
+    first.call(newNode("/mine", 1));
     TestClient second = first.resumeAt(new TestLoop(trio.follower));
     assertEquals(first.session, second.session);
     first.send(read(OpCode.EXISTS, "/mine", false));
@@ -46,7 +51,7 @@ class FailoverTest {
 
     Runnable resume = trio.follower.pauseApplying();
     try {
-      writer.call(create("/new", 0));
+      writer.call(newNode("/new", 0));
       second.send(read(OpCode.EXISTS, "/new", false));
       second.loop.settle();
     } finally {

@@ -1,27 +1,29 @@
 package io.lockstep.zookeeper.session;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AutoClose;
-import java.util.stream.Stream;
-import org.apache.zookeeper.proto.SyncRequest;
-import java.util.Collections;
-import io.lockstep.zookeeper.wire.OpCode;
-import io.lockstep.zookeeper.wire.ErrorCodes;
-import io.lockstep.kv.command.TreeError;
-import io.lockstep.http.fixture.HttpTestNode;
-import org.apache.zookeeper.proto.SetWatches;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static io.lockstep.zookeeper.session.TestClient.addWatch;
-import static io.lockstep.zookeeper.session.TestClient.create;
 import static io.lockstep.zookeeper.session.TestClient.multi;
+import static io.lockstep.zookeeper.session.TestClient.newNode;
 import static io.lockstep.zookeeper.session.TestClient.read;
 import static io.lockstep.zookeeper.session.TestClient.set;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.kv.command.TreeError;
+import io.lockstep.testing.Group;
+import io.lockstep.testing.InGroup;
 import io.lockstep.zookeeper.session.TestClient.Call;
+import io.lockstep.zookeeper.wire.ErrorCodes;
+import io.lockstep.zookeeper.wire.OpCode;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.zookeeper.proto.SetWatches;
+import org.apache.zookeeper.proto.SyncRequest;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 
 /** Back-pressure, the limits on memory, and large work in steps. */
 class LimitsTest {
@@ -33,12 +35,16 @@ class LimitsTest {
 
   private static void createAll(TestClient client, String prefix, int count, int flags) {
     for (int from = 0; from < count; from += 10_000) {
-      client.call(multi(OpCode.MULTI, paths(prefix, from, 10_000).stream().map(path -> create(path, flags)).toList()));
+      client.call(
+          multi(
+              OpCode.MULTI,
+              paths(prefix, from, 10_000).stream().map(path -> newNode(path, flags)).toList()));
     }
   }
 
   private static Call restore(List<String> existing, List<String> missing) {
-    return new Call(OpCode.SET_WATCHES, new SetWatches(Long.MAX_VALUE, existing, missing, List.of()));
+    return new Call(
+        OpCode.SET_WATCHES, new SetWatches(Long.MAX_VALUE, existing, missing, List.of()));
   }
 
   @Test
@@ -70,7 +76,11 @@ class LimitsTest {
     loop.until("the reply waits", () -> loop.parts.unsent().count() > 0);
     assertFalse(loop.parts.memory().resizeRequests(0, 1 << 30));
     client.connection.close();
-    assertEquals(0, loop.parts.unsent().count() + loop.parts.stats().outstanding() + loop.parts.stats().sessions());
+    assertEquals(
+        0,
+        loop.parts.unsent().count()
+            + loop.parts.stats().outstanding()
+            + loop.parts.stats().sessions());
     assertTrue(loop.parts.memory().resizeRequests(0, 1 << 30));
     assertTrue(loop.parts.memory().resizeTreeWatches(32 << 20));
   }
@@ -110,7 +120,8 @@ class LimitsTest {
     TestClient client = TestClient.open(loop);
     assertEquals(0, client.call(addWatch("/a", false)).error());
     assertEquals(0, client.call(addWatch("/b", false)).error());
-    assertEquals(TreeError.QUOTA_EXCEEDED.code(), client.call(read(OpCode.EXISTS, "/c", true)).error());
+    assertEquals(
+        TreeError.QUOTA_EXCEEDED.code(), client.call(read(OpCode.EXISTS, "/c", true)).error());
     client.send(restore(List.of(), List.of("/c")));
     client.awaitClosed();
     assertTrue(loop.hasLogged("no memory for more watches"));
@@ -120,12 +131,14 @@ class LimitsTest {
   void replyAboveTheLimitBecomesAnError() {
     TestClient client = TestClient.open(new TestLoop(node));
     client.call(set("/", 1_000_000));
-    Call reads = multi(OpCode.MULTI_READ, Collections.nCopies(34, read(OpCode.GET_DATA, "/", false)));
+    Call reads =
+        multi(OpCode.MULTI_READ, Collections.nCopies(34, read(OpCode.GET_DATA, "/", false)));
     assertEquals(ErrorCodes.MARSHALLING, client.call(reads).error());
     assertEquals(List.of(), client.seen());
   }
 
   @Test
+  @InGroup(Group.ZOOKEEPER)
   void millionWatchesOfDifferentPathsFitAndEndInSteps() {
     TestLoop loop = new TestLoop(node);
     TestClient client = TestClient.open(loop);
@@ -135,10 +148,12 @@ class LimitsTest {
     assertEquals(1_000_000, loop.parts.stats().watches());
     loop.execute(client.connection::close);
     loop.until("all watches are removed", () -> loop.parts.stats().watches() == 0);
-    assertTrue(loop.watchesInOneTask < 50_000, () -> "watches in one task: " + loop.watchesInOneTask);
+    assertTrue(
+        loop.watchesInOneTask < 50_000, () -> "watches in one task: " + loop.watchesInOneTask);
   }
 
   @Test
+  @InGroup(Group.ZOOKEEPER)
   void endOfASessionFiresAMillionWatchesInSteps() {
     TestLoop loop = new TestLoop(node);
     TestClient owner = TestClient.open(loop);
@@ -153,13 +168,15 @@ class LimitsTest {
     List<TestClient> readers = clients.subList(0, 2);
     readers.forEach(reader -> reader.send(read(OpCode.GET_CHILDREN, "/", false)));
     readers.forEach(reader -> assertEquals(100_001, reader.next().body().getInt()));
-    assertEquals(50_000, owner.call(new Call(OpCode.GET_EPHEMERALS, new SyncRequest("/e"))).body().getInt());
+    assertEquals(
+        50_000, owner.call(new Call(OpCode.GET_EPHEMERALS, new SyncRequest("/e"))).body().getInt());
 
     owner.call(new Call(OpCode.CLOSE_SESSION));
     for (TestClient client : clients) {
       client.seen();
       assertEquals(50_000, client.events);
     }
-    assertTrue(loop.watchesInOneTask < 50_000, () -> "watches in one task: " + loop.watchesInOneTask);
+    assertTrue(
+        loop.watchesInOneTask < 50_000, () -> "watches in one task: " + loop.watchesInOneTask);
   }
 }

@@ -1,32 +1,32 @@
 package io.lockstep.zookeeper.session;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.Collections;
-import io.lockstep.raft.bytes.Bytes;
-import io.lockstep.http.fixture.HttpTestNode;
-import java.util.List;
-import io.lockstep.zookeeper.wire.OpCode;
-import io.lockstep.kv.command.TreeLimits;
-import io.lockstep.zookeeper.wire.ErrorCodes;
-import org.junit.jupiter.api.AutoClose;
-import org.apache.zookeeper.proto.RequestHeader;
-import io.lockstep.raft.NodeId;
-import java.util.Arrays;
-import io.lockstep.http.fixture.Waiting;
-import io.lockstep.http.fixture.TestNetwork;
-import io.lockstep.kv.command.TreeError;
-import io.lockstep.raft.RecoveryStatus;
-import org.apache.zookeeper.proto.AuthPacket;
-import org.junit.jupiter.api.Test;
-import static io.lockstep.zookeeper.session.TestClient.create;
 import static io.lockstep.zookeeper.session.TestClient.multi;
+import static io.lockstep.zookeeper.session.TestClient.newNode;
 import static io.lockstep.zookeeper.session.TestClient.read;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.fixture.TestNetwork;
+import io.lockstep.http.fixture.Waiting;
+import io.lockstep.kv.command.TreeError;
+import io.lockstep.kv.command.TreeLimits;
+import io.lockstep.raft.NodeId;
+import io.lockstep.raft.RecoveryStatus;
+import io.lockstep.raft.bytes.Bytes;
 import io.lockstep.zookeeper.session.TestClient.Call;
+import io.lockstep.zookeeper.wire.ErrorCodes;
+import io.lockstep.zookeeper.wire.OpCode;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
+import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.GetSASLRequest;
+import org.apache.zookeeper.proto.RequestHeader;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -60,7 +60,8 @@ class RefusalsTest {
 
   @ParameterizedTest
   @CsvSource({"999, 999, -6, true", "13, check, -6, true", "16, reconfig, -123, false"})
-  void missingOperationGetsZooKeepersErrorAndALogLine(int code, String name, int error, boolean closes) {
+  void missingOperationGetsZooKeepersErrorAndALogLine(
+      int code, String name, int error, boolean closes) {
     TestClient client = TestClient.open(loop);
     assertEquals(error, client.call(new Call(code, List.of())).error());
     assertEquals(closes, client.closed);
@@ -80,8 +81,10 @@ class RefusalsTest {
   void identityAboveTheLimitFailsAndCloses() {
     TestClient client = TestClient.open(loop);
     for (int i = 2; i <= TreeLimits.IDENTITIES_MAX + 1; i++) {
-      Call auth = new Call(OpCode.AUTH, new AuthPacket(0, "digest", Bytes.utf8("ann:" + i).toArray()));
-      assertEquals(i > TreeLimits.IDENTITIES_MAX ? ErrorCodes.AUTH_FAILED : 0, client.call(auth).error());
+      Call auth =
+          new Call(OpCode.AUTH, new AuthPacket(0, "digest", Bytes.utf8("ann:" + i).toArray()));
+      assertEquals(
+          i > TreeLimits.IDENTITIES_MAX ? ErrorCodes.AUTH_FAILED : 0, client.call(auth).error());
     }
     assertTrue(client.closed);
   }
@@ -93,13 +96,15 @@ class RefusalsTest {
     String path = "/" + "a".repeat(TreeLimits.PATH_BYTES_MAX);
     assertEquals(bad, client.call(read(OpCode.EXISTS, path, true)).error());
     assertEquals(bad, client.call(TestClient.addWatch(path, true)).error());
-    List<Call> reads = Collections.nCopies(TreeLimits.STEPS_MAX + 1, read(OpCode.GET_DATA, "/", true));
+    List<Call> reads =
+        Collections.nCopies(TreeLimits.STEPS_MAX + 1, read(OpCode.GET_DATA, "/", true));
     assertEquals(bad, client.call(multi(OpCode.MULTI_READ, reads)).error());
     assertEquals(0, loop.parts.stats().watches());
 
     // Each invalid byte becomes three, so this path does not fit into an entry.
-    Call large = create("a".repeat(900_000), 0);
-    byte[] frame = TestClient.frame(List.of(new RequestHeader(9, large.code()), large.fields().getFirst()));
+    Call large = newNode("a".repeat(900_000), 0);
+    byte[] frame =
+        TestClient.frame(List.of(new RequestHeader(9, large.code()), large.fields().getFirst()));
     Arrays.fill(frame, 16, 900_016, (byte) 0xff);
     client.connection.received(frame);
     assertEquals(bad, client.next().error());
@@ -149,7 +154,13 @@ class RefusalsTest {
   @Test
   void wordsReportTheNode() {
     TestClient.open(loop).call(read(OpCode.EXISTS, "/none", true));
-    assertTrue(word("mntr").lines().toList().containsAll(List.of("zk_server_state\tstandalone", "zk_watch_count\t1", "zk_packets_received\t1")));
+    assertTrue(
+        word("mntr")
+            .lines()
+            .toList()
+            .containsAll(
+                List.of(
+                    "zk_server_state\tstandalone", "zk_watch_count\t1", "zk_packets_received\t1")));
     assertTrue(word("conf").contains("clientPort=2181\n"));
     assertTrue(word("envi").contains("\nzookeeper.version=3.9."));
     assertTrue(word("stat").contains("Connections: 2\n"));

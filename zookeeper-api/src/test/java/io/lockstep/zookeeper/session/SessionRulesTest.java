@@ -1,24 +1,24 @@
 package io.lockstep.zookeeper.session;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import org.junit.jupiter.api.AutoClose;
-import io.lockstep.kv.command.Command;
-import java.util.List;
-import io.lockstep.kv.command.AuthMode;
-import io.lockstep.zookeeper.wire.OpCode;
-import io.lockstep.kv.command.AccessChange;
-import io.lockstep.http.fixture.BulkWrites;
-import io.lockstep.http.fixture.HttpTestNode;
-import org.junit.jupiter.api.Test;
 import static io.lockstep.zookeeper.session.TestClient.addWatch;
-import static io.lockstep.zookeeper.session.TestClient.create;
+import static io.lockstep.zookeeper.session.TestClient.newNode;
 import static io.lockstep.zookeeper.session.TestClient.read;
 import static io.lockstep.zookeeper.session.TestClient.set;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.http.fixture.BulkWrites;
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.kv.command.AccessChange;
+import io.lockstep.kv.command.AuthMode;
+import io.lockstep.kv.command.Command;
 import io.lockstep.zookeeper.session.TestClient.Call;
+import io.lockstep.zookeeper.wire.OpCode;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 
 /**
  * The rules of ADR 42. With a timeout of 300 s, the margin is 1 s and a renewal lasts 303 s. The
@@ -96,7 +96,7 @@ class SessionRulesTest {
   @Test
   void bytesInAFullSocketAreDroppedWhenTooLittleIsLeft() {
     client.stalls = true;
-    client.call(create("/a", 0));
+    client.call(newNode("/a", 0));
     loop.advance(101_999);
     assertFalse(client.closed);
     loop.advance(1);
@@ -107,7 +107,7 @@ class SessionRulesTest {
   void pingOvertakesWritesThatWait() {
     Runnable resume = node.pauseApplying();
     try {
-      client.send(create("/a", 0));
+      client.send(newNode("/a", 0));
       client.ping();
       assertEquals(TestClient.PING, client.next().xid());
     } finally {
@@ -135,8 +135,9 @@ class SessionRulesTest {
 
   @Test
   void laterConnectionTakesTheSessionAndAWrongPasswordChangesNothing() {
-    client.call(create("/mine", 1));
-    TestClient thief = new TestClient(loop).hello(0, TIMEOUT, client.session, new byte[16]).awaitSession();
+    client.call(newNode("/mine", 1));
+    TestClient thief =
+        new TestClient(loop).hello(0, TIMEOUT, client.session, new byte[16]).awaitSession();
     assertEquals(0, thief.timeoutMillis);
     thief.awaitClosed();
     assertEquals(0, client.call(read(OpCode.EXISTS, "/mine", false)).error());
@@ -163,12 +164,13 @@ class SessionRulesTest {
     BulkWrites.apply(node, new Command.ChangeAccess(0, new AccessChange.SetMode(AuthMode.ENFORCE)));
     client.awaitClosed();
     new TestClient(loop).hello(0, TIMEOUT, 0, new byte[16]).awaitClosed();
-    assertEquals(2, loop.log.stream().filter(line -> line.contains("enforces permissions")).count());
+    assertEquals(
+        2, loop.log.stream().filter(line -> line.contains("enforces permissions")).count());
   }
 
   @Test
   void stopAnswersTheSubmittedWriteAndBeginsNoOther() {
-    client.send(create("/a", 0), read(OpCode.EXISTS, "/a", false), create("/b", 0));
+    client.send(newNode("/a", 0), read(OpCode.EXISTS, "/a", false), newNode("/b", 0));
     loop.sessions.stop();
     client.awaitClosed();
     assertEquals(List.of("reply 1"), client.summaries(client.frames.size()));

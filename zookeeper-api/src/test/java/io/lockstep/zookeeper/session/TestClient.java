@@ -1,31 +1,30 @@
 package io.lockstep.zookeeper.session;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import org.apache.zookeeper.proto.ConnectRequest;
-import org.apache.zookeeper.proto.GetDataRequest;
-import java.nio.ByteBuffer;
-import java.io.IOException;
-import org.apache.zookeeper.proto.DeleteRequest;
-import org.apache.zookeeper.proto.SetDataRequest;
-import java.io.ByteArrayOutputStream;
-import java.util.List;
-import org.apache.zookeeper.proto.SyncRequest;
+
 import io.lockstep.zookeeper.wire.OpCode;
-import java.nio.charset.StandardCharsets;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.UncheckedIOException;
-import org.apache.zookeeper.proto.AddWatchRequest;
-import org.apache.zookeeper.proto.RequestHeader;
-import org.apache.zookeeper.proto.CreateRequest;
-import org.apache.jute.BinaryOutputArchive;
-import java.util.Queue;
-import org.apache.zookeeper.proto.MultiHeader;
-import java.util.stream.Stream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import io.lockstep.zookeeper.wire.EventType;
 import java.util.ArrayList;
-import java.util.function.ToIntFunction;
+import java.util.List;
+import java.util.Queue;
+import java.util.stream.Stream;
+import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.proto.AddWatchRequest;
+import org.apache.zookeeper.proto.ConnectRequest;
+import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.proto.DeleteRequest;
+import org.apache.zookeeper.proto.GetDataRequest;
+import org.apache.zookeeper.proto.MultiHeader;
+import org.apache.zookeeper.proto.RequestHeader;
+import org.apache.zookeeper.proto.SetDataRequest;
+import org.apache.zookeeper.proto.SyncRequest;
 
 /** A client, and the socket of its connection. */
 final class TestClient implements Wire {
@@ -51,7 +50,10 @@ final class TestClient implements Wire {
     /** The type and the path of an event, or the xid of a reply. */
     String summary() {
       return xid == EVENT
-          ? EventType.values()[body.getInt(0) - 1] + " " + new Reply(0, 0, 0, body.duplicate().position(8)).text()
+          ? List.of("CREATED", "DELETED", "DATA_CHANGED", "CHILDREN_CHANGED")
+                  .get(body.getInt(0) - 1)
+              + " "
+              + new Reply(0, 0, 0, body.duplicate().position(8)).text()
           : "reply " + xid;
     }
   }
@@ -106,8 +108,9 @@ final class TestClient implements Wire {
     return this;
   }
 
-  static Call create(String path, int flags) {
-    return new Call(OpCode.CREATE, new CreateRequest(path, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, flags));
+  static Call newNode(String path, int flags) {
+    return new Call(
+        OpCode.CREATE, new CreateRequest(path, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, flags));
   }
 
   static Call set(String path, int bytes) {
@@ -184,7 +187,10 @@ final class TestClient implements Wire {
   /** All events up to now. */
   List<String> seen() {
     send(new Call(OpCode.SYNC, new SyncRequest("/")));
-    return Stream.generate(this::next).takeWhile(reply -> reply.xid == EVENT).map(Reply::summary).toList();
+    return Stream.generate(this::next)
+        .takeWhile(reply -> reply.xid == EVENT)
+        .map(Reply::summary)
+        .toList();
   }
 
   void awaitClosed() {

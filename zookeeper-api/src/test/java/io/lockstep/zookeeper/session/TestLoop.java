@@ -1,20 +1,19 @@
 package io.lockstep.zookeeper.session;
 
-import java.time.Duration;
-import org.awaitility.Awaitility;
-import java.util.function.BooleanSupplier;
-import io.lockstep.http.server.RequestMemory;
-import java.util.Queue;
-import io.lockstep.http.fixture.HttpTestNode;
-import java.util.PriorityQueue;
-import java.util.List;
-import io.lockstep.http.fixture.Waiting;
-import io.lockstep.http.server.HttpOptions;
-import java.util.Comparator;
-import java.util.ArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 import io.lockstep.http.connection.UnsentLimit;
+import io.lockstep.http.fixture.HttpTestNode;
+import io.lockstep.http.server.HttpOptions;
+import io.lockstep.http.server.RequestMemory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
+import org.awaitility.Awaitility;
 
 /** Runs the connections of a real node on the test's thread, with the node's clock. */
 final class TestLoop implements ClientLoop {
@@ -34,7 +33,8 @@ final class TestLoop implements ClientLoop {
   long watchesInOneTask;
 
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
-  private final Queue<Alarm> alarms = new PriorityQueue<>(Comparator.comparingLong(Alarm::nanos).thenComparingLong(Alarm::number));
+  private final Queue<Alarm> alarms =
+      new PriorityQueue<>(Comparator.comparingLong(Alarm::nanos).thenComparingLong(Alarm::number));
   private long alarmNumber;
 
   TestLoop(HttpTestNode node) {
@@ -43,7 +43,14 @@ final class TestLoop implements ClientLoop {
 
   TestLoop(HttpTestNode node, long memoryBytes, long unsentBytes) {
     this.node = node;
-    parts = new SessionParts(node.coordinator, TIMEOUTS, new RequestMemory(memoryBytes), new UnsentLimit(unsentBytes), new ProtocolStats(), SessionRules.CORRECT);
+    parts =
+        new SessionParts(
+            node.coordinator,
+            TIMEOUTS,
+            new RequestMemory(memoryBytes),
+            new UnsentLimit(unsentBytes),
+            new ProtocolStats(),
+            SessionRules.CORRECT);
     sessions = LoopSessions.start(parts, this);
   }
 
