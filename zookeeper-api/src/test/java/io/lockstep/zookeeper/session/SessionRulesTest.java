@@ -14,6 +14,7 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.TreeError;
 import io.lockstep.zookeeper.session.TestClient.Call;
 import io.lockstep.zookeeper.wire.OpCode;
 import java.util.List;
@@ -160,12 +161,11 @@ class SessionRulesTest {
   }
 
   @Test
-  void enforcedPermissionsCloseAnIdleSessionAndRefuseNewOnes() {
+  void enforcedPermissionsReachASessionThatIsOpen() {
+    client.call(newNode("/a", 0));
     BulkWrites.apply(node, new Command.ChangeAccess(0, new AccessChange.SetMode(AuthMode.ENFORCE)));
-    client.awaitClosed();
-    new TestClient(loop).hello(0, TIMEOUT, 0, new byte[16]).awaitClosed();
-    assertEquals(
-        2, loop.log.stream().filter(line -> line.contains("enforces permissions")).count());
+    assertEquals(TreeError.NO_AUTH.code(), client.call(read(OpCode.GET_DATA, "/a", false)).error());
+    assertEquals(TreeError.NO_AUTH.code(), client.call(set("/a", 1)).error());
   }
 
   @Test

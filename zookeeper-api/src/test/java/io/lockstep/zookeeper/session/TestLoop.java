@@ -4,6 +4,7 @@ import io.lockstep.http.connection.UnsentLimit;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.server.HttpOptions;
 import io.lockstep.http.server.RequestMemory;
+import io.lockstep.zookeeper.access.PortAccess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,6 +47,7 @@ final class TestLoop implements ClientLoop {
     parts =
         new SessionParts(
             node.coordinator,
+            new PortAccess(node.coordinator, node.http.context().requireAccess(), null),
             TIMEOUTS,
             new RequestMemory(memoryBytes),
             new UnsentLimit(unsentBytes),
