@@ -64,6 +64,7 @@ import io.lockstep.http.server.ServerContext;
 import io.lockstep.http.shards.ShardsResource;
 import io.lockstep.http.tree.HoldersResource;
 import io.lockstep.http.tree.NodeChangesResource;
+import io.lockstep.http.tree.NodeRevertResource;
 import io.lockstep.http.tree.NodesResource;
 import io.lockstep.http.tree.SessionsResource;
 import io.lockstep.http.tree.SizesResource;
@@ -333,7 +334,7 @@ public final class HttpService {
             new HttpWatchLoop(loop), loop.options().times().progressMillis(), coordinator, watches);
     Router router = newApiRouter(mutations, reads, hub);
     ListResource.addTo(router, reads);
-    addTreeRoutes(router, reads);
+    addTreeRoutes(router, mutations, reads);
     UsageResource usage = new UsageResource(reads, quotas());
     router
         .exact(HistoryResource.PATH, new HistoryResource(coordinator, mutations))
@@ -368,14 +369,15 @@ public final class HttpService {
         .exact(ChangesResource.PATH, new ChangesResource(reads));
   }
 
-  private static void addTreeRoutes(Router router, Reads reads) {
+  private static void addTreeRoutes(Router router, Mutations mutations, Reads reads) {
     router
         .prefix(NodesResource.PREFIX, new NodesResource(reads))
         .prefix(SizesResource.PREFIX, new SizesResource(reads))
         .prefix(HoldersResource.PREFIX, new HoldersResource(reads))
         .prefix(NodeChangesResource.PREFIX, new NodeChangesResource(reads))
-        .prefix(SessionsResource.PREFIX, new SessionsResource(reads))
-        .exact(SessionsResource.PATH, new SessionsResource(reads));
+        .prefix(NodeRevertResource.PREFIX, new NodeRevertResource(mutations, reads))
+        .prefix(SessionsResource.PREFIX, new SessionsResource(mutations, reads))
+        .exact(SessionsResource.PATH, new SessionsResource(mutations, reads));
   }
 
   private Router newApiRouter(Mutations mutations, Reads reads, WatchHub hub) {

@@ -11,11 +11,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.RenewalResult;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.SessionRefusal;
+import io.lockstep.kv.command.TreeResult;
+import io.lockstep.kv.command.TreeStep;
 import io.lockstep.kv.command.TreeStep.Create;
 import io.lockstep.kv.command.TreeWrite;
 import io.lockstep.kv.snapshot.Chunks;
@@ -137,6 +140,36 @@ class ContractTreeSessionsTest {
     assertEquals(restored.revision(), tree.node("/p").stat().pzxid());
     assertEquals(client.stat("/p").czxid(), tree.node("/p").czxid());
     assertTrue(TestSession.open(restored).id() > client.id());
+  }
+
+  @Test
+  void removedSessionKeepsItsNodesUntilItsDeadlineAndCanOnlyClose() {
+    TestMachine machine = TestMachine.newest();
+    TestSession stuck = TestSession.open(machine);
+    TestSession polite = TestSession.open(machine);
+    stuck.apply(TestSession.newNode("/lock", TreeStep.Create.EPHEMERAL));
+    Command remove = new RemoveSession(stuck.id());
+    long left = TestSession.TTL - 1_000;
+    assertEquals(
+        new TreeResult.Removed(stuck.id(), left, 1),
+        machine.after(1_000).submit("key", remove).result());
+    machine.apply(new RemoveSession(polite.id()));
+    assertEquals(new Result.Done(), polite.close());
+
+    Failure ended = new Failure.SessionRefused(SessionRefusal.ENDED);
+    Command resume =
+        new Command.ResumeSession(stuck.id(), 60_000, TestSession.PASSWORD, TestSession.ORIGIN);
+    assertEquals(new RenewalResult.Refused(ended), stuck.renew());
+    assertEquals(ended, machine.apply(resume));
+    assertEquals(
+        ended, machine.apply(stuck.command(List.of(TreeWrite.of(TestSession.delete("/lock"))))));
+    assertEquals(
+        new TreeResult.Removed(stuck.id(), 0, 1),
+        machine.after(left).submit("key", remove).result());
+    assertTrue(stuck.exists("/lock"));
+    machine.after(1).tick();
+    assertFalse(stuck.exists("/lock"));
+    assertEquals(ended, machine.apply(remove));
   }
 
   @Test

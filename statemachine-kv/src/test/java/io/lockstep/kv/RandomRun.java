@@ -8,6 +8,7 @@ import io.lockstep.kv.apply.State;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.RaiseLevel;
+import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Level;
 import io.lockstep.kv.command.RenewalResult;
@@ -168,7 +169,9 @@ final class RandomRun {
     lastRequest = request.toString();
     byte[] payload = RequestCodec.encode(request).toArray();
     // The model of the tree knows only generated values. ContractTreeTest damages its requests.
-    if (kind == 1 && !(request.command() instanceof Command.WriteTree)) {
+    boolean hasNodes =
+        request.command() instanceof Command.WriteTree || request.command() instanceof RevertNodes;
+    if (kind == 1 && !hasNodes) {
       // Keep the first byte (the format), because a replica stops at an unknown format.
       payload = RequestCodec.encode(request.proposedAt(0)).toArray();
       payload[random.nextInt(1, payload.length)] ^= (byte) (1 << random.nextInt(8));

@@ -87,7 +87,8 @@ class RandomRunTest {
   void treeMatchesTheModel() {
     SortedMap<String, Integer> counts = run(Profile.EVERYTHING.withTree(), SEEDS_OF_OTHER_PROFILES);
     if (SEEDS >= LEAST_SEEDS_FOR_COVERAGE) {
-      List<String> names = new ArrayList<>(List.of("Applied", "MOVED", "WRONG_PASSWORD"));
+      List<String> names =
+          new ArrayList<>(List.of("Applied", "Removed", "MOVED", "WRONG_PASSWORD"));
       Arrays.stream(TreeError.values()).forEach(error -> names.add(error.name()));
       for (String name : names) {
         assertTrue(

@@ -44,6 +44,7 @@ import io.lockstep.kv.command.Command.ReleaseShards;
 import io.lockstep.kv.command.Command.RemoveLatch;
 import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
+import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.RemoveWorker;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
@@ -53,6 +54,7 @@ import io.lockstep.kv.command.Command.ResizeGroup;
 import io.lockstep.kv.command.Command.ResumeSession;
 import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Command.Revert;
+import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLeaderZone;
@@ -64,6 +66,7 @@ import io.lockstep.kv.command.Command.Txn;
 import io.lockstep.kv.command.Command.Undo;
 import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.Quota;
+import io.lockstep.kv.command.RestoreBatch;
 import io.lockstep.kv.command.Role;
 import io.lockstep.raft.MemberInfo;
 import io.lockstep.raft.MembershipChange;
@@ -102,6 +105,10 @@ public final class AuditChanges {
       case DrainWorkers drain -> json -> writeDrain(json, drain, withLists);
       case RaiseLevel(int level) -> change("raise_level", "level", level);
       case RetireBackups(String schedule) -> change("retire_backups", "schedule", schedule);
+      case RemoveSession(long id) ->
+          change("remove_session", "session", "0x" + Long.toHexString(id));
+      case RevertNodes(RestoreBatch revert) ->
+          change("revert_nodes", "nodes", revert.nodes().size());
       case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> null;
       case ClaimBackup _, ReportBackup _ -> null;
       case Put _, Delete _, DeletePrefix _, Add _, Txn _ -> null;

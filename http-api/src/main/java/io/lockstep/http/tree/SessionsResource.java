@@ -1,20 +1,26 @@
 package io.lockstep.http.tree;
 
+import io.lockstep.http.request.JsonWriter;
 import io.lockstep.http.request.ProblemException;
 import io.lockstep.http.request.Problems;
+import io.lockstep.http.resource.AcceptHeader;
 import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Mutations;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.resource.Resource;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.SessionRefusal;
+import io.lockstep.kv.command.TreeResult;
 import io.lockstep.kv.command.Verb;
 import io.lockstep.kv.map.MapCursor;
 import io.lockstep.kv.map.OrderedMap;
 import io.lockstep.kv.tree.Session;
 import io.lockstep.kv.tree.Znode;
+import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +37,11 @@ public final class SessionsResource implements Resource {
 
   static final Need TO_READ = Need.on(ObjectKind.LEASE, Verb.READ);
 
+  private final Mutations mutations;
   private final Reads reads;
 
-  public SessionsResource(Reads reads) {
+  public SessionsResource(Mutations mutations, Reads reads) {
+    this.mutations = mutations;
     this.reads = reads;
   }
 
@@ -45,9 +53,10 @@ public final class SessionsResource implements Resource {
     }
     switch (exchange.method()) {
       case "GET", "HEAD" -> show(exchange);
+      case "DELETE" -> remove(exchange);
       default -> {
         exchange.route("tree-sessions");
-        AllowedMethods.notAllowed(exchange, "GET, HEAD");
+        AllowedMethods.notAllowed(exchange, "GET, HEAD, DELETE");
       }
     }
   }
@@ -98,6 +107,25 @@ public final class SessionsResource implements Resource {
                 Problems.of(new Failure.SessionRefused(SessionRefusal.ENDED), null));
           }
           new Ephemerals(reader, session, after, limit).run();
+        });
+  }
+
+  private void remove(Exchange exchange) {
+    exchange.route("DELETE /v1/tree/sessions/{id}");
+    exchange.refuseBody();
+    AcceptHeader.json(exchange);
+    long id = idOf(exchange);
+    exchange.query().finish();
+    mutations.submit(
+        exchange,
+        new RemoveSession(id),
+        Bytes.EMPTY,
+        (x, applied, result) -> {
+          var removed = Mutations.expect(TreeResult.Removed.class, result);
+          JsonWriter json = x.json().begin().field("id", TreeTargets.sessionText(id));
+          json.field("expires_in_ms", removed.expiresInMillis())
+              .field("ephemeral_count", removed.ephemerals());
+          x.answer(200, applied.revision(), json.field("revision", applied.revision()).end());
         });
   }
 

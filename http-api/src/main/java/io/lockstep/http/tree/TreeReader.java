@@ -10,8 +10,10 @@ import io.lockstep.http.resource.AllowedMethods;
 import io.lockstep.http.resource.ListResponse;
 import io.lockstep.http.resource.Reads;
 import io.lockstep.http.server.Exchange;
+import io.lockstep.http.server.RequestIdentity;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
+import io.lockstep.kv.apply.NodeRevertPlan;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
@@ -20,6 +22,7 @@ import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.SubtreeSize;
 import io.lockstep.kv.tree.Znode;
 import io.lockstep.kv.work.WorkMeter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -37,7 +40,12 @@ final class TreeReader {
   private TreeReader(Exchange exchange, KvView view, List<Identity> identities) {
     this.exchange = exchange;
     this.view = view;
-    this.access = view.treeAccess(exchange.identity().get().principal().text(), identities);
+    RequestIdentity client = exchange.identity();
+    List<Identity> all = new ArrayList<>(identities);
+    if (client.get().isAuthenticated() && client.permissions(view).isKnown()) {
+      all.add(Identity.ofUser(client.user()));
+    }
+    this.access = view.treeAccess(client.get().principal().text(), List.copyOf(all));
   }
 
   /** Checks the method and the media type of a request that only reads. */
@@ -109,6 +117,11 @@ final class TreeReader {
   /** Whether the roles and an ACL let the client read a path. */
   boolean mayRead(String path, Acl acl) {
     return roleAllows(path) && access.aclAllows(TreeAccess.Action.READ, path, acl, meter);
+  }
+
+  /** Plans a revert from the path {@code from} on. */
+  NodeRevertPlan plan(NodeRevertPlan.Target target, String from) {
+    return new NodeRevertPlan(view.events(), view.tree(), access, target, from, meter);
   }
 
   SubtreeSize sizeOf(Znode node) {

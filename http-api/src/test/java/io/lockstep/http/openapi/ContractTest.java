@@ -445,7 +445,7 @@ class ContractTest {
                     operation ->
                         operation.method().equals("GET")
                             || hasTag(operation, "watches")
-                            || operation.id().equals("signShard")
+                            || List.of("signShard", "revertNodes").contains(operation.id())
                             || hasTag(operation, "users")
                             || operation.id().equals("upgradeCluster"))
                 .toList();

@@ -540,6 +540,8 @@ final class StateScript {
     request(410, "GET", "/v1/kv?key_b64=YQ&at_revision=2", "");
     request(410, "GET", "/v1/revert/a?to_revision=2", "");
     request(410, "POST", "/v1/revert/a", RevertScript.body(2, 2));
+    request(410, "GET", "/v1/tree/revert/a?to_revision=2", "");
+    request(410, "POST", "/v1/tree/revert/a", RevertScript.body(2, 2));
     request(410, "GET", "/v1/undo/2", "");
     request(410, "POST", "/v1/undo/2", "");
     request(410, "GET", "/v1/watch/for-ever?from=2", "");

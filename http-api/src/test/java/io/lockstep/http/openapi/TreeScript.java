@@ -1,6 +1,7 @@
 package io.lockstep.http.openapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockstep.http.fixture.Compaction;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.tree.TreeWriter;
 import io.lockstep.kv.tree.Acl;
@@ -22,7 +23,7 @@ final class TreeScript {
     client.create("/app", "1");
     client.create("/app/secret", "s", TreeWriter.ONLY_ANN);
     client.createEphemeral("/app/leader", Acl.OPEN.entries());
-    client.create("/app/old", "1");
+    long good = client.create("/app/old", "1");
     client.set("/app", "2");
     client.setAcl("/app/old", TreeWriter.ONLY_ANN);
     client.delete("/app/old");
@@ -37,7 +38,28 @@ final class TreeScript {
     request(200, "GET", "sessions", "");
     request(200, "GET", "sessions/" + client.id(), "");
     request(404, "GET", "sessions/0x0", "");
+    revert(client, good);
+    request(200, "DELETE", "sessions/" + client.id(), "");
+    request(404, "DELETE", "sessions/0x0", "");
     client.close();
+  }
+
+  private void revert(TreeWriter client, long good) throws IOException {
+    long seen = request(200, "GET", "revert/app?to=" + good, "").get("revision").asLong();
+    request(200, "POST", "revert/app", RevertScript.body(good, seen));
+    request(422, "POST", "revert/", RevertScript.body(good, seen));
+    request(422, "POST", "revert/app", RevertScript.body(good, seen + 1_000));
+    request(422, "GET", "revert/app?to_revision=" + (seen + 1_000), "");
+
+    // The large node keeps the history within its share of the quota, so that it is not compacted.
+    client.create("/large", "x".repeat(500 << 10));
+    long full = client.set("/app", "x".repeat(20 << 10));
+    long emptied = client.set("/app", "");
+    long quota = node.coordinator.view().limits().quotaBytes();
+    Compaction.setQuota(node, node.coordinator.view().usedBytes());
+    request(507, "POST", "revert/app", RevertScript.body(full, emptied));
+    Compaction.setQuota(node, quota);
+    client.delete("/large");
   }
 
   private JsonNode request(int status, String method, String route, String body, String... headers)

@@ -41,6 +41,7 @@ import io.lockstep.kv.command.Command.ReleaseShards;
 import io.lockstep.kv.command.Command.RemoveLatch;
 import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
+import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.RemoveWorker;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
@@ -50,6 +51,7 @@ import io.lockstep.kv.command.Command.ResizeGroup;
 import io.lockstep.kv.command.Command.ResumeSession;
 import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Command.Revert;
+import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLeaderZone;
@@ -151,6 +153,7 @@ public final class Authorization {
       case GiveBackShards _, DrainWorkers _ -> missingNeed(command);
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ ->
           missingNeed(command);
+      case RemoveSession _, RevertNodes _ -> missingNeed(command);
       case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> missingNeed(command);
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> missingNeed(command);
       case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> missingNeed(command);

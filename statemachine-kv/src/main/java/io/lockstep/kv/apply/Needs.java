@@ -1,5 +1,6 @@
 package io.lockstep.kv.apply;
 
+import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.Add;
 import io.lockstep.kv.command.Command.AdvanceFence;
@@ -36,12 +37,14 @@ import io.lockstep.kv.command.Command.ReleaseAfter;
 import io.lockstep.kv.command.Command.RemoveLatch;
 import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
+import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
 import io.lockstep.kv.command.Command.ReportBackup;
 import io.lockstep.kv.command.Command.ReserveIds;
 import io.lockstep.kv.command.Command.ResumeSession;
 import io.lockstep.kv.command.Command.RetireBackups;
+import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLeaderZone;
@@ -62,6 +65,7 @@ import io.lockstep.kv.command.Need;
 import io.lockstep.kv.command.ObjectKind;
 import io.lockstep.kv.command.Operation;
 import io.lockstep.kv.command.Renewal;
+import io.lockstep.kv.command.RestoreBatch;
 import io.lockstep.kv.command.ShardName;
 import io.lockstep.kv.command.Transaction;
 import io.lockstep.kv.command.Verb;
@@ -174,14 +178,25 @@ public final class Needs {
       case OfLatchesAndPeriods latchOrPeriod -> latchOrPeriod(latchOrPeriod);
       case Compact _, EtcdCompact _, SetLimits _, RaiseLevel _, RaiseRevision _, SetLeaderZone _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
-      // A refused write must not stop the next, so TreeSteps checks each step by itself.
-      case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> {}
+      case Command.OfTree tree -> tree(tree);
       case ClaimBackup _, ReportBackup _ -> out.accept(Need.on(ObjectKind.BACKUP, Verb.READ));
       case Command.SetQuota _, RetireBackups _ ->
           out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
       case ChangeAccess _ -> out.accept(Need.on(ObjectKind.USER, Verb.ADMIN));
       case ConfirmWaiter _, ServerAlive _, ServerGone _ -> out.accept(new Need.OnlyNodes());
       case AnnounceAddress _, PublishKey _, FirstQuota _ -> out.accept(new Need.OnlyNodes());
+    }
+  }
+
+  private void tree(Command.OfTree command) {
+    switch (command) {
+      // A refused write must not stop the next, so TreeSteps checks each step by itself.
+      case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> {}
+      case RemoveSession _ -> out.accept(Need.on(ObjectKind.LEASE, Verb.ADMIN));
+      case RevertNodes(RestoreBatch revert) -> {
+        subtree(Verb.READ, revert.path());
+        subtree(Verb.WRITE, revert.path());
+      }
     }
   }
 
@@ -300,6 +315,10 @@ public final class Needs {
     if (returnsValue) {
       key(Verb.READ, key);
     }
+  }
+
+  private void subtree(Verb verb, String path) {
+    out.accept(new Need.OnRange(ObjectKind.TREE, verb, TreeAccess.subtree(path)));
   }
 
   private void keys(Verb verb, KeyRange range) {

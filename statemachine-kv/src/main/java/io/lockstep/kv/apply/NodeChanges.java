@@ -9,36 +9,45 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes nodes without any check, and adds the event of each change. */
 final class NodeChanges {
+  /** The origin of a change; {@code session} is 0 unless a session has caused it. */
+  record Writer(long session, String address) {
+    static final Writer CLUSTER = new Writer(0, "");
+
+    static Writer of(Session session) {
+      return new Writer(session.id(), session.connection().origin().address());
+    }
+  }
+
   private NodeChanges() {}
 
-  static void add(Draft draft, Znode parent, Znode node, Session writer) {
+  static void add(Draft draft, Znode parent, Znode node, Writer writer) {
     draft.meter.change(parent.key());
     draft.tree = draft.tree.withChild(parent, node);
     ObjectBudget.chargeNode(draft, node.key(), 0, node.weightBytes());
     report(draft, NodeChange.CREATED, node, parent.acl(), null, writer);
   }
 
-  static void replace(Draft draft, NodeChange change, Znode before, Znode after, Session writer) {
+  static void replace(Draft draft, NodeChange change, Znode before, Znode after, Writer writer) {
     draft.tree = draft.tree.replace(before, after);
     ObjectBudget.chargeNode(draft, after.key(), before.weightBytes(), after.weightBytes());
     Znode previous = change == NodeChange.ACL_SET ? before.withoutData() : before;
     report(draft, change, after, Acl.OPEN, previous, writer);
   }
 
-  /** Removes a node without children. {@code session} is null if the node was due. */
-  static void remove(Draft draft, Znode node, NodeChange change, @Nullable Session session) {
+  /** Removes a node without children. */
+  static void remove(Draft draft, Znode node, NodeChange change, Writer writer) {
     Znode parent = draft.tree.parentOf(node.path());
     draft.meter.change(parent.key());
     draft.tree = draft.tree.withoutChild(parent, node, draft.nextRevision(), draft.now);
     ObjectBudget.chargeNode(draft, node.key(), node.weightBytes(), 0);
-    report(draft, change, node, parent.acl(), node, session);
+    report(draft, change, node, parent.acl(), node, writer);
   }
 
   /** Removes a step of the containers and the nodes with a TTL that are due, a revision each. */
   static void removeDue(Draft draft, ExpiryStep step) {
     Znode node = draft.tree.firstDue();
     while (node != null && draft.rules.due(draft.now, node.dueMillis()) && step.take(1)) {
-      remove(draft, node, NodeChange.ENDED, null);
+      remove(draft, node, NodeChange.ENDED, Writer.CLUSTER);
       draft.closeRevision();
       node = draft.tree.firstDue();
     }
@@ -50,7 +59,7 @@ final class NodeChanges {
       Znode node,
       Acl parentAcl,
       @Nullable Znode previous,
-      @Nullable Session session) {
+      Writer writer) {
     NodeEvent before = draft.lastNodeEvent();
     boolean repeats = before != null && before.parentAcl().equals(parentAcl);
     draft.meter.change(node.key());
@@ -61,12 +70,12 @@ final class NodeChanges {
         new NodeEvent(
             change,
             node.path(),
-            node.kind(),
+            previous == null ? node.kind() : previous.kind(),
             node.acl(),
             parentAcl,
             repeats,
             previous,
-            session == null ? 0 : session.id(),
-            session == null ? "" : session.connection().origin().address()));
+            writer.session,
+            writer.address));
   }
 }

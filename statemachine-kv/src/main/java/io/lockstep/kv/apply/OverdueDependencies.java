@@ -3,7 +3,9 @@ package io.lockstep.kv.apply;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.CloseSession;
 import io.lockstep.kv.command.Command.OpenSession;
+import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.ResumeSession;
+import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.Compare;
 import io.lockstep.kv.command.GrantReference;
@@ -410,7 +412,8 @@ final class OverdueDependencies {
   /** A command depends only on its own session: it is safe that other nodes end late. */
   private void sessionOf(Command.OfTree command) {
     switch (command) {
-      case OpenSession _ -> {}
+      case OpenSession _, RevertNodes _ -> {}
+      case RemoveSession remove -> session(remove.session());
       case ResumeSession resume -> session(resume.session());
       case CloseSession close -> session(close.session());
       case WriteTree write -> session(write.session());

@@ -39,6 +39,7 @@ import io.lockstep.kv.command.Command.ReleaseShards;
 import io.lockstep.kv.command.Command.RemoveLatch;
 import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
+import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.RemoveWorker;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
@@ -48,6 +49,7 @@ import io.lockstep.kv.command.Command.ResizeGroup;
 import io.lockstep.kv.command.Command.ResumeSession;
 import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Command.Revert;
+import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLeaderZone;
@@ -72,6 +74,7 @@ import io.lockstep.kv.primitive.LatchOnceTable;
 import io.lockstep.kv.shard.ShardGrant;
 import io.lockstep.kv.shard.ShardGroup;
 import io.lockstep.kv.shard.ShardWorker;
+import io.lockstep.kv.tree.Session;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -117,7 +120,8 @@ public final class Removals {
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> false;
       case CloseSession close -> state.tree().session(close.session()) != null;
       case WriteTree write -> deletesNode(state, write);
-      case OpenSession _, ResumeSession _ -> false;
+      case RemoveSession remove -> isRemovable(state, remove.session());
+      case OpenSession _, ResumeSession _, RevertNodes _ -> false;
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> false;
       case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> false;
       case SetLeaderZone _, ChangeAccess _, RaiseRevision _, RaiseLevel _ -> false;
@@ -125,6 +129,11 @@ public final class Removals {
   }
 
   /** Looks only at the first write, because the command may stop after it. */
+  private static boolean isRemovable(State state, long id) {
+    Session session = state.tree().session(id);
+    return session != null && !state.leases().require(session.lease()).isOfRemovedSession();
+  }
+
   private static boolean deletesNode(State state, WriteTree command) {
     return command.onlyRemoves()
         && command.writes().getFirst().steps().stream()

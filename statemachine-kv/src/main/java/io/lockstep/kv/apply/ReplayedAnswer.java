@@ -31,11 +31,13 @@ import io.lockstep.kv.command.Result.TtlKeyPut;
 import io.lockstep.kv.command.Result.TxnDone;
 import io.lockstep.kv.command.Result.WorkerLeased;
 import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.command.TreeResult;
 import io.lockstep.kv.lease.HolderSearch;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.lock.Grant;
 import io.lockstep.kv.lock.Lock;
 import io.lockstep.kv.primitive.StoredAnswer;
+import io.lockstep.kv.tree.Session;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.Invariant;
 import java.util.ArrayList;
@@ -163,6 +165,8 @@ public final class ReplayedAnswer {
       case TxnDone done ->
           new TxnDone(done.then(), done.results().stream().map(this::step).toList());
       case Renewed renewed -> renewed(renewed);
+      case TreeResult.Removed(long id, long _, int ephemerals) ->
+          new TreeResult.Removed(id, sessionTimeLeft(id), ephemerals);
       case Result.OfGroup group -> ofGroup(group);
       case Failure.WorkerExists(LeaseId id, long _) -> new Failure.WorkerExists(id, timeLeft(id));
       case Proclaimed(LockName name, long token) -> {
@@ -211,6 +215,11 @@ public final class ReplayedAnswer {
       case Result.ShardsGivenBack unchanged -> unchanged;
       case Result.WorkersDrained unchanged -> unchanged;
     };
+  }
+
+  private long sessionTimeLeft(long id) {
+    Session session = state.tree().session(id);
+    return session == null ? 0 : expiresIn(state.leases().require(session.lease()));
   }
 
   /** The remaining time of a lease; 0 if it has ended. */

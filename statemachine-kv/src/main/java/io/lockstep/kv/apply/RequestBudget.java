@@ -39,6 +39,7 @@ import io.lockstep.kv.command.Command.ReleaseShards;
 import io.lockstep.kv.command.Command.RemoveLatch;
 import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
+import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.RemoveWorker;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
@@ -48,6 +49,7 @@ import io.lockstep.kv.command.Command.ResizeGroup;
 import io.lockstep.kv.command.Command.ResumeSession;
 import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Command.Revert;
+import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLeaderZone;
@@ -100,7 +102,7 @@ final class RequestBudget {
       case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _, DeleteGroup _ -> REFUSED;
       case GiveBackShards _, DrainWorkers _ -> REFUSED;
       case ServerAlive _, AnnounceAddress _, PublishKey _, FirstQuota _ -> REFUSED;
-      case OpenSession _, ResumeSession _ -> REFUSED;
+      case OpenSession _, ResumeSession _, RemoveSession _, RevertNodes _ -> REFUSED;
       // The first ends one object. TreeWrites gives each write a budget of its own.
       case CloseSession _, WriteTree _ -> null;
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> REFUSED;

@@ -3,12 +3,15 @@ package io.lockstep.kv.apply;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.CloseSession;
 import io.lockstep.kv.command.Command.OpenSession;
+import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.ResumeSession;
+import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.SessionRefused;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.RenewalResult;
+import io.lockstep.kv.command.RestoreBatch;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.SessionRefusal;
 import io.lockstep.kv.command.TreeCodec;
@@ -25,7 +28,7 @@ import io.lockstep.raft.bytes.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Opens, resumes, renews and ends the sessions of ZooKeeper's clients. */
+/** Opens, resumes, renews, removes and ends the sessions of ZooKeeper's clients. */
 final class SessionCommands {
   private SessionCommands() {}
 
@@ -34,8 +37,10 @@ final class SessionCommands {
       case OpenSession open -> open(draft, open, principal);
       case ResumeSession resume -> resume(draft, resume);
       case CloseSession close -> close(draft, close);
+      case RemoveSession remove -> remove(draft, remove.session());
+      case RevertNodes(RestoreBatch revert) -> NodeReverts.apply(draft, revert, principal);
       case WriteTree write -> {
-        Failure refusal = refusalOfConnection(draft, write.session(), write.connection());
+        Failure refusal = refusalToServe(draft, write.session(), write.connection());
         yield refusal == null ? writeOnce(draft, write, principal) : refusal;
       }
     };
@@ -84,7 +89,7 @@ final class SessionCommands {
 
   private static Result resume(Draft draft, ResumeSession resume) {
     Session session = draft.tree.session(resume.session());
-    if (session == null) {
+    if (session == null || isRemoved(draft, session.id())) {
       return new SessionRefused(SessionRefusal.ENDED);
     }
     if (!session.passwordHash().equals(resume.passwordHash())) {
@@ -131,11 +136,28 @@ final class SessionCommands {
     return new Result.Done();
   }
 
+  private static Result remove(Draft draft, long id) {
+    Session session = draft.tree.session(id);
+    if (session == null) {
+      return new SessionRefused(SessionRefusal.ENDED);
+    }
+    Lease lease = draft.leases.require(session.lease()).ofRemovedSession();
+    draft.meter.change(1);
+    draft.leases = draft.leases.with(lease);
+    return new TreeResult.Removed(
+        id, lease.expiresInMillis(draft.now), session.ephemerals().size());
+  }
+
+  private static boolean isRemoved(Draft draft, long id) {
+    return draft.tree.session(id) != null
+        && draft.leases.require(Session.leaseOf(id)).isOfRemovedSession();
+  }
+
   /** Ends the session of a lease, and deletes its nodes. The caller closes the revision. */
   static void end(Draft draft, Lease lease) {
     Session session = draft.tree.sessions().require(lease.id().index());
     for (Znode node : draft.tree.ephemeralsOf(session)) {
-      NodeChanges.remove(draft, node, NodeChange.ENDED, session);
+      NodeChanges.remove(draft, node, NodeChange.ENDED, NodeChanges.Writer.of(session));
     }
     draft.tree = draft.tree.withoutSession(session.id());
     draft.endLease(lease, draft.currentRevision());
@@ -149,10 +171,17 @@ final class SessionCommands {
   }
 
   private static @Nullable Failure refusalToRenew(Draft draft, long id, long connection) {
-    Failure refusal = refusalOfConnection(draft, id, connection);
+    Failure refusal = refusalToServe(draft, id, connection);
     return refusal != null || SessionOwners.mayExtend(draft, draft.tree.sessions().require(id))
         ? refusal
         : new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
+  }
+
+  /** A removed session can only close. */
+  private static @Nullable Failure refusalToServe(Draft draft, long id, long connection) {
+    return isRemoved(draft, id)
+        ? new SessionRefused(SessionRefusal.ENDED)
+        : refusalOfConnection(draft, id, connection);
   }
 
   private static @Nullable Failure refusalOfConnection(Draft draft, long id, long connection) {

@@ -88,7 +88,7 @@ final class TreeSteps {
         TreeError.QUOTA_EXCEEDED);
     Acl shared = acl.equals(parent.acl()) ? parent.acl() : acl;
     Znode node = Znode.create(path, create.data(), shared, lifetime, draft.nextRevision(), time());
-    NodeChanges.add(draft, parent, node, session);
+    NodeChanges.add(draft, parent, node, writer());
     return new StepResult(path, node.stat());
   }
 
@@ -124,7 +124,7 @@ final class TreeSteps {
     Znode node = node(path);
     requireVersion(node.content().version(), delete.version());
     require(node.children().count() == 0, TreeError.NOT_EMPTY);
-    NodeChanges.remove(draft, node, NodeChange.DELETED, session());
+    NodeChanges.remove(draft, node, NodeChange.DELETED, writer());
     return StepResult.NONE;
   }
 
@@ -133,7 +133,7 @@ final class TreeSteps {
     Znode node = node(Action.SET_DATA, set.path());
     requireVersion(node.content().version(), set.version());
     Znode changed = node.withData(set.data(), draft.nextRevision(), time(), draft.now);
-    NodeChanges.replace(draft, NodeChange.DATA_SET, node, changed, session());
+    NodeChanges.replace(draft, NodeChange.DATA_SET, node, changed, writer());
     return new StepResult("", changed.stat());
   }
 
@@ -143,7 +143,7 @@ final class TreeSteps {
     Znode node = node(Action.SET_ACL, set.path());
     requireVersion(node.aversion(), set.version());
     Znode changed = node.withAcl(acl);
-    NodeChanges.replace(draft, NodeChange.ACL_SET, node, changed, session());
+    NodeChanges.replace(draft, NodeChange.ACL_SET, node, changed, writer());
     return new StepResult("", changed.stat());
   }
 
@@ -175,6 +175,10 @@ final class TreeSteps {
       throw new Refusal(TreeError.NO_NODE);
     }
     return node;
+  }
+
+  private NodeChanges.Writer writer() {
+    return NodeChanges.Writer.of(session());
   }
 
   private Session session() {

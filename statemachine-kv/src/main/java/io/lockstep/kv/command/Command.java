@@ -292,10 +292,7 @@ public sealed interface Command {
    */
   record ServerAlive(Server server) implements Command {}
 
-  /**
-   * Reports that the process of a node has ended. This ends its acquire requests, except those with
-   * {@code keepWaiting}.
-   */
+  /** Reports the end of a node's process. Its acquires without {@code keepWaiting} end. */
   record ServerGone(Server server) implements Command {}
 
   /** Announces the URL at which clients reach a member. */
@@ -398,10 +395,7 @@ public sealed interface Command {
    */
   record FinishOnce(Bytes name, long token) implements OfLatchesAndPeriods {}
 
-  /**
-   * Forgets which periods of a name are done, so that each can be claimed again. Refused while a
-   * period of the name is claimed.
-   */
+  /** Lets all finished periods of a name be claimed again. Refused while one is claimed. */
   record RemoveOnce(Bytes name) implements OfLatchesAndPeriods {}
 
   /** Commands for a schedule of backups. Its name must pass {@link BackupLimits#isName}. */
@@ -416,7 +410,7 @@ public sealed interface Command {
   /** Forgets a schedule. The next claim creates it again. */
   record RetireBackups(String schedule) implements OfBackups {}
 
-  /** Commands of ZooKeeper's clients. Each can fail with {@link Failure.SessionRefused}. */
+  /** Commands for ZooKeeper's tree. Those of a session can get {@link Failure.SessionRefused}. */
   sealed interface OfTree extends Command {}
 
   /**
@@ -437,10 +431,7 @@ public sealed interface Command {
   record ResumeSession(long session, int timeoutMillis, Bytes passwordHash, SessionOrigin origin)
       implements OfTree {}
 
-  /**
-   * Ends a session, and deletes its ephemeral nodes in one revision. The result is {@link
-   * Result.Done}.
-   */
+  /** Ends a session and its ephemeral nodes in one revision, with {@link Result.Done}. */
   record CloseSession(long session, long connection) implements OfTree {}
 
   /**
@@ -480,6 +471,12 @@ public sealed interface Command {
       return writes.stream().allMatch(TreeWrite::onlyRemoves);
     }
   }
+
+  /** Refuses the session's renewals, resumes and writes from now on. Its deadline stays. */
+  record RemoveSession(long session) implements OfTree {}
+
+  /** Restores nodes in one revision. The result is {@link Result.Reverted}. */
+  record RevertNodes(RestoreBatch batch) implements OfTree {}
 
   /** Commands for a group of shards. */
   sealed interface OfShards extends Command {
@@ -533,9 +530,7 @@ public sealed interface Command {
   /** Deletes a group. Refused while one of its workers has a lease. */
   record DeleteGroup(Bytes group) implements OfShards {}
 
-  /**
-   * Removes the history up to {@code revision}, but keeps the revisions that the limits require.
-   */
+  /** Removes the history up to {@code revision}, except the revisions that the limits keep. */
   record Compact(long revision) implements Command {}
 
   /**
@@ -588,9 +583,6 @@ public sealed interface Command {
   /** Sets the quota of a new cluster. A cluster that has a quota keeps it. */
   record FirstQuota(long bytes) implements Command {}
 
-  /**
-   * Raises the cluster's {@link Level}, so that all members apply later entries under its rules.
-   * Never lowers the level.
-   */
+  /** Raises the {@link Level} whose rules apply to all later entries. Never lowers it. */
   record RaiseLevel(int level) implements Command {}
 }

@@ -57,6 +57,7 @@ import io.lockstep.kv.command.Command.ReleaseShards;
 import io.lockstep.kv.command.Command.RemoveLatch;
 import io.lockstep.kv.command.Command.RemoveOnce;
 import io.lockstep.kv.command.Command.RemovePool;
+import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.RemoveWorker;
 import io.lockstep.kv.command.Command.Renew;
 import io.lockstep.kv.command.Command.RenewWithTtl;
@@ -66,6 +67,7 @@ import io.lockstep.kv.command.Command.ResizeGroup;
 import io.lockstep.kv.command.Command.ResumeSession;
 import io.lockstep.kv.command.Command.RetireBackups;
 import io.lockstep.kv.command.Command.Revert;
+import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Command.ServerAlive;
 import io.lockstep.kv.command.Command.ServerGone;
 import io.lockstep.kv.command.Command.SetLeaderZone;
@@ -227,7 +229,8 @@ public record CommandTraits(
     return switch (command) {
       case OpenSession _ -> row(15, FIFTH, ACQUIRE, GROWS, BY_MODE);
       case ResumeSession _ -> row(15, FIFTH, RENEW, RENEWS, BY_MODE);
-      case CloseSession _ -> row(15, FIFTH, RENEW, RELEASES, BY_MODE);
+      case CloseSession _, RemoveSession _ -> row(15, FIFTH, RENEW, RELEASES, BY_MODE);
+      case RevertNodes _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
       case WriteTree c when c.onlyRemoves() -> row(15, FIFTH, REMOVE, DELETES, BY_MODE);
       case WriteTree _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
     };

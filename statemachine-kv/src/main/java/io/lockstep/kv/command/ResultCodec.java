@@ -140,7 +140,8 @@ public final class ResultCodec {
           ShardCodec.GIVEN_BACK,
           ShardCodec.DRAINED ->
           ShardCodec.readSuccess(tag, in);
-      case TreeCodec.CONNECTED, TreeCodec.WRITTEN -> TreeCodec.readResult(tag, in);
+      case TreeCodec.CONNECTED, TreeCodec.WRITTEN, TreeCodec.REMOVED ->
+          TreeCodec.readResult(tag, in);
       default -> FailureCodec.read(tag, in);
     };
   }

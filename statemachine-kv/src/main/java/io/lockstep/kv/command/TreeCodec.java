@@ -2,7 +2,9 @@ package io.lockstep.kv.command;
 
 import io.lockstep.kv.command.Command.CloseSession;
 import io.lockstep.kv.command.Command.OpenSession;
+import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.ResumeSession;
+import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Command.WriteTree;
 import io.lockstep.kv.command.WriteOutcome.StepResult;
 import io.lockstep.raft.bytes.ByteReader;
@@ -24,9 +26,12 @@ public final class TreeCodec {
   static final int CLOSE = 152;
   static final int WRITE = 153;
 
+  static final int REMOVE = 156;
+  static final int REVERT = 157;
   static final int CONNECTED = 240;
   static final int WRITTEN = 241;
   static final int REFUSED = 242;
+  static final int REMOVED = 246;
 
   private static final List<TreeError> ERRORS = List.of(TreeError.values());
   private static final List<SessionRefusal> REFUSALS = List.of(SessionRefusal.values());
@@ -42,10 +47,11 @@ public final class TreeCodec {
           write(out.u8(RESUME).i64(session).varint(timeout).bytes(hash), origin);
       case CloseSession(long session, long connection) ->
           out.u8(CLOSE).varint(session).varint(connection);
+      case RemoveSession(long session) -> out.u8(REMOVE).i64(session);
+      case RevertNodes(RestoreBatch revert) -> NodeRevertCodec.write(out.u8(REVERT), revert);
       case WriteTree tree -> {
         out.u8(WRITE).varint(tree.session()).varint(tree.connection()).varint(tree.sequence());
-        out.varint(tree.identities().size());
-        tree.identities().forEach(identity -> out.text(identity.scheme()).text(identity.id()));
+        writeIdentities(out, tree.identities());
         out.varint(tree.writes().size());
         for (TreeWrite write : tree.writes()) {
           out.varint(write.steps().size());
@@ -61,14 +67,20 @@ public final class TreeCodec {
       case RESUME -> new ResumeSession(in.i64(), timeout(in), passwordHash(in), origin(in));
       case CLOSE -> new CloseSession(in.varint(), in.varint());
       case WRITE ->
-          new WriteTree(
-              in.varint(),
-              in.varint(),
-              in.varint(),
-              list(in, TreeLimits.IDENTITIES_MAX, TreeCodec::identityOfClient),
-              writes(in));
+          new WriteTree(in.varint(), in.varint(), in.varint(), identities(in), writes(in));
+      case REMOVE -> new RemoveSession(in.i64());
+      case REVERT -> NodeRevertCodec.read(in);
       default -> throw new Malformed("unknown command " + tag);
     };
+  }
+
+  static void writeIdentities(ByteWriter out, List<Identity> identities) {
+    out.varint(identities.size());
+    identities.forEach(identity -> out.text(identity.scheme()).text(identity.id()));
+  }
+
+  static List<Identity> identities(ByteReader in) {
+    return list(in, TreeLimits.IDENTITIES_MAX, TreeCodec::identityOfClient);
   }
 
   private static Identity identityOfClient(ByteReader in) {
@@ -115,6 +127,8 @@ public final class TreeCodec {
     switch (result) {
       case TreeResult.Connected(long session, long connection, int timeout) ->
           out.u8(CONNECTED).varint(session).varint(connection).varint(timeout);
+      case TreeResult.Removed(long session, long expiresIn, int ephemerals) ->
+          out.u8(REMOVED).varint(session).varint(expiresIn).varint(ephemerals);
       case TreeResult.Written(List<WriteOutcome> outcomes) -> {
         out.u8(WRITTEN).varint(outcomes.size());
         outcomes.forEach(outcome -> writeOutcome(out.varint(outcome.revision()), outcome));
@@ -142,6 +156,9 @@ public final class TreeCodec {
   }
 
   static TreeResult readResult(int tag, ByteReader in) {
+    if (tag == REMOVED) {
+      return new TreeResult.Removed(in.varint(), in.varint(), (int) FieldCodec.number(in, ANY));
+    }
     return tag == CONNECTED
         ? new TreeResult.Connected(in.varint(), in.varint(), timeout(in))
         : new TreeResult.Written(list(in, TreeLimits.WRITES_MAX, TreeCodec::outcome));
@@ -251,7 +268,7 @@ public final class TreeCodec {
     return hash;
   }
 
-  private static <T> List<T> list(ByteReader in, int max, Function<ByteReader, T> element) {
+  static <T> List<T> list(ByteReader in, int max, Function<ByteReader, T> element) {
     List<T> elements = new ArrayList<>();
     for (int left = FieldCodec.count(in, max); left > 0; left--) {
       elements.add(element.apply(in));

@@ -13,6 +13,13 @@ public sealed interface TreeResult extends Result.OfTree {
   record Connected(long session, long connection, int timeoutMillis) implements TreeResult {}
 
   /**
+   * An operator has removed the session.
+   *
+   * @param expiresInMillis the time after which its ephemeral nodes are deleted
+   */
+  record Removed(long session, long expiresInMillis, int ephemerals) implements TreeResult {}
+
+  /**
    * The outcomes of the first writes of a command, at least of one. The writes behind them have had
    * no effect: submit them again.
    */

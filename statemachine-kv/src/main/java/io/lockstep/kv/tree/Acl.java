@@ -102,13 +102,33 @@ public final class Acl {
         .toList();
   }
 
+  /** The ACL with exactly these entries, as a node has had it; null if no node can have it. */
+  public static @Nullable Acl stored(List<AclEntry> entries, WorkMeter meter) {
+    if (entries.isEmpty() || entries.size() > TreeLimits.ACL_ENTRIES_MAX) {
+      return null;
+    }
+    for (AclEntry entry : entries) {
+      meter.visit(10L + entry.identity().id().length() / 8);
+      // The identities that have replaced the scheme auth can have any form.
+      Identity named = entry.identity();
+      if (!(isProved(named) ? fits(named.id()) : isValid(named))) {
+        return null;
+      }
+    }
+    return of(entries);
+  }
+
+  private static boolean fits(String id) {
+    return Bytes.utf8(id).length() <= TreeLimits.ID_BYTES_MAX;
+  }
+
   private static boolean isProved(Identity identity) {
     return identity.scheme().equals(Identity.DIGEST) || identity.scheme().equals(Identity.X509);
   }
 
   private static boolean isValid(Identity identity) {
     String id = identity.id();
-    return Bytes.utf8(id).length() <= TreeLimits.ID_BYTES_MAX
+    return fits(id)
         && switch (identity.scheme()) {
           case Identity.WORLD -> identity.equals(Identity.ANYONE);
           case Identity.DIGEST -> hasTwoParts(id);

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * One change of a node. The history has it as an {@code Event.OfNode}, which watches of keys and
  * topics do not report. It has no new data: the next change or the tree has that.
  *
+ * @param kind of the node before the change, unless it was created
  * @param acl of the node after the change, or before its removal. A watch of the node reports the
  *     change only to a client that this ACL lets read
  * @param parentAcl the same for a watch of the parent's children; {@link Acl#OPEN} if the children
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     parentAcl}, which then is counted and stored only once
  * @param previous the node before the change, without data if only its ACL was set; null if it was
  *     created
- * @param session the session that has written or ended; 0 if the node was due
- * @param address of that session's client; empty if the node was due
+ * @param session the session that has written or ended; 0 if the node was due or reverted
+ * @param address of the client; empty if the node was due
  */
 public record NodeEvent(
     NodeChange change,

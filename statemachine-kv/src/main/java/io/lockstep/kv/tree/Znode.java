@@ -121,6 +121,36 @@ public record Znode(
     return new Znode(key, czxid, ctime, content, changed, next(aversion), children, lifetime);
   }
 
+  /** This node with a version above {@code used}, which is -1 for none. */
+  public Znode withVersionAbove(int used) {
+    int version = above(content.version, used);
+    Content raised = new Content(content.data, version, content.mzxid, content.mtime);
+    return new Znode(key, czxid, ctime, raised, acl, aversion, children, lifetime);
+  }
+
+  /** As {@link #withVersionAbove}, for the version of the ACL. */
+  public Znode withAversionAbove(int used) {
+    return new Znode(key, czxid, ctime, content, acl, above(aversion, used), children, lifetime);
+  }
+
+  /**
+   * This node with a sequence number and a {@code cversion} above those of a deleted node.
+   *
+   * @param used the {@link Children#created} of that node; -1 for none
+   */
+  public Znode withCreatedAbove(int used) {
+    int created = used == -1 ? children.created : above(children.created, used + children.count);
+    return with(new Children(children.count, created, children.pzxid), lifetime);
+  }
+
+  private static int above(int number, int used) {
+    return used == -1 || number > used ? number : next(used);
+  }
+
+  public Znode asPersistent() {
+    return with(children, Lifetime.PERSISTENT);
+  }
+
   public Znode withoutData() {
     Content none = new Content(null, content.version, content.mzxid, content.mtime);
     return new Znode(key, czxid, ctime, none, acl, aversion, children, lifetime);

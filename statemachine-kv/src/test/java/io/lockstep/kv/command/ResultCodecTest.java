@@ -205,6 +205,7 @@ class ResultCodecTest {
           new TtlKeyPut(META, true, 30_000, 29_000),
           new KeyWithoutLease(),
           new Failure.SessionRefused(SessionRefusal.MOVED),
+          new TreeResult.Removed(7, 9_000, 3),
           new TreeResult.Connected(7, 2, 30_000),
           new TreeResult.Written(
               List.of(

@@ -127,16 +127,19 @@ final class ModelReverts {
             });
   }
 
-  /** The next step needs the revision, so the quota must have room for it. */
   private Result endStep(Command.Undo undo, Result.Reverted done) {
+    Failure refusal = done.next() == 0 ? null : refusalToKeep(undo.revision());
+    return refusal == null ? done : refusal;
+  }
+
+  /** The next step needs the revision, so the quota must have room for it. */
+  @Nullable Failure refusalToKeep(long revision) {
     long needed = model.usedBytes() + model.history.openWeight() + 8_192;
-    for (long older = model.history.compacted + 1; older < undo.revision(); older++) {
+    for (long older = model.history.compacted + 1; older < revision; older++) {
       needed -= model.history.at(older).weight();
     }
     long quota = model.limits.quotaBytes();
-    return done.next() != 0 && quota > 0 && needed > quota
-        ? new Failure.QuotaExceeded(needed, quota)
-        : done;
+    return quota > 0 && needed > quota ? new Failure.QuotaExceeded(needed, quota) : null;
   }
 
   private static boolean hasSameContent(@Nullable KeyRecord one, @Nullable KeyRecord other) {

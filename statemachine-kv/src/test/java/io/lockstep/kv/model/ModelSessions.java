@@ -1,11 +1,14 @@
 package io.lockstep.kv.model;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.RemoveSession;
+import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Failure.SessionRefused;
 import io.lockstep.kv.command.LeaseId;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.RenewalResult;
+import io.lockstep.kv.command.RestoreBatch;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.SessionRefusal;
 import io.lockstep.kv.command.TreeResult;
@@ -25,6 +28,7 @@ final class ModelSessions {
     long deadline;
     String address = "";
     String owner;
+    boolean isRemoved;
 
     Session(long id, Bytes password, String owner) {
       this.owner = owner;
@@ -59,7 +63,7 @@ final class ModelSessions {
       }
       case Command.ResumeSession c -> {
         Session session = open.get(c.session());
-        if (session == null) {
+        if (session == null || session.isRemoved) {
           yield new SessionRefused(SessionRefusal.ENDED);
         }
         if (!session.password.equals(c.passwordHash())) {
@@ -76,8 +80,10 @@ final class ModelSessions {
         }
         yield refusal == null ? new Result.Done() : refusal;
       }
+      case RemoveSession c -> remove(c.session());
+      case RevertNodes(RestoreBatch c) -> model.tree.revert(c);
       case Command.WriteTree c -> {
-        Failure refusal = refusal(c.session(), c.connection());
+        Failure refusal = refusalToServe(c.session(), c.connection());
         yield refusal == null ? model.tree.write(c, open.get(c.session())) : refusal;
       }
     };
@@ -93,7 +99,7 @@ final class ModelSessions {
   }
 
   RenewalResult renew(Renewal.OfSession renewal) {
-    Failure refusal = refusal(renewal.session(), renewal.connection());
+    Failure refusal = refusalToServe(renewal.session(), renewal.connection());
     if (refusal != null) {
       return new RenewalResult.Refused(refusal);
     }
@@ -103,6 +109,21 @@ final class ModelSessions {
     }
     session.deadline = Math.max(session.deadline, model.now + session.ttl);
     return new RenewalResult.Alive(session.lease, session.ttl, session.deadline - model.now);
+  }
+
+  private Result remove(long id) {
+    Session session = open.get(id);
+    if (session == null) {
+      return new SessionRefused(SessionRefusal.ENDED);
+    }
+    session.isRemoved = true;
+    return new TreeResult.Removed(id, session.deadline - model.now, model.tree.countNodesOf(id));
+  }
+
+  private @Nullable Failure refusalToServe(long id, long connection) {
+    return open.containsKey(id) && open.get(id).isRemoved
+        ? new SessionRefused(SessionRefusal.ENDED)
+        : refusal(id, connection);
   }
 
   private @Nullable Failure refusal(long id, long connection) {

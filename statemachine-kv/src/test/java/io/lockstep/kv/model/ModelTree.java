@@ -6,10 +6,13 @@ import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.Command.WriteTree;
+import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.KeyRange;
 import io.lockstep.kv.command.Need;
+import io.lockstep.kv.command.NodeRestore;
 import io.lockstep.kv.command.ObjectKind;
+import io.lockstep.kv.command.RestoreBatch;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Stat;
 import io.lockstep.kv.command.TreeError;
@@ -26,6 +29,7 @@ import io.lockstep.kv.tree.NodeEvent;
 import io.lockstep.kv.tree.NodeKind;
 import io.lockstep.kv.tree.Tree;
 import io.lockstep.kv.tree.Znode;
+import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.work.WorkMeter;
 import io.lockstep.raft.bytes.Bytes;
 import java.util.ArrayList;
@@ -33,7 +37,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +90,9 @@ final class ModelTree {
   private TreeMap<String, Node> nodes = new TreeMap<>();
   private List<Identity> identities = List.of();
   private @Nullable Session writer;
+
+  /** The address of the client whose revert is applied; otherwise empty. */
+  private String reverter = "";
 
   ModelTree(KvModel model) {
     this.model = model;
@@ -162,6 +171,124 @@ final class ModelTree {
     return new WriteOutcome.Applied(model.revision(), results);
   }
 
+  Result revert(RestoreBatch command) {
+    long kept = command.keptRevision();
+    for (long named : List.of(kept == 0 ? model.revision() : kept, command.plannedRevision())) {
+      if (named <= model.history.compacted || named > model.revision()) {
+        return new Failure.RevertOutOfHistory(named, model.history.compacted + 1, model.revision());
+      }
+    }
+    TreeMap<String, Node> saved = new TreeMap<>();
+    nodes.forEach((path, node) -> saved.put(path, node.copy()));
+    var answers = List.copyOf(model.answers.all);
+    identities = command.identities();
+    writer = null;
+    reverter = command.address();
+    Result.Reverted totals = restoreAll(command);
+    reverter = "";
+    if (totals.created() + totals.updated() == 0) {
+      return totals;
+    }
+    Failure refusal =
+        kept == 0
+            ? model.quotaRefusal(model.history.openWeight())
+            : new ModelReverts(model).refusalToKeep(kept);
+    if (refusal == null) {
+      return totals;
+    }
+    nodes = saved;
+    model.answers.all.clear();
+    model.answers.all.addAll(answers);
+    model.history.discardOpenEvents();
+    return refusal;
+  }
+
+  private Result.Reverted restoreAll(RestoreBatch command) {
+    Set<String> changed = new TreeSet<>();
+    for (long later = command.plannedRevision() + 1; later <= model.revision(); later++) {
+      for (Event event : model.history.at(later).events()) {
+        if (event instanceof Event.OfNode change) {
+          changed.add(change.node().path());
+        }
+      }
+    }
+    Result.Reverted totals = new Result.Reverted(0, 0, 0, 0);
+    for (NodeRestore restore : command.nodes()) {
+      String path = restore.path();
+      int exists = nodes.containsKey(path) ? 1 : 0;
+      try {
+        boolean isCovered =
+            command.path().equals("/") || (path + "/").startsWith(command.path() + "/");
+        require(isValid(path) && isCovered && changed.add(path), TreeError.BAD_ARGUMENTS);
+        if (exists == 1) {
+          update(restore);
+        } else {
+          recreate(restore);
+        }
+        totals = totals.plus(new Result.Reverted(1 - exists, exists, 0, 0));
+      } catch (Refusal e) {
+        totals = totals.plus(new Result.Reverted(0, 0, 0, 1));
+      }
+    }
+    return totals;
+  }
+
+  private void recreate(NodeRestore restore) {
+    String path = restore.path();
+    NodeRestore.Content content = restore.content();
+    require(content != null, TreeError.NO_NODE);
+    Node node = new Node();
+    node.acl = acl(restore.acl());
+    Node parent = allowed(parentOf(path), AclEntry.CREATE);
+    require(parent.owner == 0, TreeError.NO_CHILDREN_FOR_EPHEMERALS);
+    raiseCreated(parentOf(path), restore.siblingsCreated());
+    node.ttl = content.ttlMillis();
+    node.kind = content.isContainer() ? NodeKind.CONTAINER : NodeKind.PERSISTENT;
+    node.kind = node.ttl > 0 ? NodeKind.WITH_TTL : node.kind;
+    node.version = restore.used().version() + 1;
+    node.aversion = restore.used().aversion() + 1;
+    add(path, node, parent, content.data());
+    raiseCreated(path, restore.used().created());
+  }
+
+  private void update(NodeRestore restore) {
+    String path = restore.path();
+    NodeRestore.Content content = restore.content();
+    Acl acl = restore.acl().isEmpty() ? null : acl(restore.acl());
+    require(node(path).owner == 0 && (acl != null || content != null), TreeError.BAD_ARGUMENTS);
+    Node node = acl == null ? node(path) : allowed(path, AclEntry.ADMIN);
+    if (content != null) {
+      allowed(path, AclEntry.WRITE);
+      Znode old = znode(path);
+      setData(node, content.data());
+      node.version = Math.max(node.version, restore.used().version()) + 1;
+      raiseCreated(path, restore.used().created());
+      if (!content.isContainer() && content.ttlMillis() == 0) {
+        node.kind = NodeKind.PERSISTENT;
+        node.ttl = 0;
+        node.due = NEVER;
+      }
+      report(NodeChange.DATA_SET, path, node.acl, Acl.OPEN, old);
+    }
+    if (acl != null) {
+      report(NodeChange.ACL_SET, path, acl, Acl.OPEN, znode(path).withoutData());
+      node.acl = acl;
+      node.aversion = Math.max(node.aversion, restore.used().aversion()) + 1;
+    }
+  }
+
+  private void raiseCreated(String path, int used) {
+    Node node = node(path);
+    while (used >= 0 && node.created <= used + children(path).size()) {
+      node.created++;
+      node.cversion += 2;
+    }
+  }
+
+  int countNodesOf(long session) {
+    return (int) nodes.values().stream().filter(node -> node.owner == session).count();
+  }
+
   private StepResult apply(TreeStep step) {
     String path = step.path();
     boolean findsParent = step instanceof TreeStep.Create || step instanceof TreeStep.Delete;
@@ -229,7 +356,12 @@ final class ModelTree {
       node.kind = flags == 4 ? NodeKind.CONTAINER : NodeKind.WITH_TTL;
       node.ttl = Math.max(0, create.ttlMillis());
     }
-    setData(node, create.data());
+    add(path, node, parent, create.data());
+    return new StepResult(path, stat(path));
+  }
+
+  private void add(String path, Node node, Node parent, @Nullable Bytes data) {
+    setData(node, data);
     node.czxid = node.mzxid;
     node.pzxid = node.mzxid;
     node.ctime = node.mtime;
@@ -238,7 +370,6 @@ final class ModelTree {
     parent.cversion++;
     nodes.put(path, node);
     report(NodeChange.CREATED, path, node.acl, parent.acl, null);
-    return new StepResult(path, stat(path));
   }
 
   private void setData(Node node, @Nullable Bytes data) {
@@ -293,10 +424,19 @@ final class ModelTree {
 
   private void report(NodeChange change, String path, Acl acl, Acl parent, @Nullable Znode old) {
     long session = writer == null ? 0 : writer.lease.index();
-    String address = writer == null ? "" : writer.address;
+    String address = writer == null ? reverter : writer.address;
     boolean repeats = parent.equals(model.history.lastParentAcl());
     model.history.node(
-        new NodeEvent(change, path, node(path).kind, acl, parent, repeats, old, session, address));
+        new NodeEvent(
+            change,
+            path,
+            old == null ? node(path).kind : old.kind(),
+            acl,
+            parent,
+            repeats,
+            old,
+            session,
+            address));
   }
 
   /** Computes the entries itself, and takes only the object from the state machine. */

@@ -146,6 +146,7 @@ public final class CommandGenerator {
     locks.learn(applied);
     ids.learn(applied.result());
     tree.learn(applied.result());
+    tree.learn(applied.revision());
     guardsOfAllKinds.learn(applied.result());
     if (revisions.all().getLast() != applied.revision()) {
       revisions.add(applied.revision());

@@ -2,8 +2,12 @@ package io.lockstep.kv.random;
 
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.RemoveSession;
+import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Identity;
+import io.lockstep.kv.command.NodeRestore;
 import io.lockstep.kv.command.Renewal;
+import io.lockstep.kv.command.RestoreBatch;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.SessionOrigin;
 import io.lockstep.kv.command.TreeLimits;
@@ -58,6 +62,8 @@ public final class TreeGenerator {
   private final List<Connected> connections = new ArrayList<>(List.of(new Connected(1, 1, 1)));
   private final List<String> created = new ArrayList<>(NAMES);
 
+  private long revision = 1;
+
   public TreeGenerator(SplittableRandom random) {
     this.random = random;
   }
@@ -80,6 +86,19 @@ public final class TreeGenerator {
           List.of(new Renewal.OfSession(client.session(), client.connection())));
     }
     List<Identity> identities = CLIENTS.stream().filter(_ -> random.nextInt(3) > 0).toList();
+    if (kind < 24) {
+      return new RemoveSession(client.session());
+    }
+    if (kind < 34) {
+      return new RevertNodes(
+          new RestoreBatch(
+              random.nextInt(4) == 0 ? any(NAMES) : "/",
+              random.nextBoolean() ? 0 : recentRevision(),
+              recentRevision(),
+              "10.0.0.9",
+              identities,
+              Stream.generate(this::restore).limit(random.nextInt(4)).toList()));
+    }
     List<TreeWrite> writes = Stream.generate(this::write).limit(random.nextInt(1, 5)).toList();
     return new Command.WriteTree(client.session(), client.connection(), identities, writes);
   }
@@ -98,6 +117,27 @@ public final class TreeGenerator {
         }
       }
     }
+  }
+
+  /** Remembers the present revision. */
+  public void learn(long latestRevision) {
+    revision = latestRevision;
+  }
+
+  private long recentRevision() {
+    return Math.max(1, revision - random.nextInt(5));
+  }
+
+  private NodeRestore restore() {
+    int kind = random.nextInt(6);
+    AclEntry entry = new AclEntry(AclEntry.ALL, kind == 3 ? any(CLIENTS) : Identity.ANYONE);
+    return new NodeRestore(
+        random.nextBoolean() ? recent(created, 8) : any(NAMES),
+        kind == 0 ? null : new NodeRestore.Content(data(), kind == 1, kind == 2 ? 3_000 : 0),
+        random.nextInt(4) == 0 ? List.of() : List.of(entry),
+        new NodeRestore.Counters(
+            random.nextInt(-1, 3), random.nextInt(-1, 3), random.nextInt(-1, 3)),
+        random.nextInt(-1, 5));
   }
 
   private Connected connection() {

@@ -1,0 +1,162 @@
+package io.lockstep.http.tree;
+
+import io.lockstep.http.keys.RevertTarget;
+import io.lockstep.http.request.JsonBody;
+import io.lockstep.http.request.JsonWriter;
+import io.lockstep.http.request.ProblemCode;
+import io.lockstep.http.request.ProblemException;
+import io.lockstep.http.resource.AcceptHeader;
+import io.lockstep.http.resource.AllowedMethods;
+import io.lockstep.http.resource.Mutations;
+import io.lockstep.http.resource.Reads;
+import io.lockstep.http.resource.Resource;
+import io.lockstep.http.server.Exchange;
+import io.lockstep.kv.apply.NodeRevertPlan;
+import io.lockstep.kv.apply.NodeRevertStep;
+import io.lockstep.kv.command.AppliedResult;
+import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.RevertNodes;
+import io.lockstep.kv.command.RestoreBatch;
+import io.lockstep.kv.command.Result;
+import io.lockstep.kv.command.Verb;
+import io.lockstep.kv.tree.NodePaths;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * {@code /v1/tree/revert/{path}}: {@code GET} shows how a subtree differs from an earlier revision,
+ * and {@code POST} returns its next nodes to that revision.
+ */
+public final class NodeRevertResource implements Resource {
+  /** The part of a path before the path of the node. */
+  public static final String PREFIX = "/v1/tree/revert/";
+
+  private final Mutations mutations;
+  private final Reads reads;
+
+  public NodeRevertResource(Mutations mutations, Reads reads) {
+    this.mutations = mutations;
+    this.reads = reads;
+  }
+
+  @Override
+  public void serve(Exchange exchange) {
+    if (exchange.method().equals("POST")) {
+      revert(exchange);
+    } else if (exchange.isRead()) {
+      preview(exchange);
+    } else {
+      exchange.route("tree-revert");
+      AllowedMethods.notAllowed(exchange, "GET, HEAD, POST");
+    }
+  }
+
+  private void preview(Exchange exchange) {
+    exchange.route("GET /v1/tree/revert");
+    TreeReader.begin(exchange);
+    String path = TreeTargets.path(exchange, PREFIX);
+    RevertTarget target = RevertTarget.of(exchange);
+    int limit = TreeTargets.limit(exchange.query());
+    TreeReader.read(
+        reads,
+        exchange,
+        List.of(TreeReader.onSubtree(Verb.READ, path)),
+        reader -> new NodeRevertPreview(reader, path, target, limit).run());
+  }
+
+  private void revert(Exchange exchange) {
+    exchange.route("POST /v1/tree/revert");
+    AcceptHeader.json(exchange);
+    String path = TreeTargets.path(exchange, PREFIX);
+    boolean all = exchange.query().flag("all");
+    exchange.query().finish();
+    if (path.equals(NodePaths.ROOT) && !all) {
+      throw new ProblemException(
+          ProblemCode.PREFIX_IS_EVERYTHING,
+          "the root reverts the whole tree: add all=true to confirm");
+    }
+    exchange.body(
+        body -> {
+          JsonBody json = JsonBody.parse(body);
+          NodeRevertPlan.Target target =
+              new NodeRevertPlan.Target(
+                  path, json.number("to_revision", 1), json.number("preview_revision", 1));
+          String from = Objects.requireNonNullElse(json.text("from"), path);
+          json.finish();
+          if (!NodePaths.isValid(from) || !NodePaths.isWithin(from, path)) {
+            throw JsonBody.bad("from", "must be the field 'next' of the previous response");
+          }
+          if (target.previewRevision() < target.revision()) {
+            throw JsonBody.bad("preview_revision", "must not be less than to_revision");
+          }
+          TreeReader.read(
+              reads,
+              exchange,
+              List.of(
+                  TreeReader.onSubtree(Verb.READ, path), TreeReader.onSubtree(Verb.WRITE, path)),
+              reader -> new Step(reader, target, from, json).run());
+        });
+  }
+
+  /** Plans one command and submits it. */
+  private final class Step {
+    private final TreeReader reader;
+    private final NodeRevertPlan.Target target;
+    private final String from;
+    private final JsonBody body;
+    private final NodeRevertPlan plan;
+    private final NodeRevertStep step = new NodeRevertStep();
+    private final NodeRevertTotals totals = new NodeRevertTotals();
+
+    Step(TreeReader reader, NodeRevertPlan.Target target, String from, JsonBody body) {
+      RevertTarget.requireInHistory(reader.view, target.revision());
+      RevertTarget.requireInHistory(reader.view, target.previewRevision());
+      this.reader = reader;
+      this.target = target;
+      this.from = from;
+      this.body = body;
+      this.plan = reader.plan(target, from);
+    }
+
+    void run() {
+      reader.inSteps(() -> plan.advance(NodeRevertStep.PATHS_MAX, this::take), this::submit);
+    }
+
+    private boolean take(NodeRevertPlan.Change change) {
+      return switch (change) {
+        case NodeRevertPlan.Restore restore -> step.add(restore);
+        case NodeRevertPlan.Skip skip -> {
+          totals.add(skip);
+          yield true;
+        }
+      };
+    }
+
+    private void submit() {
+      Exchange exchange = reader.exchange;
+      Command command =
+          new RevertNodes(
+              new RestoreBatch(
+                  target.path(),
+                  plan.position() == null ? 0 : target.revision(),
+                  reader.view.revision(),
+                  exchange.address(),
+                  reader.access.identities(),
+                  step.nodes()));
+      // A long history must not use up the time that the commit needs.
+      exchange.restartTimeout();
+      mutations.submit(exchange, command, body, this::respond);
+    }
+
+    private void respond(Exchange exchange, AppliedResult applied, Result.Success result) {
+      totals.add(Mutations.expect(Result.Reverted.class, result));
+      JsonWriter json = totals.write(exchange.json().begin());
+      // The stored answer belongs to the first attempt, so the nodes of this plan are still to do.
+      String next = applied.replayed() && !step.nodes().isEmpty() ? from : plan.position();
+      if (next != null) {
+        json.field("next", next);
+      }
+      exchange.answer(200, applied.revision(), json.field("revision", applied.revision()).end());
+    }
+  }
+}

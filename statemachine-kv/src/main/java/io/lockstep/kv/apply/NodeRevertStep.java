@@ -1,0 +1,31 @@
+package io.lockstep.kv.apply;
+
+import io.lockstep.kv.command.NodeRestore;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects the changes of a {@link NodeRevertPlan} that fit into one command. */
+public final class NodeRevertStep {
+  /** The paths that one step examines. */
+  public static final int PATHS_MAX = 5_000;
+
+  /** Leaves room in a log entry for the other fields. The largest node fits too. */
+  private static final long WEIGHT_MAX = 3 << 19;
+
+  private final List<NodeRestore> nodes = new ArrayList<>();
+  private long weight;
+
+  /** Adds a node. Returns false if the step has no room for it. */
+  public boolean add(NodeRevertPlan.Restore change) {
+    weight += change.weight();
+    if (weight > WEIGHT_MAX && !nodes.isEmpty()) {
+      return false;
+    }
+    nodes.add(change.restore());
+    return true;
+  }
+
+  public List<NodeRestore> nodes() {
+    return nodes;
+  }
+}
