@@ -1,12 +1,9 @@
 package io.lockstep.sim;
 
-import io.lockstep.kv.command.AppliedResult;
-import io.lockstep.raft.sim.Fault;
 import io.lockstep.raft.sim.PlantedBug;
 import io.lockstep.raft.sim.RunReport;
 import io.lockstep.raft.sim.RunSettings;
 import io.lockstep.raft.sim.Scenario;
-import io.lockstep.raft.sim.SimRun;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,14 +26,8 @@ public final class SystemScenario implements Scenario {
   @Override
   public RunReport run(RunSettings settings, PlantedBug bug, @Nullable Appendable echo) {
     SystemBug planted = bug instanceof SystemBug system ? system : null;
-    Witness witness = new Witness(SystemBug.rules(planted));
-    return SimRun.<AppliedResult>of(
-            settings.plan().has(Fault.OVERLOAD) ? settings.withDefaultOptions() : settings,
-            bug,
-            node -> new SystemService(node, planted, settings, witness, ""),
-            cluster -> new SystemWorkload(cluster, witness, planted, tally),
-            echo)
-        .run();
+    return SimulatedSystem.run(
+        settings, bug, system -> new SystemWorkload(system, planted, tally), echo);
   }
 
   @Override

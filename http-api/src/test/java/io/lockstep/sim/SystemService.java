@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The service of a node from one start to the next stop: the real state machine and coordinator.
  */
-final class SystemService implements SimService<AppliedResult> {
+final class SystemService implements SimService<AppliedResult>, ServiceProcess {
   private static final long QUOTA_BYTES = 256 << 20;
   private static final long PROGRESS_MILLIS = 300;
   private static final CoordinatorOptions SMALL_QUEUES =
@@ -189,8 +189,8 @@ final class SystemService implements SimService<AppliedResult> {
     ended = true;
   }
 
-  /** Whether this run of the node has ended, so that its responses are lost. */
-  boolean isOver() {
+  @Override
+  public boolean isOver() {
     return ended;
   }
 
@@ -211,11 +211,8 @@ final class SystemService implements SimService<AppliedResult> {
     return machine.view();
   }
 
-  /**
-   * Runs a task with the coordinator on a thread of the node, unless this run of the node has
-   * ended.
-   */
-  void onThread(Consumer<Coordinator> task) {
+  @Override
+  public void onThread(Consumer<Coordinator> task) {
     if (loop != null && coordinator != null) {
       Coordinator current = coordinator;
       loop.execute(() -> task.accept(current));

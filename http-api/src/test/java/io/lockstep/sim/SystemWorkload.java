@@ -1,6 +1,5 @@
 package io.lockstep.sim;
 
-import io.lockstep.kv.KvView;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.raft.sim.Chance;
 import io.lockstep.raft.sim.Fault;
@@ -24,9 +23,9 @@ final class SystemWorkload implements Workload<AppliedResult> {
   /**
    * The number of writes in a flood. It is more than the nodes accept at once in a run with floods.
    */
-  private static final int FLOOD_WRITES = 700;
+  static final int FLOOD_WRITES = 700;
 
-  private static final int FLOODS_MAX = 4;
+  static final int FLOODS_MAX = 4;
   private static final int FLOOD_CLIENT = 1_000;
   private static final int ID_CLIENTS = 2;
   private static final long MILLI = 1_000_000;
@@ -34,6 +33,7 @@ final class SystemWorkload implements Workload<AppliedResult> {
   /** One watcher of each kind. */
   private static final int WATCHERS = 3;
 
+  private final SimulatedSystem system;
   private final SimCluster<AppliedResult> cluster;
   private final Simulation simulation;
   private final Witness witness;
@@ -50,19 +50,15 @@ final class SystemWorkload implements Workload<AppliedResult> {
   private boolean stopped;
   private int floods;
 
-  SystemWorkload(
-      SimCluster<AppliedResult> cluster,
-      Witness witness,
-      @Nullable SystemBug bug,
-      SystemTally tally) {
-    this.cluster = cluster;
+  SystemWorkload(SimulatedSystem system, @Nullable SystemBug bug, SystemTally tally) {
+    this.system = system;
+    this.cluster = system.cluster();
     this.simulation = cluster.simulation();
-    this.witness = witness;
+    this.witness = system.witness();
     this.bug = bug;
     chance = Chance.of(cluster.settings().seed(), "system clients");
     world = WorldClock.of(cluster.settings());
     history = new SystemHistory(witness, world);
-    witness.attach(simulation::now, cluster::fail);
     int count = cluster.settings().clients() + 1;
     for (int i = 0; i < count; i++) {
       clients.add(new SystemClient(this, i));
@@ -208,30 +204,11 @@ final class SystemWorkload implements Workload<AppliedResult> {
 
   @Override
   public boolean settled() {
-    if (!cluster.membershipSettled() || shards != null && !shards.isFinished()) {
+    if (shards != null && !shards.isFinished()) {
       return false;
     }
-    for (SimNode<AppliedResult> node : cluster.members()) {
-      if (!(node.service() instanceof SystemService service)
-          || service.view().appliedIndex() < witness.lastIndex()) {
-        return false;
-      }
-    }
-    for (SystemWatcher watcher : watchers) {
-      if (watcher.complete() < witness.revision()) {
-        return false;
-      }
-    }
-    long expected = witness.digest();
-    for (SimNode<AppliedResult> node : cluster.members()) {
-      if (node.service() instanceof SystemService service) {
-        KvView view = service.view();
-        if (view.stateHash() != expected) {
-          cluster.fail("equal state at equal index", node.id() + " at " + view.appliedIndex());
-        }
-      }
-    }
-    return true;
+    return watchers.stream().allMatch(watcher -> watcher.complete() >= witness.revision())
+        && system.membersAgree();
   }
 
   @Override

@@ -18,8 +18,10 @@ import io.lockstep.kv.command.RequestKey;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.command.Stamp;
 import io.lockstep.kv.command.TicketId;
+import io.lockstep.kv.command.TreeResult;
 import io.lockstep.kv.lease.Lease;
 import io.lockstep.kv.shard.ShardGroup;
+import io.lockstep.kv.tree.Session;
 import io.lockstep.kv.watch.Event;
 import io.lockstep.kv.watch.Revision;
 import io.lockstep.raft.Entry;
@@ -35,6 +37,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +77,8 @@ final class Witness {
   private final WorkerWitness workers = new WorkerWitness(this::check);
   private final PeriodWitness periods = new PeriodWitness(this::check);
   private final ShardWitness shards = new ShardWitness();
+  private final Set<LeaseId> ofSessions = new TreeSet<>();
+  private Consumer<State> observer = _ -> {};
   private State state = State.EMPTY;
   private long lastTimeMillis;
   private LongSupplier now = () -> 0;
@@ -87,6 +92,11 @@ final class Witness {
   void attach(LongSupplier trueTime, BiConsumer<String, String> violation) {
     now = trueTime;
     fail = violation;
+  }
+
+  /** Passes on the state after each entry, as soon as the first node has applied that entry. */
+  void observe(Consumer<State> applied) {
+    observer = applied;
   }
 
   private void check(boolean holds, String property, String detail) {
@@ -161,6 +171,7 @@ final class Witness {
     holders.turns().endEntry(state.locks(), entry.clusterTimeMillis());
     checkGuards(command, applied);
     checkLeaseEnds(entry, command);
+    observer.accept(state);
   }
 
   /** All results of an acquire request with the same key must have the same ticket. */
@@ -188,6 +199,9 @@ final class Witness {
     long stamp = entry.clusterTimeMillis();
     if (applied.result() instanceof Result.LeaseGranted granted) {
       deadlines.put(granted.lease(), stamp + granted.ttlMillis());
+    } else if (applied.result() instanceof TreeResult.Connected connected) {
+      // The level `zookeeper` checks the end of a session against the view of its client.
+      ofSessions.add(Session.leaseOf(connected.session()));
     } else if (applied.result() instanceof Result.PeriodClaimed claimed) {
       deadlines.put(claimed.lease(), stamp + claimed.ttlMillis());
     } else if (applied.result() instanceof Result.GroupJoined joined) {
@@ -202,7 +216,7 @@ final class Witness {
     } else if (applied.result() instanceof Result.Renewed renewed) {
       for (RenewalResult renewal : renewed.results()) {
         Alive alive = alive(renewal);
-        if (alive != null) {
+        if (alive != null && !ofSessions.contains(alive.lease())) {
           Long before = deadlines.get(alive.lease());
           check(
               before != null && before >= stamp,
@@ -280,7 +294,11 @@ final class Witness {
             check(ids.hasRisen(rise), "sequences and fences only rise", rise.toString());
       }
     }
-    List<String> texts = revision.events().stream().map(SystemWatcher::text).toList();
+    List<String> texts =
+        revision.events().stream()
+            .filter(event -> !(event instanceof Event.OfNode))
+            .map(SystemWatcher::text)
+            .toList();
     changes.add(new WatchCompleteness.Frame(number, texts));
     check(ordinal > 0, "the event log is complete and in order", number + " is empty");
   }

@@ -107,7 +107,8 @@ class ZoneSimulationTest {
 
     private SystemWorkload workload(SimCluster<AppliedResult> cluster, Witness witness) {
       started = cluster;
-      SystemWorkload workload = new SystemWorkload(cluster, witness, null, new SystemTally());
+      SystemWorkload workload =
+          new SystemWorkload(new SimulatedSystem(cluster, witness), null, new SystemTally());
       new BookingClient(workload, CLIENT + 1, seen).start();
       new BookingClient(workload, CLIENT + 2, seen).start();
       prefer(cluster, new ClientCalls(workload, CLIENT));

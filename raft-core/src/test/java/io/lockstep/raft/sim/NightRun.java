@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs new seeds for a given time: every eighth in the second scenario, the others in the first.
+ * Runs new seeds for a given time: one in eight in each further scenario, the others in the first.
  * Prints the progress once a minute, and each violation at once with the command that reproduces
  * it.
  */
 final class NightRun {
-  private static final int SECOND_SCENARIO_EVERY = 8;
+  private static final int FURTHER_SCENARIO_EVERY = 8;
   private static final int VIOLATIONS_MAX = 20;
   private static final int EVENTS_WAITING_MAX = 1_000;
 
@@ -35,7 +35,7 @@ final class NightRun {
   private long beginNanos;
   private volatile boolean over;
 
-  /** Creates a run of one or two {@code scenarios}. */
+  /** Creates a run of at most eight {@code scenarios}. */
   NightRun(List<Scenario> scenarios, int threads, long progressNanos, PrintStream out) {
     this.scenarios = scenarios;
     this.threads = threads;
@@ -90,7 +90,8 @@ final class NightRun {
     try {
       long seed = next.getAndIncrement();
       while (seed <= last && !over && System.nanoTime() - endNanos < 0) {
-        int scenarioIndex = scenarios.size() > 1 && seed % SECOND_SCENARIO_EVERY == 0 ? 1 : 0;
+        int further = (int) (seed % FURTHER_SCENARIO_EVERY) + 1;
+        int scenarioIndex = further < scenarios.size() ? further : 0;
         Scenario scenario = scenarios.get(scenarioIndex);
         long begin = ProcessorTime.nanos();
         RunReport report = scenario.run(seed);

@@ -164,7 +164,7 @@ public record RunSettings(
   }
 
   /** Default timeouts, a fast network, fast disks, and no faults. */
-  static RunSettings calm(long seed, int nodes) {
+  public static RunSettings calm(long seed, int nodes) {
     return new RunSettings(
         seed,
         nodes,
