@@ -40,5 +40,5 @@ jobs:
         with:
           name: fuzz-findings
           path: |
-            http-api/target/fuzz
-            !http-api/target/fuzz/*.jar
+            zookeeper-api/target/fuzz
+            !zookeeper-api/target/fuzz/*.jar

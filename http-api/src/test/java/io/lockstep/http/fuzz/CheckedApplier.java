@@ -31,13 +31,17 @@ public final class CheckedApplier {
   }
 
   static void submit(Request request) {
-    Bytes payload = RequestCodec.encode(request);
-    assertEquals(request, RequestCodec.decode(payload));
-    State before = GeneratedHistory.ONE.state;
-    EntryApplier.Step step = apply(before, payload);
+    EntryApplier.Step step = apply(GeneratedHistory.ONE.state, request);
     if (!(step.applied().result() instanceof Failure)) {
       finish(step.state());
     }
+  }
+
+  /** Encodes, decodes and applies a request. */
+  public static EntryApplier.Step apply(State state, Request request) {
+    Bytes payload = RequestCodec.encode(request);
+    assertEquals(request, RequestCodec.decode(payload));
+    return apply(state, payload);
   }
 
   static EntryApplier.Step apply(State state, Bytes payload) {
@@ -51,7 +55,7 @@ public final class CheckedApplier {
   }
 
   /** Checks that the state can be restored from its snapshot, and that its timers can expire. */
-  static void finish(State state) {
+  public static void finish(State state) {
     try {
       State restored = KvSnapshot.read(Chunks.source(Chunks.of(new KvSnapshot(state))));
       Entry later = next(state, LATER_MILLIS, EntryKind.EMPTY, Bytes.EMPTY);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the fuzz targets with their seeds, and with the inputs on which a target once failed. */
 class FuzzRegressionTest {
@@ -28,12 +28,16 @@ class FuzzRegressionTest {
     FuzzedNode.stop();
   }
 
+  static List<FuzzTarget> targets() {
+    return FuzzTarget.OF_HTTP_API;
+  }
+
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("targets")
   void seedsPass(FuzzTarget target) {
-    List<byte[]> seeds = target.seeds.get();
+    List<byte[]> seeds = target.seeds().get();
     assertFalse(seeds.isEmpty());
-    seeds.forEach(target.check);
+    seeds.forEach(target.check());
   }
 
   @Test
@@ -41,9 +45,9 @@ class FuzzRegressionTest {
     List<Executable> checks = new ArrayList<>();
     try (Stream<Path> files = Files.walk(FINDINGS)) {
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-        FuzzTarget target = FuzzTarget.named(file.getParent().getFileName().toString());
+        FuzzTarget target = FuzzTarget.named(file.getParent().getFileName().toString(), targets());
         byte[] input = Files.readAllBytes(file);
-        checks.add(() -> assertDoesNotThrow(() -> target.check.accept(input), file.toString()));
+        checks.add(() -> assertDoesNotThrow(() -> target.check().accept(input), file.toString()));
       }
     }
     assertFalse(checks.isEmpty());

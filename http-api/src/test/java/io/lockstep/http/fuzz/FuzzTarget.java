@@ -7,58 +7,55 @@ import io.lockstep.http.etcd.grpc.GrpcFuzzing;
 import io.lockstep.http.keys.TxnBodyFuzzing;
 import io.lockstep.service.ServiceCodecFuzzing;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
- * The fuzz targets. Each takes any bytes, and throws if it finds a bug. Add a new one at the end,
- * because stored inputs begin with the position of their target, and name it in {@code
- * bin/lockstep-fuzz}.
+ * A fuzz target.
+ *
+ * @param name on the command line, and of the directory with the findings
+ * @param check takes any bytes, and throws if it finds a bug
  */
-@SuppressWarnings("ImmutableEnumChecker") // The fields are method references.
-enum FuzzTarget {
-  JSON(ParserFuzzing::json, () -> texts(ParserFuzzing.JSON_SEEDS)),
-  QUERY(ParserFuzzing::query, () -> texts(ParserFuzzing.QUERY_SEEDS)),
-  HEADER(ParserFuzzing::header, () -> texts(ParserFuzzing.HEADER_SEEDS)),
-  DURATION(ParserFuzzing::duration, () -> texts(ParserFuzzing.DURATION_SEEDS)),
-  TXN(TxnBodyFuzzing::check, () -> RequestSeeds.bodies("POST /v1/txn")),
-  ETCD(EtcdJsonFuzzing::check, () -> RequestSeeds.bodies("POST /v3/kv/")),
-  REQUEST(CodecFuzzing::request, () -> GeneratedHistory.ONE.requests),
-  RESULT(CodecFuzzing::result, () -> GeneratedHistory.ONE.results),
-  SERVICE(ServiceCodecFuzzing::check, ServiceCodecFuzzing::seeds),
-  RAFT(CodecFuzzing::raftMessage, CodecFuzzing::raftMessageSeeds),
-  MEMBERSHIP(CodecFuzzing::membership, CodecFuzzing::membershipSeeds),
-  SNAPSHOT(CodecFuzzing::snapshot, () -> GeneratedHistory.ONE.snapshots),
-  HTTP(FuzzedNode::check, () -> texts(RequestSeeds.ALL.stream().map(TextRequest::text).toList())),
-  FIELDS(FieldFuzzing::check, FieldFuzzing::seeds),
-  GRPC(GrpcFuzzing::check, GrpcFuzzing::seeds);
+public record FuzzTarget(String name, Consumer<byte[]> check, Supplier<List<byte[]>> seeds) {
+  /**
+   * The targets of this module. Add a new one at the end, because stored inputs begin with the
+   * position of their target, and name it in {@code bin/lockstep-fuzz}.
+   */
+  static final List<FuzzTarget> OF_HTTP_API =
+      List.of(
+          new FuzzTarget("json", ParserFuzzing::json, () -> texts(ParserFuzzing.JSON_SEEDS)),
+          new FuzzTarget("query", ParserFuzzing::query, () -> texts(ParserFuzzing.QUERY_SEEDS)),
+          new FuzzTarget("header", ParserFuzzing::header, () -> texts(ParserFuzzing.HEADER_SEEDS)),
+          new FuzzTarget(
+              "duration", ParserFuzzing::duration, () -> texts(ParserFuzzing.DURATION_SEEDS)),
+          new FuzzTarget("txn", TxnBodyFuzzing::check, () -> RequestSeeds.bodies("POST /v1/txn")),
+          new FuzzTarget("etcd", EtcdJsonFuzzing::check, () -> RequestSeeds.bodies("POST /v3/kv/")),
+          new FuzzTarget("request", CodecFuzzing::request, () -> GeneratedHistory.ONE.requests),
+          new FuzzTarget("result", CodecFuzzing::result, () -> GeneratedHistory.ONE.results),
+          new FuzzTarget("service", ServiceCodecFuzzing::check, ServiceCodecFuzzing::seeds),
+          new FuzzTarget("raft", CodecFuzzing::raftMessage, CodecFuzzing::raftMessageSeeds),
+          new FuzzTarget("membership", CodecFuzzing::membership, CodecFuzzing::membershipSeeds),
+          new FuzzTarget("snapshot", CodecFuzzing::snapshot, () -> GeneratedHistory.ONE.snapshots),
+          new FuzzTarget(
+              "http",
+              FuzzedNode::check,
+              () -> texts(RequestSeeds.ALL.stream().map(TextRequest::text).toList())),
+          new FuzzTarget("fields", FieldFuzzing::check, FieldFuzzing::seeds),
+          new FuzzTarget("grpc", GrpcFuzzing::check, GrpcFuzzing::seeds));
 
-  final Consumer<byte[]> check;
-  final Supplier<List<byte[]>> seeds;
-
-  FuzzTarget(Consumer<byte[]> check, Supplier<List<byte[]>> seeds) {
-    this.check = check;
-    this.seeds = seeds;
-  }
-
-  /** The name on the command line, and of the directory with the findings. */
-  String text() {
-    return name().toLowerCase(Locale.ROOT);
-  }
-
-  static FuzzTarget named(String text) {
-    return Stream.of(values())
-        .filter(target -> target.text().equals(text))
+  static FuzzTarget named(String name, List<FuzzTarget> targets) {
+    return targets.stream()
+        .filter(target -> target.name.equals(name))
         .findFirst()
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "there is no fuzz target '"
-                        + text
-                        + "': choose from "
-                        + Stream.of(values()).map(FuzzTarget::text).toList()));
+                    "there is no fuzz target '" + name + "': choose from " + targets));
+  }
+
+  @Override
+  public String toString() {
+    return name;
   }
 
   private static List<byte[]> texts(List<String> texts) {

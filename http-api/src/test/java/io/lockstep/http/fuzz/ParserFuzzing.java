@@ -148,6 +148,6 @@ final class ParserFuzzing {
   }
 
   private static <T> @Nullable T parse(byte[] input, Supplier<T> parser) {
-    return Parsing.attempt(input, ProblemException.class, parser);
+    return Parsing.attempt(input, ProblemException.class, parser::get);
   }
 }

@@ -2,7 +2,7 @@ package io.lockstep.http.fuzz;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
-import java.util.function.Supplier;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for every parser: it throws only its documented exception, and allocates little. */
@@ -19,7 +19,7 @@ public final class Parsing {
    * @return null if it throws {@code refusal}
    */
   public static <T> @Nullable T attempt(
-      byte[] input, Class<? extends RuntimeException> refusal, Supplier<T> parser) {
+      byte[] input, Class<? extends Exception> refusal, Callable<T> parser) {
     long limit = ALLOCATED_BYTES_BASE + ALLOCATED_BYTES_PER_INPUT_BYTE * input.length;
     long allocated = 0;
     // The first run may load classes, which allocates too.
@@ -35,14 +35,14 @@ public final class Parsing {
   }
 
   private static <T> @Nullable T unlessRefused(
-      Class<? extends RuntimeException> refusal, Supplier<T> parser) {
+      Class<? extends Exception> refusal, Callable<T> parser) {
     try {
-      return parser.get();
-    } catch (RuntimeException e) {
+      return parser.call();
+    } catch (Exception e) {
       if (refusal.isInstance(e)) {
         return null;
       }
-      throw e;
+      throw e instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(e);
     }
   }
 }

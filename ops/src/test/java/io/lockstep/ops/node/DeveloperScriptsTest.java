@@ -31,7 +31,7 @@ class DeveloperScriptsTest {
       [[ $* =~ -pl\\ ([^ ]+).*outputFile=([^ ]+) ]] || exit 0
       echo "${BASH_REMATCH[1]}" >> builds
       echo library.jar > "${BASH_REMATCH[1]}/${BASH_REMATCH[2]}"
-      mkdir -p ops/target/lockstep/lib http-api/target/fuzz
+      mkdir -p ops/target/lockstep/lib zookeeper-api/target/fuzz
       touch ops/target/lockstep/lib/ops-1.jar
       eval "${DURING_BUILD:-}"
       """;
@@ -54,8 +54,8 @@ class DeveloperScriptsTest {
     "bench, benchmarks",
     "conformance, system-tests",
     "faults, system-tests",
-    "fuzz, http-api",
-    "sim, http-api"
+    "fuzz, zookeeper-api",
+    "sim, zookeeper-api"
   })
   void scriptBuildsItsModuleOnceAfterEachChange(String script, String module) throws Exception {
     Run first = run(script, Map.of());

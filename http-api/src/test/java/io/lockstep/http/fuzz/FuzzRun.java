@@ -8,71 +8,75 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The entry points for {@code bin/lockstep-fuzz} and Jazzer. Jazzer takes long to start, so one run
- * serves several targets and continues after a finding. The first byte of an input selects the
- * target. All files are in the working directory.
+ * One run of {@code bin/lockstep-fuzz}. Jazzer takes long to start, so one run serves several
+ * targets and continues after a finding. The first byte of an input selects the target. All files
+ * are in the working directory.
  */
-public final class FuzzMain {
-  private static final Map<FuzzTarget, Long> EXECUTIONS = new EnumMap<>(FuzzTarget.class);
-  private static final List<FuzzTarget> TARGETS = List.of(FuzzTarget.values());
+public final class FuzzRun {
   private static final int FRAMES_COMPARED = 3;
 
-  private FuzzMain() {}
+  private final List<FuzzTarget> targets;
+  private final Map<String, Long> executions = new LinkedHashMap<>();
+
+  /** Creates a run that knows the targets of this module, and these further ones. */
+  public FuzzRun(List<FuzzTarget> further) {
+    targets = Stream.concat(FuzzTarget.OF_HTTP_API.stream(), further.stream()).toList();
+  }
 
   /** Writes the seeds of the named targets into the directory {@code corpus/TARGET}. */
-  public static void main(String[] names) throws IOException {
+  public void writeSeeds(String[] names) throws IOException {
     for (String name : names) {
-      FuzzTarget target = FuzzTarget.named(name);
+      FuzzTarget target = FuzzTarget.named(name, targets);
       Path corpus = Files.createDirectories(Path.of("corpus", name));
-      for (byte[] seed : target.seeds.get()) {
+      for (byte[] seed : target.seeds().get()) {
         byte[] input = new byte[seed.length + 1];
-        input[0] = (byte) TARGETS.indexOf(target);
+        input[0] = (byte) targets.indexOf(target);
         System.arraycopy(seed, 0, input, 1, seed.length);
         Files.write(corpus.resolve("seed" + hex(Arrays.hashCode(input))), input);
       }
     }
   }
 
-  /** Jazzer calls this once, with the names of the targets. */
-  public static void fuzzerInitialize(String[] names) {
+  /** Selects the targets that get inputs. */
+  public void begin(String[] names) {
     for (String name : names) {
-      EXECUTIONS.put(FuzzTarget.named(name), 0L);
+      executions.put(FuzzTarget.named(name, targets).name(), 0L);
     }
     FuzzedNode.prepareForEngine();
   }
 
-  /** Jazzer calls this for each input. */
-  public static void fuzzerTestOneInput(byte[] selected) throws IOException {
-    if (selected.length == 0 || selected[0] < 0 || selected[0] >= TARGETS.size()) {
+  /** Checks one input, and saves it if its target fails. */
+  public void check(byte[] selected) throws IOException {
+    if (selected.length == 0 || selected[0] < 0 || selected[0] >= targets.size()) {
       return;
     }
-    FuzzTarget target = TARGETS.get(selected[0]);
-    if (EXECUTIONS.computeIfPresent(target, (_, count) -> count + 1) != null) {
+    FuzzTarget target = targets.get(selected[0]);
+    if (executions.computeIfPresent(target.name(), (_, count) -> count + 1) != null) {
       byte[] input = Arrays.copyOfRange(selected, 1, selected.length);
       try {
-        target.check.accept(input);
+        target.check().accept(input);
       } catch (RuntimeException | AssertionError | StackOverflowError | OutOfMemoryError e) {
         save(target, input, e);
       }
     }
   }
 
-  /** Jazzer calls this at the end. */
-  public static void fuzzerTearDown() {
-    EXECUTIONS.forEach((target, count) -> System.out.println(target.text() + ": " + count));
+  /** Prints the number of inputs of each target. */
+  public void end() {
+    executions.forEach((name, count) -> System.out.println(name + ": " + count));
     FuzzedNode.stop();
   }
 
   /** Keeps the shortest input for each cause, beside its stack trace. */
   private static void save(FuzzTarget target, byte[] input, Throwable failure) throws IOException {
-    Path directory = Files.createDirectories(Path.of("findings", target.text()));
+    Path directory = Files.createDirectories(Path.of("findings", target.name()));
     String name = hex(cause(failure).hashCode());
     Path file = directory.resolve(name + ".bin");
     if (!Files.exists(file) || Files.size(file) > input.length) {
