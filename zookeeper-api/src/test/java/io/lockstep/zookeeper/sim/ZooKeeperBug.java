@@ -14,13 +14,13 @@ enum ZooKeeperBug implements PlantedBug {
   /** A node answers pings without a committed renewal, as a follower of ZooKeeper does. */
   PING_ANSWERED_WITHOUT_RENEWAL(2, Property.EPHEMERALS),
   /** A node writes to the socket however little time the session has left. */
-  WRITES_WITHOUT_RULE_3(1, Property.EPHEMERALS),
+  WRITES_WITHOUT_RULE_3(17, Property.EPHEMERALS),
   /** The event of a client's own write follows the reply. */
   EVENT_FOLLOWS_ITS_WRITE(1, Property.EVENT_PRECEDES),
   /** A node answers a write before it has applied the entry and found the watches. */
-  REPLY_OVERTAKES_EVENTS(1, Property.EVENT_PRECEDES),
+  REPLY_OVERTAKES_EVENTS(2, Property.EVENT_PRECEDES),
   /** Events do not wait for the replies with earlier revisions. */
-  EVENTS_NEVER_WAIT(1, Property.REPLIES);
+  EVENTS_NEVER_WAIT(2, Property.REPLIES);
 
   private final long seed;
   private final Property property;
