@@ -25,16 +25,21 @@ public final class PasswordWorkers {
 
   private static final Logger LOG = LoggerFactory.getLogger(PasswordWorkers.class);
 
-  private final Workers workers;
+  private final LoginQueue.Threads workers;
   private final LoginQueue logins;
 
   public PasswordWorkers(Vertx vertx, NodeClock clock) {
-    this.workers =
+    this(
         new Workers(
             vertx,
             vertx.createSharedWorkerExecutor("logins", 1),
             vertx.createSharedWorkerExecutor("password-hashes", HASHERS),
-            clock);
+            clock));
+  }
+
+  /** Works on these threads, which may be simulated. */
+  public PasswordWorkers(LoginQueue.Threads workers) {
+    this.workers = workers;
     this.logins = new LoginQueue(workers, new PasswordCheck());
   }
 

@@ -1,6 +1,9 @@
 package io.lockstep.zookeeper.sim;
 
+import io.lockstep.http.auth.LoginQueue;
 import io.lockstep.http.connection.UnsentLimit;
+import io.lockstep.http.server.AccessControl;
+import io.lockstep.http.server.PasswordWorkers;
 import io.lockstep.http.server.RequestMemory;
 import io.lockstep.kv.command.AppliedResult;
 import io.lockstep.raft.node.Loop;
@@ -10,6 +13,7 @@ import io.lockstep.raft.sim.SimNode;
 import io.lockstep.raft.sim.Simulation;
 import io.lockstep.service.Coordinator;
 import io.lockstep.sim.ServiceProcess;
+import io.lockstep.zookeeper.access.PortAccess;
 import io.lockstep.zookeeper.session.ClientConnection;
 import io.lockstep.zookeeper.session.ClientLoop;
 import io.lockstep.zookeeper.session.LoopSessions;
@@ -60,15 +64,46 @@ public final class SimPort implements ClientLoop {
         coordinator -> sessions = LoopSessions.start(parts(coordinator, timeouts, rules), this));
   }
 
-  private static SessionParts parts(
+  private SessionParts parts(
       Coordinator coordinator, SessionTimeouts timeouts, SessionRules rules) {
+    PasswordWorkers passwords = new PasswordWorkers(new LoginThreads(coordinator));
     return new SessionParts(
         coordinator,
+        new PortAccess(coordinator, new AccessControl(coordinator, null, passwords), null),
         timeouts,
         new RequestMemory(MEMORY_BYTES),
         new UnsentLimit(MEMORY_BYTES),
         new ProtocolStats(),
         rules);
+  }
+
+  /** Checks passwords on this loop. */
+  private final class LoginThreads implements LoginQueue.Threads {
+    private final Coordinator coordinator;
+
+    LoginThreads(Coordinator coordinator) {
+      this.coordinator = coordinator;
+    }
+
+    @Override
+    public void onOwner(Runnable task) {
+      execute(task);
+    }
+
+    @Override
+    public void onHasher(Runnable task) {
+      execute(task);
+    }
+
+    @Override
+    public void after(long nanos, Runnable task) {
+      schedule(nanos, task);
+    }
+
+    @Override
+    public long nanoTime() {
+      return coordinator.clock().nanoTime();
+    }
   }
 
   /** Must run on this loop. */
