@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.PathProxy;
 import io.lockstep.http.fixture.TestUsers;
+import io.lockstep.http.tree.TreeWriter;
 import io.lockstep.kv.command.AccessChange;
 import io.lockstep.kv.command.AuthMode;
 import io.lockstep.kv.command.KeyRange;
@@ -70,6 +71,25 @@ class ConsoleAccessTest extends ConsoleTestBase {
       assertEquals("0", browser.run("localStorage.length + document.cookie.length"));
       page.click("Sign out");
       page.awaitText("h1", "Sign in");
+    }
+  }
+
+  @Test
+  void userWithOneSubtreeIsLedToItAndGetsNoActions() throws IOException {
+    try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {
+      use(own);
+      new TreeWriter(node).create("/team", "ours");
+      TestUsers users = new TestUsers(node);
+      String header = users.user("app", reads(ObjectKind.TREE, "/team/"));
+      users.mode(AuthMode.ENFORCE);
+      open("tree");
+      page.signIn(header);
+      page.click("/team");
+      page.awaitText("[aria-label=Data]", "ours");
+      page.awaitAll("[aria-label='Views of the tree'] a", "Node", "Sizes", "History");
+      page.awaitAll(".title button", "Digest credentials");
+      assertShowsWithoutErrors(
+          List.of("tree/team?tab=sizes", "tree/team?tab=history", "tree?tab=sessions"));
     }
   }
 

@@ -10,6 +10,8 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.TestUsers;
 import io.lockstep.http.fixture.Trio;
 import io.lockstep.http.fixture.Waiting;
+import io.lockstep.http.tree.TreeWriter;
+import io.lockstep.kv.tree.Acl;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -155,6 +157,88 @@ class ConsoleTest extends ConsoleTestBase {
     page.awaitText("[aria-label='Shards with problems']", "mail 2 0 2 unowned");
     http.delete(group);
     page.awaitAll("[aria-label='Shards with problems']");
+  }
+
+  @Test
+  void treeShowsAHintUntilItIsUsedAndThenItsNodesAsAclsAllow() throws IOException {
+    try (HttpTestNode own = HttpTestNode.lone(OPTIONS)) {
+      use(own);
+      open("tree");
+      page.awaitText("main", "No client of ZooKeeper has written");
+      TreeWriter client = new TreeWriter(node);
+      String name = MARKUP + "ä?%#" + "wide".repeat(60);
+      client.create("/app", "");
+      client.create("/app/" + name, MARKUP.repeat(100));
+      client.create("/app/private", "key", TreeWriter.ONLY_ANN);
+
+      page.click("app");
+      page.awaitText("[aria-label=Children]", "private no access");
+      assertFits("tree/app");
+      page.click(name);
+      page.awaitText("main", "world:anyone:cdrwa", "version 0", MARKUP + MARKUP);
+      assertEquals(0, page.count("main img"));
+      page.click("app");
+      page.click("Sizes");
+      page.awaitText("main", "/app/" + name, "ACLs hide 1 subtree", "tree sizes /app");
+      assertFits("tree/app?tab=sizes");
+
+      page.go("tree/app/private");
+      page.awaitText("main", "The ACL of this node does not let you read it");
+      page.click("Digest credentials");
+      page.fill("dialog input", "ann:secret");
+      page.confirm("Use credentials");
+      page.awaitText("main", "digest:ann:x:cdrwa", "key", "--zookeeper-digest-file FILE");
+      page.click("Digest credentials");
+      page.confirm("Forget credentials");
+      page.awaitText("main", "The ACL of this node does not let you read it");
+    }
+  }
+
+  @Test
+  void historyOfADeletedNodeNamesItsClientAndRevertsIt() throws IOException {
+    TreeWriter client = new TreeWriter(node);
+    client.create("/undo", "");
+    client.create("/undo/url", MARKUP);
+    long first = client.delete("/undo/url");
+    client.delete("/undo");
+
+    open("tree/undo");
+    page.awaitText("main", "This node does not exist");
+    page.open(node, "tree/undo?tab=history");
+    page.awaitText(".timeline", "session " + client.id() + " from 10.0.0.7", "deleted /undo/url");
+    assertFits("tree/undo?tab=history");
+    page.click("Revert to before revision " + first);
+    page.awaitText("dialog", "creates 2 nodes", MARKUP, "tree revert /undo --to " + (first - 1));
+    assertEquals(0, page.count("main img, dialog img"));
+    assertEquals(404, http.get("/v1/tree/nodes/undo").status());
+    page.confirm("Revert");
+    page.awaitText("#notice", "Reverted 2 nodes.");
+    assertEquals(MARKUP, http.get("/v1/tree/nodes/undo/url").json().path("data").asText());
+  }
+
+  @Test
+  void holderOfALockInTheTreeIsShownAndItsSessionIsRemoved() throws IOException {
+    TreeWriter holder = new TreeWriter(node);
+    TreeWriter waiter = new TreeWriter(node);
+    holder.create("/mutex", "");
+    holder.createEphemeral("/mutex/z-lock-0", Acl.OPEN.entries());
+    holder.createEphemeral("/alive", Acl.OPEN.entries());
+    waiter.createEphemeral("/mutex/a-lock-1", Acl.OPEN.entries());
+
+    open("tree/mutex");
+    page.click("Holder");
+    page.awaitText("[aria-label=Holder]", "z-lock-0", holder.id(), "10.0.0.7:5000", "Member n1");
+    page.awaitText("[aria-label='Nodes of the session']", "/alive");
+    page.awaitText("[aria-label=Waiters]", "a-lock-1", waiter.id());
+    assertFits("tree/mutex?tab=holders");
+    assertFits("tree?tab=sessions");
+    page.click(holder.id());
+    page.awaitText("[aria-label='Nodes of the session']", "/alive");
+    page.click("Remove session " + holder.id());
+    page.awaitText("dialog", "2 ephemeral nodes", "/alive", "tree remove-session " + holder.id());
+    page.confirm("Remove session");
+    page.awaitText("#notice", "It ends in");
+    page.awaitText("[aria-label=Session]", "removed, ends in");
   }
 
   @Test

@@ -35,6 +35,7 @@ abstract class ConsoleTestBase {
           "elections",
           "semaphores",
           "shards",
+          "tree",
           "leases",
           "usage");
 

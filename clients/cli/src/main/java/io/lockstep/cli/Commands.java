@@ -42,6 +42,10 @@ import io.lockstep.cli.data.ShardCommands;
 import io.lockstep.cli.data.ShardDrainCommand;
 import io.lockstep.cli.data.ShardHistoryCommand;
 import io.lockstep.cli.data.ShowCommand;
+import io.lockstep.cli.data.TreeCommands;
+import io.lockstep.cli.data.TreeHistoryCommand;
+import io.lockstep.cli.data.TreeRevertCommand;
+import io.lockstep.cli.data.TreeSessionCommands;
 import io.lockstep.cli.data.TxnCommand;
 import io.lockstep.cli.data.UndoCommand;
 import io.lockstep.cli.data.WatchCommand;
@@ -104,6 +108,15 @@ final class Commands {
           command("shards drain", ShardDrainCommand.class),
           command("shards remove", ShardCommands.Remove.class),
           command("shards delete", ShardCommands.Delete.class),
+          group("tree", "Show the nodes and sessions of ZooKeeper's clients, and repair them."),
+          command("tree show", TreeCommands.Show.class),
+          command("tree list", TreeCommands.ListChildren.class),
+          command("tree sizes", TreeCommands.Sizes.class),
+          command("tree history", TreeHistoryCommand.class),
+          command("tree holder", TreeSessionCommands.Holder.class),
+          command("tree sessions", TreeSessionCommands.ListOrShow.class),
+          command("tree remove-session", TreeSessionCommands.Remove.class),
+          command("tree revert", TreeRevertCommand.class),
           group("lease", "Create, renew and end leases."),
           command("lease grant", LeaseGrantCommand.class),
           command("lease list", LeaseListCommand.class),

@@ -1,13 +1,21 @@
 package io.lockstep.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.lockstep.cli.common.Invocation;
 import io.lockstep.client.Json;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -45,6 +53,22 @@ public final class CannedNode implements AutoCloseable {
 
   public String endpoint() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  /** Runs a command that must use all responses. Returns its output and then its messages. */
+  String run(int status, String arguments, String... responses) {
+    replies.addAll(List.of(responses));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    Map<String, String> environment = Map.of("LOCKSTEP_ENDPOINTS", endpoint());
+    InputStream in = InputStream.nullInputStream();
+    int actual =
+        Main.run(new Invocation(environment, in, out, err, false, false), arguments.split(" "));
+    String said = (out.toString(UTF_8) + err.toString(UTF_8)).replaceAll(" +", " ");
+    assertEquals(status, actual, said);
+    assertEquals(List.of(), List.copyOf(replies));
+    assertFalse(said.contains("\033"), said);
+    return said;
   }
 
   /** Without a prepared response the node has no leader. */

@@ -3,17 +3,12 @@ package io.lockstep.cli;
 import static io.lockstep.cli.CannedNode.list;
 import static io.lockstep.cli.CannedNode.parse;
 import static io.lockstep.cli.CannedNode.problem;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockstep.cli.common.Invocation;
 import io.lockstep.client.Json;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -35,10 +30,10 @@ class ShardCommandsTest {
   @Test
   void groupWithoutWorkersIsNotBalancedEvenIfTheNodeSaysSo() {
     String idle = group("g", 0, "'unowned':4");
-    assertHas("and no worker, so nobody works on them.", run(0, "shards g", idle));
-    assertHas("\"balanced\":false", run(0, "shards g -o json", idle));
-    assertHas("g 4 0 0 0 0 0 4 no -", run(0, "shards", list(idle)));
-    assertHas("\"balanced\":false", run(0, "shards -o json", list(idle)));
+    assertHas("and no worker, so nobody works on them.", node.run(0, "shards g", idle));
+    assertHas("\"balanced\":false", node.run(0, "shards g -o json", idle));
+    assertHas("g 4 0 0 0 0 0 4 no -", node.run(0, "shards", list(idle)));
+    assertHas("\"balanced\":false", node.run(0, "shards -o json", list(idle)));
   }
 
   @Test
@@ -60,7 +55,7 @@ class ShardCommandsTest {
     String counts = "'balanced':false,'failing':2,'given_back':12,'long_reserved':3,'draining':1";
     String group = group("g", 3, counts + ",'shards':[" + shards + "],'workers':[" + workers + "]");
 
-    String shown = run(0, "shards g", group);
+    String shown = node.run(0, "shards g", group);
 
     assertHas("3 workers, and is not balanced.", shown);
     assertHas("failing: 0-1, last on 'a': no\\u001b[2J\\ndisk\n", shown);
@@ -71,7 +66,8 @@ class ShardCommandsTest {
     assertHas("'b' is in a crash loop, and waits for 9s.", shown);
     assertHas("'c' takes only unowned and drained shards for another 5s.", shown);
     assertHas(
-        "no 2 failing, 12 given back, 3 long reserved, 1 draining", run(0, "shards", list(group)));
+        "no 2 failing, 12 given back, 3 long reserved, 1 draining",
+        node.run(0, "shards", list(group)));
   }
 
   @ParameterizedTest
@@ -79,7 +75,7 @@ class ShardCommandsTest {
   void waitSaysOnceWhyShardsStayAndEndsWhenTheyHaveMoved(String arguments) {
     String kept = drained(2, 0, "");
     String said =
-        run(
+        node.run(
             0,
             "shards drain " + arguments,
             DRAINING,
@@ -105,7 +101,7 @@ class ShardCommandsTest {
           """)
   void unfinishedWaitNamesItsCause(int moving, String fields, int status, String cause) {
     assertHas(
-        cause, run(status, "shards drain g a --wait 0", DRAINING, drained(2, moving, fields)));
+        cause, node.run(status, "shards drain g a --wait 0", DRAINING, drained(2, moving, fields)));
   }
 
   @Test
@@ -114,7 +110,7 @@ class ShardCommandsTest {
         "{'node':'n1','leader':'n1','term':1,'revision':1,'oldest_revision':1,"
             + "'state':{'keys':0,'leases':0,'locks_held':0,'used_bytes':0}}";
 
-    String said = run(0, "status", cluster, list(group("g", 1, "'overdue':1")));
+    String said = node.run(0, "status", cluster, list(group("g", 1, "'overdue':1")));
 
     assertHas("Warning: The group 'g' has 1 overdue shard.", said);
     assertFalse(said.contains("No warnings"), said);
@@ -122,11 +118,12 @@ class ShardCommandsTest {
 
   @Test
   void drainWithoutWaitSendsOneRequest() {
-    assertHas("Draining 'a', 'b', with 2 shards to go.", run(0, "shards drain g a b", DRAINING));
-    assertHas("\"owned\":2", run(0, "shards drain g a -o json", DRAINING));
-    assertHas("Cancelled the drain of 'a'.", run(0, "shards drain g a --cancel", DRAINING));
+    assertHas(
+        "Draining 'a', 'b', with 2 shards to go.", node.run(0, "shards drain g a b", DRAINING));
+    assertHas("\"owned\":2", node.run(0, "shards drain g a -o json", DRAINING));
+    assertHas("Cancelled the drain of 'a'.", node.run(0, "shards drain g a --cancel", DRAINING));
     assertEquals(3, node.requests.size());
-    assertHas("Upgrade", run(1, "shards drain g a", problem(404, "unknown-verb")));
+    assertHas("Upgrade", node.run(1, "shards drain g a", problem(404, "unknown-verb")));
   }
 
   @ParameterizedTest
@@ -139,7 +136,7 @@ class ShardCommandsTest {
     "shard g --rebalance-delay 1h -- true, --rebalance-delay is 1h: give up to 10m"
   })
   void wrongArgumentIsAUsageError(String arguments, String message) {
-    assertHas(message, run(2, arguments));
+    assertHas(message, node.run(2, arguments));
     assertEquals(List.of(), node.requests);
   }
 
@@ -171,21 +168,5 @@ class ShardCommandsTest {
 
   private static void assertHas(String part, String text) {
     assertTrue(text.contains(part), text);
-  }
-
-  /** Returns the output and then the messages, with single spaces. It must use all responses. */
-  private String run(int status, String arguments, String... responses) {
-    node.replies.addAll(List.of(responses));
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Map<String, String> environment = Map.of("LOCKSTEP_ENDPOINTS", node.endpoint());
-    InputStream in = InputStream.nullInputStream();
-    int actual =
-        Main.run(new Invocation(environment, in, out, err, false, false), arguments.split(" "));
-    String said = (out.toString(UTF_8) + err.toString(UTF_8)).replaceAll(" +", " ");
-    assertEquals(status, actual, said);
-    assertEquals(List.of(), List.copyOf(node.replies));
-    assertFalse(said.contains("\033"), said);
-    return said;
   }
 }

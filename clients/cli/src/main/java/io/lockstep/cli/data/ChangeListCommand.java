@@ -3,14 +3,13 @@ package io.lockstep.cli.data;
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
-import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Lists past changes, the newest first. */
@@ -27,16 +26,21 @@ abstract class ChangeListCommand extends ClusterCommand {
       description = "List at most this many changes (default: 100).")
   int limit = 100;
 
-  @Mixin final StaleOption consistency = new StaleOption();
-
-  /** The request that selects the keys or the group. */
+  /** The request that selects the keys, the group or the nodes. */
   abstract ApiRequest request();
 
   /** The table for the changes in a response. */
   abstract Table table(Json response, Times times);
 
+  /** Writes further messages after the table. */
+  void addNotes(Json response) {}
+
   @Override
-  protected final int run() {
+  protected int run() throws IOException {
+    return list();
+  }
+
+  final int list() {
     if (limit < 1) {
       throw CommandException.usage("--limit is " + limit + ": give at least 1");
     }
@@ -63,11 +67,12 @@ abstract class ChangeListCommand extends ClusterCommand {
         : !response.flag("complete")) {
       output().note(Fields.historyStart(response, times) + ", and earlier changes are unknown");
     }
+    addNotes(response);
     return ExitStatus.OK;
   }
 
   private ApiRequest requestSince(@Nullable PastPoint start) {
-    ApiRequest request = consistency.addTo(request()).query("order", "newest");
+    ApiRequest request = request().query("order", "newest");
     return start == null ? request : start.addTo(request, "since", "since_time");
   }
 

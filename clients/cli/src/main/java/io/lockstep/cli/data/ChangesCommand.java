@@ -1,11 +1,13 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code lockstep changes}. */
@@ -23,9 +25,12 @@ public final class ChangesCommand extends ChangeListCommand {
       description = "List only the keys that start with this text.")
   String prefix = "";
 
+  @Mixin final StaleOption consistency = new StaleOption();
+
   @Override
   ApiRequest request() {
-    return KeyRequests.of(ApiRequest::get, "/v1/changes/", Bytes.of(prefix)).query("prefix", true);
+    return consistency.addTo(
+        KeyRequests.of(ApiRequest::get, "/v1/changes/", Bytes.of(prefix)).query("prefix", true));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.lockstep.cli.data;
 
 import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Times;
 import io.lockstep.client.ApiRequest;
@@ -20,9 +21,11 @@ import picocli.CommandLine.Mixin;
 public final class HistoryCommand extends ChangeListCommand {
   @Mixin final KeyArgument key = new KeyArgument();
 
+  @Mixin final StaleOption consistency = new StaleOption();
+
   @Override
   ApiRequest request() {
-    return KeyRequests.of(ApiRequest::get, "/v1/changes/", key.single());
+    return consistency.addTo(KeyRequests.of(ApiRequest::get, "/v1/changes/", key.single()));
   }
 
   @Override

@@ -20,6 +20,7 @@ final class Pages {
   static Json readChanges(HttpApi api, Supplier<ApiRequest> request, int limit) {
     List<Json> changes = new ArrayList<>();
     boolean complete = true;
+    long hidden = 0;
     String after = null;
     Json page;
     do {
@@ -27,11 +28,13 @@ final class Pages {
       page = api.call(request.get().query("limit", wanted).query("after", after)).json();
       changes.addAll(page.list("changes"));
       complete &= page.flag("complete");
+      hidden += page.number("hidden", 0);
       after = page.flag("more") ? page.text("next") : null;
     } while (after != null && changes.size() <= limit);
     page.fields().remove("next");
     return page.put("changes", changes.subList(0, Math.min(limit, changes.size())))
         .put("more", changes.size() > limit)
+        .put("hidden", page.has("hidden") ? hidden : null)
         .put("complete", complete);
   }
 }

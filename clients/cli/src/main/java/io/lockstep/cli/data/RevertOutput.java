@@ -67,7 +67,8 @@ record RevertOutput(Output output, Times times) {
     }
   }
 
-  private void print(Color color, String sign, List<String> lines) {
+  /** Prints the first lines of a value, each after a sign. */
+  void print(Color color, String sign, List<String> lines) {
     for (String line : lines.subList(0, Math.min(LINES_MAX, lines.size()))) {
       boolean fits = line.codePointCount(0, line.length()) <= WIDTH_MAX;
       String shown = fits ? line : line.substring(0, line.offsetByCodePoints(0, WIDTH_MAX)) + "...";

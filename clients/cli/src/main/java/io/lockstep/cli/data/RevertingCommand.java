@@ -1,7 +1,5 @@
 package io.lockstep.cli.data;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.lockstep.cli.common.ClusterCommand;
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.ExitStatus;
@@ -10,22 +8,15 @@ import io.lockstep.cli.common.Times;
 import io.lockstep.client.Json;
 import io.lockstep.client.LockstepException;
 import io.lockstep.client.Revert.Action;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** A command that shows how it would return keys to an earlier state, asks, and does it. */
 abstract class RevertingCommand extends ClusterCommand {
   private static final int LIMIT_MAX = 10_000;
 
-  @Option(
-      names = {"-y", "--yes"},
-      description = "Do not ask.")
-  boolean yes;
-
-  @Option(names = "--dry-run", description = "Only show the difference.")
-  boolean dryRun;
+  @Mixin final Confirmation confirmation = new Confirmation();
 
   @Option(
       names = "--limit",
@@ -47,9 +38,7 @@ abstract class RevertingCommand extends ClusterCommand {
     if (limit < 1 || limit > LIMIT_MAX) {
       throw CommandException.usage("--limit is " + limit + ": give 1 to " + LIMIT_MAX);
     }
-    if (output().isJson() && !yes && !dryRun) {
-      throw CommandException.usage("with -o json the command cannot ask: add --dry-run or --yes");
-    }
+    confirmation.check(output());
     try {
       revert(Times.of(invocation()));
     } catch (LockstepException e) {
@@ -72,32 +61,22 @@ abstract class RevertingCommand extends ClusterCommand {
     RevertPreview.Warning warning = changes == 0 ? null : preview.warning();
     if (warning != null) {
       output().flush();
-      if (warning.refuses() && !dryRun) {
+      if (warning.refuses() && !confirmation.dryRun) {
         throw CommandException.refused("nothing was changed, because " + warning.text());
       }
       output().warn(warning.text());
     }
-    if (dryRun || changes == 0) {
+    if (confirmation.dryRun || changes == 0) {
       output().result(preview.json(), changes == 0 ? "Nothing to revert." : "Nothing was changed.");
       return;
     }
-    if (!yes) {
-      confirm(changes);
-    }
+    confirmation.require(Text.count(changes, "key"), invocation(), output());
     Json done = preview.submit().get();
     output().result(done, report(preview.json(), done));
     if (done.number("skipped", 0) > preview.count(Action.SKIP)) {
       String keys = Text.count(done.number("skipped") - preview.count(Action.SKIP), "more key");
       String cause = preview.json().has("steps") ? "a key or its lease changed" : "a lease ended";
       output().warn(cause + " after the preview, so the revert skipped " + keys);
-    }
-  }
-
-  private void confirm(long changes) throws IOException {
-    output().prompt("Revert " + Text.count(changes, "key") + "? [y/N] ");
-    String answer = new BufferedReader(new InputStreamReader(invocation().in(), UTF_8)).readLine();
-    if (answer == null || !answer.strip().matches("(?i)y|yes")) {
-      throw CommandException.refused("nothing was reverted: answer y, or add --yes");
     }
   }
 }

@@ -11,14 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.Stack;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IParameterPreprocessor;
-import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,8 +29,6 @@ import picocli.CommandLine.Parameters;
     },
     footer = "Example: lockstep shards drain orders host3 --wait 25s")
 public final class ShardDrainCommand extends ShardCommands.OfGroup {
-  private static final String NO_LIMIT = "36500d";
-
   @Parameters(
       index = "1..*",
       arity = "1..*",
@@ -46,7 +39,7 @@ public final class ShardDrainCommand extends ShardCommands.OfGroup {
   @Option(
       names = "--wait",
       arity = "0..1",
-      fallbackValue = NO_LIMIT,
+      fallbackValue = OptionalDuration.NO_LIMIT,
       preprocessor = OptionalDuration.class,
       paramLabel = "[DURATION]",
       description = "Wait until the shards have moved: at most this long, or without a limit.")
@@ -56,20 +49,6 @@ public final class ShardDrainCommand extends ShardCommands.OfGroup {
   boolean cancel;
 
   private final Set<String> reported = new HashSet<>();
-
-  /** Keeps {@code --wait GROUP WORKER} from taking the group as its duration. */
-  static final class OptionalDuration implements IParameterPreprocessor {
-    @Override
-    @SuppressWarnings("JdkObsolete") // picocli passes a Stack
-    public boolean preprocess(
-        Stack<String> rest, CommandSpec command, ArgSpec option, Map<String, Object> info) {
-      boolean attached = "=".equals(info.get("separator"));
-      if (!attached && !rest.isEmpty() && !rest.peek().matches("(?s)\\s*[0-9].*")) {
-        rest.push(NO_LIMIT);
-      }
-      return false;
-    }
-  }
 
   @Override
   protected int run() throws InterruptedException {

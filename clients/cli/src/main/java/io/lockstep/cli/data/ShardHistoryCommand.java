@@ -1,5 +1,6 @@
 package io.lockstep.cli.data;
 
+import io.lockstep.cli.common.StaleOption;
 import io.lockstep.cli.common.Table;
 import io.lockstep.cli.common.Text;
 import io.lockstep.cli.common.Times;
@@ -8,6 +9,7 @@ import io.lockstep.client.Bytes;
 import io.lockstep.client.Json;
 import java.util.BitSet;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockstep shards history}. */
@@ -18,9 +20,12 @@ public final class ShardHistoryCommand extends ChangeListCommand {
   @Parameters(paramLabel = "GROUP", description = "The name of the group.")
   String group = "";
 
+  @Mixin final StaleOption consistency = new StaleOption();
+
   @Override
   ApiRequest request() {
-    return KeyRequests.of(ApiRequest::get, "/v1/changes/", Bytes.of(group)).query("kind", "shard");
+    return consistency.addTo(
+        KeyRequests.of(ApiRequest::get, "/v1/changes/", Bytes.of(group)).query("kind", "shard"));
   }
 
   @Override

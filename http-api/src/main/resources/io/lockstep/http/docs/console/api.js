@@ -1,5 +1,5 @@
 // Sends requests to the node that served the page. The token stays in this tab, and goes only there.
-import { hex, percentEncode, toArray, toBase64Url } from "./names.js";
+import { fromText, hex, percentEncode, toArray, toBase64Url } from "./names.js";
 
 /** Longer than the deadline of the node, so that the node can say what went wrong. */
 const ANSWER_MILLIS = 10_000;
@@ -16,6 +16,14 @@ const WITHOUT_KEY = /^\/v1\/(cluster|users|roles)\b/;
 export const token = {
   get: () => sessionStorage.getItem(TOKEN_ITEM) ?? "",
   set: (value) => (value ? sessionStorage.setItem(TOKEN_ITEM, value) : sessionStorage.removeItem(TOKEN_ITEM)),
+};
+
+let credentials = "";
+
+/** The text user:password for the ACLs of ZooKeeper's tree. Only the memory of the page has it. */
+export const digest = {
+  get: () => credentials,
+  set: (value) => (credentials = value),
 };
 
 /** An error response. The status is 0 if the node did not answer. */
@@ -55,6 +63,9 @@ function problemOf({ status, headers }, text) {
 /** Returns the headers and the text of a successful response, or throws a Problem. */
 export async function request(target, options = {}) {
   const headers = { ...options.headers, ...(token.get() && { Authorization: `Bearer ${token.get()}` }) };
+  if (credentials && target.startsWith("/v1/tree/")) {
+    headers["Lockstep-Digest"] = btoa(fromText(credentials));
+  }
   let response;
   let text;
   try {

@@ -15,6 +15,7 @@ import { Roles } from "./roles.js";
 import { link, useRoute } from "./route.js";
 import { Shards } from "./shards.js";
 import { SignIn, switchUser } from "./sign-in.js";
+import { Tree } from "./tree.js";
 import { html, Note } from "./ui.js";
 import { Usage } from "./usage.js";
 import { Users } from "./users.js";
@@ -30,6 +31,7 @@ const VIEWS = {
   changes: { title: "Changes", View: Changes, on: "key" },
   ...Object.fromEntries(Object.entries(KINDS).map(([view, { title, on }]) => [view, { title, on, View: LocksOrLock }])),
   shards: { title: "Shards", View: Shards, on: "shard" },
+  tree: { title: "ZooKeeper", View: Tree, on: "tree" },
   leases: { title: "Leases", View: Leases },
   usage: { title: "Usage", View: Usage },
   users: { title: "Users", View: Users, on: "user" },

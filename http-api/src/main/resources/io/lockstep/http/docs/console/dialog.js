@@ -32,8 +32,8 @@ export function Modal({ title, element, onSubmit, children }) {
 
 /**
  * A dialog whose children name the consequence of a change. `run` makes the change with the function
- * that it gets. `done` reports it, or `next` returns a dialog that shows the result. `conflict`
- * replaces the message of the node if the object has changed in the meantime.
+ * that it gets. `done` reports it, as a text or a function of the result; or `next` returns a dialog
+ * that shows the result. `conflict` replaces the message of the node if the object has changed meanwhile.
  */
 export function Confirm({ title, verb, danger, line, ready = true, run, done, next, conflict, onConflict, children }) {
   const { openDialog, announce, refresh } = useSession();
@@ -51,7 +51,7 @@ export function Confirm({ title, verb, danger, line, ready = true, run, done, ne
       if (next) {
         openDialog(next(result));
       } else {
-        announce(done);
+        announce(typeof done === "function" ? done(result) : done);
         element.current?.close();
       }
     } catch (failure) {

@@ -10,14 +10,14 @@ import { bytesOf, folderOf, label, visible } from "./names.js";
 import { Badge, Field, html, Loaded, Name, Note, Warning } from "./ui.js";
 
 const ROWS_MAX = 50;
-const TONES = { create: "good", update: "accent", delete: "bad", skip: "warn" };
+export const TONES = { create: "good", update: "accent", delete: "bad", skip: "warn" };
 
 const total = (preview) => preview.created + preview.updated + preview.deleted;
 
-const ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
+export const ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /** Names a revision with its time, if the node knows it. */
-const point = (revision, time) => `revision ${revision}${time ? ` of ${fullTime(time)}` : ""}`;
+export const point = (revision, time) => `revision ${revision}${time ? ` of ${fullTime(time)}` : ""}`;
 
 const effects = (preview) => list(
   [[preview.updated, "changes"], [preview.created, "creates"], [preview.deleted, "deletes"]]
@@ -39,11 +39,13 @@ function Preview({ preview, children }) {
     ${preview.more && html`<${Note}>The first ${preview.changes.length} of ${number(total(preview) + preview.skipped)} keys.<//>`}`;
 }
 
+const FROM_BACKUP = ". For an earlier state, use lockstep kv revert --from-backup FILE";
+
 /** Reads a preview, and rewords the refusals that name parameters of the API. */
-const readPreview = (target) => get(target).catch((problem) => {
+export const readPreview = (target, beyondHistory = FROM_BACKUP) => get(target).catch((problem) => {
   if (problem.body.code === "compacted") {
     const start = point(problem.body.oldest_revision, roundedUp(problem.body.oldest_time));
-    const advice = problem.body.oldest_revision > 1 ? ". For an earlier state, use lockstep kv revert --from-backup FILE" : "";
+    const advice = problem.body.oldest_revision > 1 ? beyondHistory : "";
     problem.message = `the history reaches back only to ${start}${advice}`;
   } else if (problem.body.parameter === "to") {
     problem.message = problem.message.replace(/^.*? is wrong: /, "");

@@ -48,7 +48,7 @@ export function hexDump(bytes) {
   return lines.join("\n");
 }
 
-export function Value({ bytes }) {
+export function Value({ bytes, title = "Value" }) {
   const [chosen, choose] = useState();
   const [whole, setWhole] = useState(false);
   const forms = useMemo(() => {
@@ -65,7 +65,7 @@ export function Value({ bytes }) {
       ${names.map((name) => html`<button type="button" aria-pressed=${name === form} onClick=${() => choose(name)}>${name}</button>`)}
     </div>`;
   return html`
-    <${Card} title="Value" aside=${aside}>
+    <${Card} title=${title} aside=${aside}>
       ${bytes ? html`<pre class="value ${form}" tabindex="0">${cut ? text.slice(0, SHOWN_CHARACTERS) : text}</pre>` : html`<${Note}>The value is empty.<//>`}
       ${cut && html`<${Note}><button type="button" onClick=${() => setWhole(true)}>Show the whole value</button><//>`}
     <//>`;

@@ -1,0 +1,41 @@
+package io.lockstep.cli.data;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.Invocation;
+import io.lockstep.cli.common.Output;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import picocli.CommandLine.Option;
+
+/** The options of a command that shows a revert and asks before it applies it. */
+final class Confirmation {
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Do not ask.")
+  boolean yes;
+
+  @Option(names = "--dry-run", description = "Only show the difference.")
+  boolean dryRun;
+
+  /** Throws a usage error if the command would have to ask in the middle of JSON. */
+  void check(Output output) {
+    if (output.isJson() && !yes && !dryRun) {
+      throw CommandException.usage("with -o json the command cannot ask: add --dry-run or --yes");
+    }
+  }
+
+  /** Throws unless the user agrees to revert {@code subject}. */
+  void require(String subject, Invocation invocation, Output output) throws IOException {
+    if (yes) {
+      return;
+    }
+    output.prompt("Revert " + subject + "? [y/N] ");
+    String answer = new BufferedReader(new InputStreamReader(invocation.in(), UTF_8)).readLine();
+    if (answer == null || !answer.strip().matches("(?i)y|yes")) {
+      throw CommandException.refused("nothing was reverted: answer y, or add --yes");
+    }
+  }
+}
