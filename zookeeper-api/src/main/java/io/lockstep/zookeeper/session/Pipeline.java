@@ -18,7 +18,6 @@ import io.lockstep.service.RequestRefusal;
 import io.lockstep.zookeeper.access.AuditTrail;
 import io.lockstep.zookeeper.session.RequestQueue.Waiting;
 import io.lockstep.zookeeper.wire.ClientRequest;
-import io.lockstep.zookeeper.wire.ClientRequest.ReadNode;
 import io.lockstep.zookeeper.wire.ErrorCodes;
 import io.lockstep.zookeeper.wire.FrameWriter;
 import io.lockstep.zookeeper.wire.OpCode;
@@ -155,10 +154,8 @@ final class Pipeline {
         closesSession = true;
         yield submit(new Command.CloseSession(session.session(), session.connection()));
       }
-      case ClientRequest.Read read -> {
-        List<ReadNode> watching = WatchRequests.watchingPartsOf(read);
-        yield withState(first, !watching.isEmpty(), view -> beginRead(first, read, watching, view));
-      }
+      case ClientRequest.Read read ->
+          withState(first, WatchRequests.asksForWatch(read), view -> beginRead(first, read, view));
       case ClientRequest.AddWatch watch ->
           withState(
               first, true, view -> answerAddWatch(first, view, watchRequests.add(watch, view)));
@@ -327,8 +324,7 @@ final class Pipeline {
     return false;
   }
 
-  private boolean beginRead(
-      Waiting first, ClientRequest.Read read, List<ReadNode> watching, KvView view) {
+  private boolean beginRead(Waiting first, ClientRequest.Read read, KvView view) {
     ReadReply reply =
         new ReadReply(
             view, read, connection.access, view.tree().sessions().require(session.session()));
@@ -346,7 +342,7 @@ final class Pipeline {
         return false;
       }
     }
-    int error = watchRequests.add(watching, view);
+    int error = watchRequests.add(read, view);
     if (error != ErrorCodes.OK) {
       return answer(first, view.revision(), error);
     }

@@ -3,7 +3,6 @@ package io.lockstep.zookeeper.session;
 import io.lockstep.kv.KvView;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.TreeError;
-import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.tree.Acl;
 import io.lockstep.kv.tree.NodePaths;
 import io.lockstep.kv.tree.Znode;
@@ -14,7 +13,6 @@ import io.lockstep.zookeeper.wire.ErrorCodes;
 import io.lockstep.zookeeper.wire.EventType;
 import io.lockstep.zookeeper.wire.Replies;
 import io.lockstep.zookeeper.wire.WatchKind;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Adds and removes the watches of one connection. Each method needs the settled state. */
@@ -35,28 +33,18 @@ final class WatchRequests {
     this.watches = watches;
   }
 
-  /** The parts of a read that ask for a watch. */
-  static List<ReadNode> watchingPartsOf(ClientRequest.Read read) {
-    return switch (read) {
-      case ReadNode node -> node.watch() ? List.of(node) : List.of();
-      case ClientRequest.MultiRead(List<ReadNode> reads) ->
-          reads.size() > TreeLimits.STEPS_MAX
-              ? List.of()
-              : reads.stream().filter(ReadNode::watch).toList();
-      case ClientRequest.GetEphemerals _, ClientRequest.Sync _, ClientRequest.WhoAmI _ -> List.of();
-    };
+  /** As in ZooKeeper, the steps of a {@code multiRead} set no watch, whatever their flags say. */
+  static boolean asksForWatch(ClientRequest.Read read) {
+    return read instanceof ReadNode node && node.watch();
   }
 
-  /** Adds the watches of a read, and returns the error. */
-  int add(List<ReadNode> reads, KvView view) {
-    for (ReadNode read : reads) {
-      WatchKind kind = ReadReply.watchOf(read, view, connection.access);
-      int error = kind == null ? ErrorCodes.OK : add(kind, read.path());
-      if (error != ErrorCodes.OK) {
-        return error;
-      }
+  /** Adds the watch of a read, if it sets one, and returns the error. */
+  int add(ClientRequest.Read read, KvView view) {
+    if (!(read instanceof ReadNode node)) {
+      return ErrorCodes.OK;
     }
-    return ErrorCodes.OK;
+    WatchKind kind = ReadReply.watchOf(node, view, connection.access);
+    return kind == null ? ErrorCodes.OK : add(kind, node.path());
   }
 
   /** Adds a watch that stays, and returns the error. The roles must allow reading its node. */

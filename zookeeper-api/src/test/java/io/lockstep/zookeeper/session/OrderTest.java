@@ -48,6 +48,15 @@ class OrderTest {
   }
 
   @Test
+  void stepsOfAMultiReadSetNoWatch() {
+    List<Call> steps =
+        List.of(read(OpCode.GET_DATA, "/", true), read(OpCode.GET_CHILDREN, "/", true));
+    assertEquals(0, client.call(multi(OpCode.MULTI_READ, steps)).error());
+    write(set("/", 1), newNode("/a", 0));
+    assertEquals(List.of(), client.seen());
+  }
+
+  @Test
   void readSeesTheWritesBeforeItAndNoneBehindIt() {
     write(newNode("/a", 0));
     client.send(
