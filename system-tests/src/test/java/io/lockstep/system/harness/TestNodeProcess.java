@@ -117,6 +117,11 @@ public final class TestNodeProcess {
     return this;
   }
 
+  /** The port for ZooKeeper's clients, after {@link #withZooKeeper}. */
+  public int zookeeperPort() {
+    return zookeeperPort;
+  }
+
   /** The host and port for ZooKeeper's clients, after {@link #withZooKeeper}. */
   public String zookeeperAddress() {
     return uri("").getHost() + ":" + zookeeperPort;
