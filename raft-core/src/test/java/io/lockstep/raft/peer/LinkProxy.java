@@ -51,6 +51,7 @@ public final class LinkProxy implements AutoCloseable {
   private final Set<Link> links = ConcurrentHashMap.newKeySet();
   private final Map<Way, Valve> valves = new EnumMap<>(Way.class);
   private volatile boolean cut;
+  private volatile Runnable beforeDelivery = () -> {};
 
   /** The bytes of one read, empty at the end of the stream, and the time to forward them. */
   private record Piece(byte[] bytes, long dueNanos) {}
@@ -121,6 +122,11 @@ public final class LinkProxy implements AutoCloseable {
   /** The port to dial instead of the target's. */
   public int port() {
     return server.getLocalPort();
+  }
+
+  /** Runs {@code observer} each time the proxy is about to hand bytes to a dialer. */
+  public void beforeDelivery(Runnable observer) {
+    beforeDelivery = observer;
   }
 
   /** Resets all connections, and every new one at once, until {@link #heal}. */
@@ -319,6 +325,9 @@ public final class LinkProxy implements AutoCloseable {
       Piece piece = under.take();
       while (piece.bytes().length > 0) {
         pass(link, way, piece);
+        if (way == Way.FROM_TARGET) {
+          beforeDelivery.run();
+        }
         to.getOutputStream().write(piece.bytes());
         if (way == Way.TO_TARGET) {
           link.waiting.decrementAndGet();
