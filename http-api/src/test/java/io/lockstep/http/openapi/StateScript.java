@@ -7,6 +7,7 @@ import io.lockstep.http.fixture.HttpTestNode;
 import io.lockstep.http.fixture.RawHttpClient;
 import io.lockstep.http.fixture.RawHttpClient.Response;
 import io.lockstep.http.fixture.Waiting;
+import io.lockstep.http.server.HttpOptions;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
@@ -45,7 +46,10 @@ final class StateScript {
     backupSchedules();
     sequences();
     new ShardScript(contract, node).run();
-    new TreeScript(contract, node).run();
+    // The script fills the quota, which would compact the long history of this node.
+    try (HttpTestNode other = HttpTestNode.lone(HttpOptions.listen("127.0.0.1", 0))) {
+      new TreeScript(contract, other).run();
+    }
     lists();
     requests();
     signatures();
