@@ -101,6 +101,25 @@ class ContractTreeLimitsTest {
   }
 
   @Test
+  void checkOfAnAclCostsMoreWithLongIds() {
+    assertTrue(unitsOfAclCheck("/long", 1_000) > 10 * unitsOfAclCheck("/short", 1));
+  }
+
+  private long unitsOfAclCheck(String path, int nameLength) {
+    List<Identity> all =
+        IntStream.range(0, TreeLimits.ACL_ENTRIES_MAX)
+            .mapToObj(i -> new Identity("digest", "x".repeat(nameLength) + ":" + i))
+            .toList();
+    client.apply(
+        newNode(
+            path,
+            all.stream().map(one -> new AclEntry(AclEntry.ALL, one)).toArray(AclEntry[]::new)));
+    TestSession known =
+        client.as(all.subList(0, TreeLimits.IDENTITIES_MAX).toArray(Identity[]::new));
+    return units(known.command(List.of(TreeWrite.of(setData(path, 0)))));
+  }
+
+  @Test
   void writeThatExceedsTheMeterIsRefusedAsAWhole() {
     TestSession known =
         client.as(

@@ -120,6 +120,12 @@ public final class TreeAccess {
 
   /** Whether the ACL alone allows an action. Charges for the comparisons. */
   public boolean aclAllows(Action action, String path, Acl acl, WorkMeter meter) {
+    // A comparison of two long ids can read all their characters.
+    long characters = 0;
+    for (Identity identity : identities) {
+      characters += identity.id().length();
+    }
+    meter.visit(acl.entries().size() * characters / 64);
     return acl.allows(action.rights, identities, meter) || overridesAcl(action.aclPath(path));
   }
 
