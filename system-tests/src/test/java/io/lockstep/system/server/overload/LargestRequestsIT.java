@@ -66,6 +66,28 @@ class LargestRequestsIT {
     }
   }
 
+  @Test
+  void noRequestOfZooKeepersProtocolStallsANode(@TempDir Path directory) throws Exception {
+    try (CheckedCluster cluster = new CheckedCluster(directory)) {
+      cluster.founder.withZooKeeper().environment("LOCKSTEP_HEAP", "1g");
+      cluster.local.startAll();
+      new LargestTreeRequests(cluster).sendAll();
+    }
+  }
+
+  @Test
+  void stalledClientsOfZooKeepersProtocolDoNotFillTheHeap(@TempDir Path directory)
+      throws Exception {
+    try (CheckedCluster cluster = new CheckedCluster(directory)) {
+      cluster
+          .founder
+          .withZooKeeper()
+          .environment("LOCKSTEP_HEAP", StalledTreeClients.HEAP_MIB + "m");
+      cluster.local.startAll();
+      new StalledTreeClients(cluster).sendAll();
+    }
+  }
+
   private static boolean isSelected(String property, String text) {
     return Pattern.compile(System.getProperty("largest." + property, "")).matcher(text).find();
   }
