@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 /** Contract (ZooKeeper's protocol): roles and the quotas of users. */
 class ContractTreePermissionsTest {
   private static final Failure FORBIDDEN =
-      new Failure.SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
+      new Failure.SessionRefused(SessionRefusal.OWNER_LOST_RIGHT);
 
   private final LeaseUsers users = new LeaseUsers(Level.FIFTH);
   private final TestMachine cluster = users.cluster;

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockstep.kv.access.AccessTable;
+import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Failure;
@@ -172,8 +174,8 @@ class ContractTreeTest {
     client.as(ANN).apply(newNode("/a", OWN, new AclEntry(AclEntry.READ, Identity.ANYONE)));
     Acl acl = tree().node("/a").acl();
 
-    assertEquals(ANN, acl.entriesFor(List.of(ANN)).getFirst().identity());
-    assertEquals("ann:x", acl.entriesFor(List.of()).getFirst().identity().id());
+    assertEquals(ANN, accessWith(ANN).entriesOf("/a", acl).getFirst().identity());
+    assertEquals("ann:x", accessWith().entriesOf("/a", acl).getFirst().identity().id());
     Command command = client.as(ANN).command(List.of(TreeWrite.of(delete("/a"))));
     assertFalse((command + " " + lastEvents()).contains("secret"));
   }
@@ -193,8 +195,12 @@ class ContractTreeTest {
     AclEntry entry = new AclEntry(AclEntry.READ, new Identity("ip", network));
     TreeStep create = new Create("/n", null, List.of(entry), Create.PERSISTENT_SEQUENTIAL);
     String path = client.apply(create).steps().getFirst().path();
-    List<Identity> identities = List.of(new Identity("ip", address));
-    return tree().read(path, AclEntry.READ, identities) instanceof Tree.Found;
+    TreeAccess access = accessWith(new Identity("ip", address));
+    return access.read(tree(), TreeAccess.Action.READ, path) instanceof Tree.Found;
+  }
+
+  private static TreeAccess accessWith(Identity... identities) {
+    return new TreeAccess(AccessTable.EMPTY, "u", 0, List.of(identities));
   }
 
   @Test

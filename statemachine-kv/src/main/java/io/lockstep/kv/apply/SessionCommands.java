@@ -96,7 +96,7 @@ final class SessionCommands {
       return new SessionRefused(SessionRefusal.WRONG_PASSWORD);
     }
     if (!SessionOwners.mayExtend(draft, session)) {
-      return new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
+      return new SessionRefused(SessionRefusal.OWNER_LOST_RIGHT);
     }
     String owner = session.connection().owner();
     long number = session.connection().number() + 1;
@@ -174,7 +174,7 @@ final class SessionCommands {
     Failure refusal = refusalToServe(draft, id, connection);
     return refusal != null || SessionOwners.mayExtend(draft, draft.tree.sessions().require(id))
         ? refusal
-        : new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
+        : new SessionRefused(SessionRefusal.OWNER_LOST_RIGHT);
   }
 
   /** A removed session can only close. */

@@ -11,5 +11,5 @@ public enum SessionRefusal {
   /** The cluster has {@link TreeLimits#SESSIONS_MAX} sessions. */
   TOO_MANY_SESSIONS,
   /** The owner of the session may no longer write all its ephemeral nodes. */
-  PERMISSIONS_ENFORCED
+  OWNER_LOST_RIGHT
 }

@@ -152,15 +152,6 @@ public final class Acl {
     return entries;
   }
 
-  /** The entries as a client may see them: without digests, unless it may change the ACL. */
-  public List<AclEntry> entriesFor(List<Identity> identities) {
-    return allows(AclEntry.ADMIN, identities)
-        ? entries
-        : entries.stream()
-            .map(entry -> new AclEntry(entry.rights(), entry.identity().withoutDigest()))
-            .toList();
-  }
-
   /** Whether a client with these identities has at least one of {@code rights}. */
   public boolean allows(int rights, List<Identity> identities) {
     for (AclEntry entry : entries) {

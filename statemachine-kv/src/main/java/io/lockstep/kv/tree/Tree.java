@@ -1,7 +1,5 @@
 package io.lockstep.kv.tree;
 
-import io.lockstep.kv.command.AclEntry;
-import io.lockstep.kv.command.Identity;
 import io.lockstep.kv.command.TreeError;
 import io.lockstep.kv.map.Digest;
 import io.lockstep.kv.map.MapCursor;
@@ -88,18 +86,6 @@ public final class Tree {
   /** The node with this path, whoever asks; null if there is none. */
   public @Nullable Znode node(String path) {
     return NodePaths.isTooLong(path) ? null : nodes.get(NodePaths.keyOf(path));
-  }
-
-  /**
-   * The node with this path, if the client has one of {@code rights} on it. Reading the ACL needs
-   * {@link AclEntry#READ} or {@link AclEntry#ADMIN}, and each other read needs the former.
-   */
-  public Lookup read(String path, int rights, List<Identity> identities) {
-    Znode node = node(path);
-    if (node == null) {
-      return new Refused(TreeError.NO_NODE);
-    }
-    return node.acl().allows(rights, identities) ? new Found(node) : new Refused(TreeError.NO_AUTH);
   }
 
   /**

@@ -71,7 +71,7 @@ final class ModelSessions {
         }
         yield model.tree.mayOwn(session.owner, session)
             ? connect(session, c.timeoutMillis(), c.origin().address())
-            : new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED);
+            : new SessionRefused(SessionRefusal.OWNER_LOST_RIGHT);
       }
       case Command.CloseSession c -> {
         Failure refusal = refusal(c.session(), c.connection());
@@ -105,7 +105,7 @@ final class ModelSessions {
     }
     Session session = open.get(renewal.session());
     if (!model.tree.mayOwn(session.owner, session)) {
-      return new RenewalResult.Refused(new SessionRefused(SessionRefusal.PERMISSIONS_ENFORCED));
+      return new RenewalResult.Refused(new SessionRefused(SessionRefusal.OWNER_LOST_RIGHT));
     }
     session.deadline = Math.max(session.deadline, model.now + session.ttl);
     return new RenewalResult.Alive(session.lease, session.ttl, session.deadline - model.now);

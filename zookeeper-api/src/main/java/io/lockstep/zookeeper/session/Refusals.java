@@ -65,8 +65,7 @@ final class Refusals {
       case WRONG_PASSWORD -> "it has sent a wrong password for its session";
       case MOVED -> "a later connection has resumed its session";
       case TOO_MANY_SESSIONS -> "the cluster has " + TreeLimits.SESSIONS_MAX + " sessions";
-      case PERMISSIONS_ENFORCED ->
-          "its user may no longer write all ephemeral nodes of its session";
+      case OWNER_LOST_RIGHT -> "its user may no longer write all ephemeral nodes of its session";
     };
   }
 }
