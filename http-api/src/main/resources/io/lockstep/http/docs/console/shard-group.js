@@ -25,6 +25,11 @@ const TONES = {
   failing: "bad", "long reserved": "bad", overdue: "bad", unowned: "bad", removed: "bad", deleted: "bad",
 };
 
+function ChangeType({ type }) {
+  const words = type.replaceAll("_", " ");
+  return html`<${Badge} tone=${TONES[words]}>${words}<//>`;
+}
+
 /**
  * The badges for the shards of a group or a worker that need attention. The node counts an overdue shard as moving too,
  * and a long reserved one as reserved.
@@ -131,7 +136,7 @@ function History({ name }) {
         <ol class="brief">
           ${page.changes.map((change) => html`
             <li class="event">
-              <${Badge} tone=${TONES[change.type]}>${change.type}<//><b>${textIfAny(change.worker)}</b>
+              <${ChangeType} type=${change.type} /><b>${textIfAny(change.worker)}</b>
               <span>${shardsOf(change)}</span><${Author} change=${change} />
             </li>`)}
         </ol>
