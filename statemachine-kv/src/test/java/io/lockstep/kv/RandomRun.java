@@ -170,7 +170,9 @@ final class RandomRun {
     byte[] payload = RequestCodec.encode(request).toArray();
     // The model of the tree knows only generated values. ContractTreeTest damages its requests.
     boolean hasNodes =
-        request.command() instanceof Command.WriteTree || request.command() instanceof RevertNodes;
+        request.command() instanceof Command.WriteTree
+            || request.command() instanceof RevertNodes
+            || request.command() instanceof Command.ImportNodes;
     if (kind == 1 && !hasNodes) {
       // Keep the first byte (the format), because a replica stops at an unknown format.
       payload = RequestCodec.encode(request.proposedAt(0)).toArray();

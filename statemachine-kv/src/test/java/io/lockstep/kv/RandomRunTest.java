@@ -88,7 +88,9 @@ class RandomRunTest {
     SortedMap<String, Integer> counts = run(Profile.EVERYTHING.withTree(), SEEDS_OF_OTHER_PROFILES);
     if (SEEDS >= LEAST_SEEDS_FOR_COVERAGE) {
       List<String> names =
-          new ArrayList<>(List.of("Applied", "Removed", "MOVED", "WRONG_PASSWORD"));
+          new ArrayList<>(
+              List.of(
+                  "Applied", "Removed", "Imported", "ImportRefused", "MOVED", "WRONG_PASSWORD"));
       Arrays.stream(TreeError.values()).forEach(error -> names.add(error.name()));
       for (String name : names) {
         assertTrue(
@@ -135,7 +137,9 @@ class RandomRunTest {
       if (subtype == Result.OfGroup.class || subtype == Failure.OfShards.class) {
         continue; // Only the runs with shards have them.
       }
-      if (subtype == Result.OfTree.class || subtype == Failure.SessionRefused.class) {
+      if (subtype == Result.OfTree.class
+          || subtype == Failure.SessionRefused.class
+          || subtype == Failure.ImportRefused.class) {
         continue; // Only the runs with the tree have them.
       }
       if (subtype == Failure.TooManyGroups.class || subtype == Failure.TooManyWorkers.class) {

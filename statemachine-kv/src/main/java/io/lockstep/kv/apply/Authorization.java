@@ -22,6 +22,7 @@ import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
 import io.lockstep.kv.command.Command.GiveBackShards;
+import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -153,7 +154,7 @@ public final class Authorization {
       case GiveBackShards _, DrainWorkers _ -> missingNeed(command);
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ ->
           missingNeed(command);
-      case RemoveSession _, RevertNodes _ -> missingNeed(command);
+      case RemoveSession _, RevertNodes _, ImportNodes _ -> missingNeed(command);
       case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> missingNeed(command);
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> missingNeed(command);
       case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> missingNeed(command);

@@ -20,6 +20,7 @@ import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
 import io.lockstep.kv.command.Command.GiveBackShards;
+import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -140,7 +141,7 @@ sealed interface Charge {
       case CancelWait _, ConfirmWaiter _, LockForce _, Transfer _ -> FREE;
       case RemoveWorker _ -> FREE;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> FREE;
-      case OpenSession _, RevertNodes _ -> EVENTS;
+      case OpenSession _, RevertNodes _, ImportNodes _ -> EVENTS;
       case WriteTree _ -> new EachWrite();
       case ResumeSession _, CloseSession _, RemoveSession _ -> FREE;
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> FREE;

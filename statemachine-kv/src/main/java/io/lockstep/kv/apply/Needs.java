@@ -18,6 +18,7 @@ import io.lockstep.kv.command.Command.DeletePrefix;
 import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
+import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
 import io.lockstep.kv.command.Command.LeaseWorkerId;
@@ -193,6 +194,12 @@ public final class Needs {
       // A refused write must not stop the next, so TreeSteps checks each step by itself.
       case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> {}
       case RemoveSession _ -> out.accept(Need.on(ObjectKind.LEASE, Verb.ADMIN));
+      // An import chooses zxids, which are fencing tokens, and can change the root.
+      case ImportNodes _ -> {
+        out.accept(Need.on(ObjectKind.CLUSTER, Verb.ADMIN));
+        subtree(Verb.READ, "/");
+        subtree(Verb.WRITE, "/");
+      }
       case RevertNodes(RestoreBatch revert) -> {
         subtree(Verb.READ, revert.path());
         subtree(Verb.WRITE, revert.path());

@@ -27,6 +27,19 @@ final class NodeChanges {
     report(draft, NodeChange.CREATED, node, parent.acl(), null, writer);
   }
 
+  /** Adds a node with the counters that the import has chosen. Without a writer it has no event. */
+  static void addImported(
+      Draft draft, Znode parent, Znode changedParent, Znode node, @Nullable Writer writer) {
+    draft.meter.change(parent.key());
+    draft.tree = draft.tree.withChild(parent, changedParent, node);
+    ObjectBudget.chargeNode(draft, node.key(), 0, node.weightBytes());
+    if (writer == null) {
+      draft.meter.change(node.key());
+    } else {
+      report(draft, NodeChange.CREATED, node, parent.acl(), null, writer);
+    }
+  }
+
   static void replace(Draft draft, NodeChange change, Znode before, Znode after, Writer writer) {
     draft.tree = draft.tree.replace(before, after);
     ObjectBudget.chargeNode(draft, after.key(), before.weightBytes(), after.weightBytes());

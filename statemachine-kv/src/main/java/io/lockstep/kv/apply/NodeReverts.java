@@ -3,8 +3,6 @@ package io.lockstep.kv.apply;
 import io.lockstep.kv.access.TreeAccess;
 import io.lockstep.kv.command.Failure;
 import io.lockstep.kv.command.NodeRestore;
-import io.lockstep.kv.command.QuotaLimit;
-import io.lockstep.kv.command.QuotaSubject;
 import io.lockstep.kv.command.RestoreBatch;
 import io.lockstep.kv.command.Result;
 import io.lockstep.kv.tree.Acl;
@@ -61,10 +59,9 @@ final class NodeReverts {
   }
 
   private static @Nullable Failure quotaRefusal(Draft draft, long objectBytes, long kept) {
-    if (ObjectBudget.hasGrownAboveLimit(draft, objectBytes)) {
-      long max = draft.access.quotas().max(draft.author, QuotaLimit.OBJECT_BYTES);
-      return new Failure.QuotaReached(
-          QuotaSubject.user(draft.author), QuotaLimit.OBJECT_BYTES, max, objectBytes);
+    Failure refusal = ObjectBudget.refusalOfNodes(draft, objectBytes);
+    if (refusal != null) {
+      return refusal;
     }
     // A full quota would compact the revision that the next step needs.
     return kept == 0

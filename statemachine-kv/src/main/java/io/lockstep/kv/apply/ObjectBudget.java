@@ -137,6 +137,15 @@ final class ObjectBudget {
     return usedBy(draft, draft.author) > Math.max(earlier, max);
   }
 
+  /** The refusal of a command whose author {@linkplain #hasGrownAboveLimit has grown}, or null. */
+  static @Nullable Failure refusalOfNodes(Draft draft, long earlier) {
+    long max = draft.access.quotas().max(draft.author, QuotaLimit.OBJECT_BYTES);
+    QuotaSubject author = QuotaSubject.user(draft.author);
+    return hasGrownAboveLimit(draft, earlier)
+        ? new Failure.QuotaReached(author, QuotaLimit.OBJECT_BYTES, max, earlier)
+        : null;
+  }
+
   private static long groupBytes(ShardTable table, Bytes name) {
     ShardGroup group = table.groups().get(name);
     return group == null ? 0 : group.weightBytes();

@@ -2,6 +2,7 @@ package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.CloseSession;
+import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.OpenSession;
 import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.ResumeSession;
@@ -412,7 +413,7 @@ final class OverdueDependencies {
   /** A command depends only on its own session: it is safe that other nodes end late. */
   private void sessionOf(Command.OfTree command) {
     switch (command) {
-      case OpenSession _, RevertNodes _ -> {}
+      case OpenSession _, RevertNodes _, ImportNodes _ -> {}
       case RemoveSession remove -> session(remove.session());
       case ResumeSession resume -> session(resume.session());
       case CloseSession close -> session(close.session());

@@ -20,6 +20,7 @@ import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
 import io.lockstep.kv.command.Command.GiveBackShards;
+import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -121,7 +122,7 @@ public final class Removals {
       case CloseSession close -> state.tree().session(close.session()) != null;
       case WriteTree write -> deletesNode(state, write);
       case RemoveSession remove -> isRemovable(state, remove.session());
-      case OpenSession _, ResumeSession _, RevertNodes _ -> false;
+      case OpenSession _, ResumeSession _, RevertNodes _, ImportNodes _ -> false;
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> false;
       case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> false;
       case SetLeaderZone _, ChangeAccess _, RaiseRevision _, RaiseLevel _ -> false;

@@ -20,6 +20,7 @@ import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
 import io.lockstep.kv.command.Command.GiveBackShards;
+import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -102,7 +103,7 @@ final class RequestBudget {
       case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _, DeleteGroup _ -> REFUSED;
       case GiveBackShards _, DrainWorkers _ -> REFUSED;
       case ServerAlive _, AnnounceAddress _, PublishKey _, FirstQuota _ -> REFUSED;
-      case OpenSession _, ResumeSession _, RemoveSession _, RevertNodes _ -> REFUSED;
+      case OpenSession _, ResumeSession _, RemoveSession _, RevertNodes _, ImportNodes _ -> REFUSED;
       // The first ends one object. TreeWrites gives each write a budget of its own.
       case CloseSession _, WriteTree _ -> null;
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> REFUSED;

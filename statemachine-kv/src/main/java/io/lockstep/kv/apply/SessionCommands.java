@@ -2,6 +2,7 @@ package io.lockstep.kv.apply;
 
 import io.lockstep.kv.command.Command;
 import io.lockstep.kv.command.Command.CloseSession;
+import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.OpenSession;
 import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.ResumeSession;
@@ -38,6 +39,7 @@ final class SessionCommands {
       case ResumeSession resume -> resume(draft, resume);
       case CloseSession close -> close(draft, close);
       case RemoveSession remove -> remove(draft, remove.session());
+      case ImportNodes nodes -> NodeImports.apply(draft, nodes.batch(), principal);
       case RevertNodes(RestoreBatch revert) -> NodeReverts.apply(draft, revert, principal);
       case WriteTree write -> {
         Failure refusal = refusalToServe(draft, write.session(), write.connection());

@@ -478,6 +478,9 @@ public sealed interface Command {
   /** Restores nodes in one revision. The result is {@link Result.Reverted}. */
   record RevertNodes(RestoreBatch batch) implements OfTree {}
 
+  /** Inserts nodes of another ZooKeeper. The result is {@link TreeResult.Imported}. */
+  record ImportNodes(ImportBatch batch) implements OfTree {}
+
   /** Commands for a group of shards. */
   sealed interface OfShards extends Command {
     Bytes group();

@@ -38,6 +38,7 @@ import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
 import io.lockstep.kv.command.Command.GiveBackShards;
+import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -230,7 +231,7 @@ public record CommandTraits(
       case OpenSession _ -> row(15, FIFTH, ACQUIRE, GROWS, BY_MODE);
       case ResumeSession _ -> row(15, FIFTH, RENEW, RENEWS, BY_MODE);
       case CloseSession _, RemoveSession _ -> row(15, FIFTH, RENEW, RELEASES, BY_MODE);
-      case RevertNodes _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
+      case RevertNodes _, ImportNodes _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
       case WriteTree c when c.onlyRemoves() -> row(15, FIFTH, REMOVE, DELETES, BY_MODE);
       case WriteTree _ -> row(15, FIFTH, WRITE, GROWS, BY_MODE);
     };

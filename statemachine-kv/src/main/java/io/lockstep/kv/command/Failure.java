@@ -365,6 +365,9 @@ public sealed interface Failure extends Result {
   /** A command or a renewal of a ZooKeeper session has had no effect. */
   record SessionRefused(SessionRefusal reason) implements Failure {}
 
+  /** The node at this position of an {@link ImportBatch} cannot be written, so none was. */
+  record ImportRefused(int node, ImportState state) implements Failure {}
+
   /** The minimum {@code lower} would be greater than the corresponding maximum. */
   record LimitsContradict(Limit lower) implements Failure {}
 

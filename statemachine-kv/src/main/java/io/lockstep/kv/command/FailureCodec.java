@@ -107,6 +107,7 @@ final class FailureCodec {
       case RevisionUnreadable(long revision, long oldest, long present) ->
           out.u8(97).varint(revision).varint(oldest).varint(present);
       case Failure.OfPrimitives ids -> IdResultCodec.write(out, ids);
+      case Failure.ImportRefused refused -> ImportCodec.write(out, refused);
       case Failure.SessionRefused refused -> TreeCodec.write(out, refused);
       case Failure.OfShards shards -> ShardCodec.write(out, shards);
       case TxnTooLarge(TxnBound bound, long limit) -> out.u8(57).u8(bound.code()).varint(limit);
@@ -211,7 +212,7 @@ final class FailureCodec {
       case 59 -> new LimitsContradict(LimitsCodec.readLimit(in));
       case 96 -> new LeaseExists(FieldCodec.leaseId(in));
       case 97 -> new RevisionUnreadable(in.varint(), in.varint(), in.varint());
-      case TreeCodec.REFUSED -> TreeCodec.readRefusal(in);
+      case TreeCodec.REFUSED, ImportCodec.REFUSED -> TreeCodec.readRefusal(tag, in);
       case 200 -> new Failure.TooMuchWork();
       case 201 -> new Failure.ExpiryBacklog();
       case 176, 177, 178, 179, 180, 181, 182, 183, 184, 185, 186 ->

@@ -48,6 +48,7 @@ public final class TreeCodec {
       case CloseSession(long session, long connection) ->
           out.u8(CLOSE).varint(session).varint(connection);
       case RemoveSession(long session) -> out.u8(REMOVE).i64(session);
+      case Command.ImportNodes(ImportBatch nodes) -> ImportCodec.write(out, nodes);
       case RevertNodes(RestoreBatch revert) -> NodeRevertCodec.write(out.u8(REVERT), revert);
       case WriteTree tree -> {
         out.u8(WRITE).varint(tree.session()).varint(tree.connection()).varint(tree.sequence());
@@ -65,6 +66,7 @@ public final class TreeCodec {
     return switch (tag) {
       case OPEN -> new OpenSession(timeout(in), passwordHash(in), origin(in));
       case RESUME -> new ResumeSession(in.i64(), timeout(in), passwordHash(in), origin(in));
+      case ImportCodec.IMPORT -> new Command.ImportNodes(ImportCodec.read(in));
       case CLOSE -> new CloseSession(in.varint(), in.varint());
       case WRITE ->
           new WriteTree(in.varint(), in.varint(), in.varint(), identities(in), writes(in));
@@ -129,6 +131,7 @@ public final class TreeCodec {
           out.u8(CONNECTED).varint(session).varint(connection).varint(timeout);
       case TreeResult.Removed(long session, long expiresIn, int ephemerals) ->
           out.u8(REMOVED).varint(session).varint(expiresIn).varint(ephemerals);
+      case TreeResult.Imported imported -> ImportCodec.write(out, imported);
       case TreeResult.Written(List<WriteOutcome> outcomes) -> {
         out.u8(WRITTEN).varint(outcomes.size());
         outcomes.forEach(outcome -> writeOutcome(out.varint(outcome.revision()), outcome));
@@ -164,8 +167,10 @@ public final class TreeCodec {
         : new TreeResult.Written(list(in, TreeLimits.WRITES_MAX, TreeCodec::outcome));
   }
 
-  static Failure readRefusal(ByteReader in) {
-    return new Failure.SessionRefused(Fields.constant(REFUSALS, in));
+  static Failure readRefusal(int tag, ByteReader in) {
+    return tag == ImportCodec.REFUSED
+        ? ImportCodec.readRefusal(in)
+        : new Failure.SessionRefused(Fields.constant(REFUSALS, in));
   }
 
   private static void writeOutcome(ByteWriter out, WriteOutcome outcome) {

@@ -19,6 +19,9 @@ public sealed interface TreeResult extends Result.OfTree {
    */
   record Removed(long session, long expiresInMillis, int ephemerals) implements TreeResult {}
 
+  /** The tree has all nodes of the import. The command has written those that were missing. */
+  record Imported(int written) implements TreeResult {}
+
   /**
    * The outcomes of the first writes of a command, at least of one. The writes behind them have had
    * no effect: submit them again.

@@ -182,7 +182,12 @@ public final class Tree {
 
   /** Adds a new node below {@code parent}. */
   public Tree withChild(Znode parent, Znode child) {
-    return replace(parent, parent.withNewChild(child.czxid())).with(child);
+    return withChild(parent, parent.withNewChild(child.czxid()), child);
+  }
+
+  /** Adds a new node, which {@code changedParent} already counts. */
+  public Tree withChild(Znode parent, Znode changedParent, Znode child) {
+    return replace(parent, changedParent).with(child);
   }
 
   /** Removes a node without children, in the revision {@code zxid} at the cluster time. */

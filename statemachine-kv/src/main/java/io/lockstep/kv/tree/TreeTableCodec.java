@@ -153,7 +153,7 @@ public final class TreeTableCodec {
     Children children = node.children();
     out.i32(node.aversion()).varint(children.count()).i32(children.created());
     Lifetime life = node.lifetime();
-    out.varint(children.pzxid()).u8(Fields.code(KINDS, life.kind()));
+    out.varint(children.pzxid()).varint(children.awaited()).u8(Fields.code(KINDS, life.kind()));
     switch (life.kind()) {
       case PERSISTENT -> {}
       case EPHEMERAL -> out.varint(life.session());
@@ -169,8 +169,12 @@ public final class TreeTableCodec {
         new Content(TreeCodec.data(in), in.i32(), Fields.number(in), Fields.number(in)),
         readAcl(in),
         in.i32(),
-        new Children((int) FieldCodec.number(in, Integer.MAX_VALUE), in.i32(), Fields.number(in)),
+        new Children(count(in), in.i32(), Fields.number(in), count(in)),
         readLifetime(in));
+  }
+
+  private static int count(ByteReader in) {
+    return (int) FieldCodec.number(in, Integer.MAX_VALUE);
   }
 
   private static Lifetime readLifetime(ByteReader in) {

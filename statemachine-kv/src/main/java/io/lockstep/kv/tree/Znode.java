@@ -1,5 +1,6 @@
 package io.lockstep.kv.tree;
 
+import io.lockstep.kv.command.ImportedNode;
 import io.lockstep.kv.command.Stat;
 import io.lockstep.kv.command.TreeLimits;
 import io.lockstep.kv.map.Digest;
@@ -38,8 +39,14 @@ public record Znode(
    *
    * @param created how many were ever created, which is the next sequence number
    * @param pzxid the revision that has last created or deleted one
+   * @param awaited how many an import still has to add. {@code created} and {@code pzxid} already
+   *     count them. Any other change of the children ends the wait
    */
-  public record Children(int count, int created, long pzxid) {}
+  public record Children(int count, int created, long pzxid, int awaited) {
+    public Children(int count, int created, long pzxid) {
+      this(count, created, pzxid, 0);
+    }
+  }
 
   /**
    * What ends a node.
@@ -80,6 +87,19 @@ public record Znode(
     Content content = new Content(data, 0, zxid, time);
     return new Znode(
         NodePaths.keyOf(path), zxid, time, content, acl, 0, new Children(0, 0, zxid), lifetime);
+  }
+
+  /** A node of another ZooKeeper, which awaits its children. */
+  public static Znode imported(ImportedNode node, Acl acl) {
+    return new Znode(
+        NodePaths.keyOf(node.path()),
+        node.czxid(),
+        node.ctime(),
+        new Content(node.data(), node.version(), node.mzxid(), node.mtime()),
+        acl,
+        node.aversion(),
+        new Children(0, node.childrenCreated(), node.pzxid(), node.children()),
+        Lifetime.PERSISTENT);
   }
 
   public String path() {
@@ -166,11 +186,26 @@ public record Znode(
         new Content(content.data, content.version, mzxid, content.mtime),
         acl,
         aversion,
-        new Children(children.count, children.created, zxids.applyAsLong(children.pzxid)),
+        new Children(
+            children.count, children.created, zxids.applyAsLong(children.pzxid), children.awaited),
         lifetime);
   }
 
-  Znode withNewChild(long zxid) {
+  /** This node with the ACL of {@code other} and its version. */
+  public Znode withSameAclAs(Znode other) {
+    return new Znode(key, czxid, ctime, content, other.acl, other.aversion, children, lifetime);
+  }
+
+  public Znode withPzxid(long zxid) {
+    return with(new Children(children.count, children.created, zxid, children.awaited), lifetime);
+  }
+
+  public Znode withAwaitedChild() {
+    Children old = children;
+    return with(new Children(old.count + 1, old.created, old.pzxid, old.awaited - 1), lifetime);
+  }
+
+  public Znode withNewChild(long zxid) {
     return with(new Children(children.count + 1, children.created + 1, zxid), lifetime);
   }
 
@@ -210,6 +245,7 @@ public record Znode(
         .add(children.count)
         .add(children.created)
         .add(children.pzxid)
+        .add(children.awaited)
         .add(lifetime.kind.name())
         .add(lifetime.session)
         .add(lifetime.ttlMillis)

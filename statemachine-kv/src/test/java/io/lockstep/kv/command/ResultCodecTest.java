@@ -206,6 +206,8 @@ class ResultCodecTest {
           new KeyWithoutLease(),
           new Failure.SessionRefused(SessionRefusal.MOVED),
           new TreeResult.Removed(7, 9_000, 3),
+          new TreeResult.Imported(1_000),
+          new Failure.ImportRefused(999, ImportState.FUTURE_ZXID),
           new TreeResult.Connected(7, 2, 30_000),
           new TreeResult.Written(
               List.of(

@@ -1,6 +1,7 @@
 package io.lockstep.kv.model;
 
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Failure;
@@ -81,6 +82,7 @@ final class ModelSessions {
         yield refusal == null ? new Result.Done() : refusal;
       }
       case RemoveSession c -> remove(c.session());
+      case ImportNodes c -> new ModelImports(model, model.tree).apply(c.batch());
       case RevertNodes(RestoreBatch c) -> model.tree.revert(c);
       case Command.WriteTree c -> {
         Failure refusal = refusalToServe(c.session(), c.connection());

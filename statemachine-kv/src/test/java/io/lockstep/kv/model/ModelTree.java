@@ -49,33 +49,7 @@ final class ModelTree {
   private static final List<String> BUILT_IN =
       List.of("/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota");
 
-  private static final class Node implements Cloneable {
-    NodeKind kind = NodeKind.PERSISTENT;
-    @Nullable Bytes data = Bytes.EMPTY;
-    Acl acl = Acl.OPEN;
-    long czxid;
-    long mzxid;
-    long pzxid;
-    long ctime;
-    long mtime;
-    int version;
-    int cversion;
-    int aversion;
-    int created;
-    long owner;
-    long ttl;
-    long due = NEVER;
-
-    Node copy() {
-      try {
-        return (Node) clone();
-      } catch (CloneNotSupportedException e) {
-        throw new AssertionError(e);
-      }
-    }
-  }
-
-  private static final class Refusal extends RuntimeException {
+  static final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1L;
     final TreeError error;
 
@@ -87,8 +61,8 @@ final class ModelTree {
 
   private final KvModel model;
   private final long initialWeight;
-  private TreeMap<String, Node> nodes = new TreeMap<>();
-  private List<Identity> identities = List.of();
+  TreeMap<String, ModelNode> nodes = new TreeMap<>();
+  List<Identity> identities = List.of();
   private @Nullable Session writer;
 
   /** The address of the client whose revert is applied; otherwise empty. */
@@ -96,7 +70,7 @@ final class ModelTree {
 
   ModelTree(KvModel model) {
     this.model = model;
-    BUILT_IN.forEach(path -> nodes.put(path, new Node()));
+    BUILT_IN.forEach(path -> nodes.put(path, new ModelNode()));
     BUILT_IN.forEach(path -> node(path).cversion = -children(path).size());
     node("/zookeeper/config").acl = acl(List.of(new AclEntry(1, Identity.ANYONE)));
     node("/zookeeper/config").aversion = -1;
@@ -149,7 +123,7 @@ final class ModelTree {
   }
 
   private WriteOutcome write(TreeWrite write) {
-    TreeMap<String, Node> saved = new TreeMap<>();
+    TreeMap<String, ModelNode> saved = new TreeMap<>();
     nodes.forEach((path, node) -> saved.put(path, node.copy()));
     var answers = List.copyOf(model.answers.all);
     List<StepResult> results = new ArrayList<>();
@@ -178,7 +152,7 @@ final class ModelTree {
         return new Failure.RevertOutOfHistory(named, model.history.compacted + 1, model.revision());
       }
     }
-    TreeMap<String, Node> saved = new TreeMap<>();
+    TreeMap<String, ModelNode> saved = new TreeMap<>();
     nodes.forEach((path, node) -> saved.put(path, node.copy()));
     var answers = List.copyOf(model.answers.all);
     identities = command.identities();
@@ -237,9 +211,9 @@ final class ModelTree {
     String path = restore.path();
     NodeRestore.Content content = restore.content();
     require(content != null, TreeError.NO_NODE);
-    Node node = new Node();
+    ModelNode node = new ModelNode();
     node.acl = acl(restore.acl());
-    Node parent = allowed(parentOf(path), AclEntry.CREATE);
+    ModelNode parent = allowed(parentOf(path), AclEntry.CREATE);
     require(parent.owner == 0, TreeError.NO_CHILDREN_FOR_EPHEMERALS);
     raiseCreated(parentOf(path), restore.siblingsCreated());
     node.ttl = content.ttlMillis();
@@ -256,7 +230,7 @@ final class ModelTree {
     NodeRestore.Content content = restore.content();
     Acl acl = restore.acl().isEmpty() ? null : acl(restore.acl());
     require(node(path).owner == 0 && (acl != null || content != null), TreeError.BAD_ARGUMENTS);
-    Node node = acl == null ? node(path) : allowed(path, AclEntry.ADMIN);
+    ModelNode node = acl == null ? node(path) : allowed(path, AclEntry.ADMIN);
     if (content != null) {
       allowed(path, AclEntry.WRITE);
       Znode old = znode(path);
@@ -278,7 +252,8 @@ final class ModelTree {
   }
 
   private void raiseCreated(String path, int used) {
-    Node node = node(path);
+    ModelNode node = node(path);
+    node.awaited = 0;
     while (used >= 0 && node.created <= used + children(path).size()) {
       node.created++;
       node.cversion += 2;
@@ -311,7 +286,7 @@ final class ModelTree {
       }
       case TreeStep.SetData set -> {
         requireRole(path);
-        Node node = allowed(path, AclEntry.WRITE);
+        ModelNode node = allowed(path, AclEntry.WRITE);
         requireVersion(node.version, set.version());
         report(NodeChange.DATA_SET, path, node.acl, Acl.OPEN, znode(path));
         setData(node, set.data());
@@ -321,7 +296,7 @@ final class ModelTree {
       case TreeStep.SetAcl set -> {
         Acl acl = acl(set.acl());
         requireRole(path);
-        Node node = allowed(path, AclEntry.ADMIN);
+        ModelNode node = allowed(path, AclEntry.ADMIN);
         requireVersion(node.aversion, set.version());
         report(NodeChange.ACL_SET, path, acl, Acl.OPEN, znode(path).withoutData());
         node.acl = acl;
@@ -336,16 +311,16 @@ final class ModelTree {
     int flags = create.flags();
     boolean ttlFits = flags >= 5 ? create.ttlMillis() > 0 : create.ttlMillis() < 0;
     require(flags <= 6 && ttlFits && hasParent(create.path()), TreeError.BAD_ARGUMENTS);
-    Node node = new Node();
+    ModelNode node = new ModelNode();
     node.acl = acl(create.acl());
-    int number = nodes.getOrDefault(parentOf(create.path()), new Node()).created;
+    int number = nodes.getOrDefault(parentOf(create.path()), new ModelNode()).created;
     boolean isNumbered = List.of(2, 3, 6).contains(flags);
     String path = create.path() + (isNumbered ? String.format(Locale.ROOT, "%010d", number) : "");
     if (!roleAllows(model.clock.principal, Verb.WRITE, path)) {
       throw new Refusal(
           sees(path) && nodes.containsKey(path) ? TreeError.NODE_EXISTS : TreeError.NO_AUTH);
     }
-    Node parent = allowed(parentOf(path), AclEntry.CREATE);
+    ModelNode parent = allowed(parentOf(path), AclEntry.CREATE);
     require(isValid(path), TreeError.BAD_ARGUMENTS);
     require(!nodes.containsKey(path), TreeError.NODE_EXISTS);
     require(parent.owner == 0, TreeError.NO_CHILDREN_FOR_EPHEMERALS);
@@ -360,7 +335,7 @@ final class ModelTree {
     return new StepResult(path, stat(path));
   }
 
-  private void add(String path, Node node, Node parent, @Nullable Bytes data) {
+  private void add(String path, ModelNode node, ModelNode parent, @Nullable Bytes data) {
     setData(node, data);
     node.czxid = node.mzxid;
     node.pzxid = node.mzxid;
@@ -368,11 +343,12 @@ final class ModelTree {
     parent.pzxid = node.mzxid;
     parent.created++;
     parent.cversion++;
+    parent.awaited = 0;
     nodes.put(path, node);
     report(NodeChange.CREATED, path, node.acl, parent.acl, null);
   }
 
-  private void setData(Node node, @Nullable Bytes data) {
+  private void setData(ModelNode node, @Nullable Bytes data) {
     node.data = data;
     node.mzxid = model.history.next();
     node.mtime = model.clock.stamp().timeMillis();
@@ -380,10 +356,11 @@ final class ModelTree {
   }
 
   private void remove(String path, NodeChange change) {
-    Node parent = node(parentOf(path));
+    ModelNode parent = node(parentOf(path));
     report(change, path, node(path).acl, parent.acl, znode(path));
     nodes.remove(path);
     parent.cversion++;
+    parent.awaited = 0;
     parent.pzxid = model.history.next();
     if (parent.kind != NodeKind.PERSISTENT && children(parentOf(path)).isEmpty()) {
       parent.due = Math.max(parent.ttl > 0 ? parent.due : 0, model.now + 2_000);
@@ -461,7 +438,7 @@ final class ModelTree {
     return acl;
   }
 
-  private Node allowed(String path, int right) {
+  ModelNode allowed(String path, int right) {
     List<Identity> all = new ArrayList<>(identities);
     all.add(Identity.ANYONE);
     if (all.contains(new Identity("ip", "10.0.0.1"))) {
@@ -478,7 +455,7 @@ final class ModelTree {
     return node(path);
   }
 
-  private Node node(String path) {
+  private ModelNode node(String path) {
     require(nodes.containsKey(path), TreeError.NO_NODE);
     return nodes.get(path);
   }
@@ -495,7 +472,7 @@ final class ModelTree {
   }
 
   private Stat stat(String path) {
-    Node n = node(path);
+    ModelNode n = node(path);
     int length = n.data == null ? 0 : n.data.length();
     int count = children(path).size();
     return new Stat(
@@ -513,7 +490,7 @@ final class ModelTree {
   }
 
   private Znode znode(String path) {
-    Node n = node(path);
+    ModelNode n = node(path);
     return new Znode(
         key(path),
         n.czxid,
@@ -521,7 +498,7 @@ final class ModelTree {
         new Znode.Content(n.data, n.version, n.mzxid, n.mtime),
         n.acl,
         n.aversion,
-        new Znode.Children(children(path).size(), n.created, n.pzxid),
+        new Znode.Children(children(path).size(), n.created, n.pzxid, n.awaited),
         new Znode.Lifetime(n.kind, n.owner, n.ttl, n.due));
   }
 
@@ -530,7 +507,7 @@ final class ModelTree {
     return Bytes.utf8(path.equals("/") ? "" : new StringBuilder(path).insert(name, '\0') + "");
   }
 
-  private static String parentOf(String path) {
+  static String parentOf(String path) {
     return path.lastIndexOf('/') == 0 ? "/" : path.substring(0, path.lastIndexOf('/'));
   }
 
@@ -538,7 +515,7 @@ final class ModelTree {
     return path.contains("/") && !path.contains("\0");
   }
 
-  private static boolean isValid(String path) {
+  static boolean isValid(String path) {
     return path.equals("/") || path.matches("(/(?!\\.\\.?(/|$))[^/\\x00-\\x1f\\x7f-\\x9f]+)+");
   }
 

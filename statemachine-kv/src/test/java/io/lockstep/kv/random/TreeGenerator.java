@@ -2,9 +2,12 @@ package io.lockstep.kv.random;
 
 import io.lockstep.kv.command.AclEntry;
 import io.lockstep.kv.command.Command;
+import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.RemoveSession;
 import io.lockstep.kv.command.Command.RevertNodes;
 import io.lockstep.kv.command.Identity;
+import io.lockstep.kv.command.ImportBatch;
+import io.lockstep.kv.command.ImportedNode;
 import io.lockstep.kv.command.NodeRestore;
 import io.lockstep.kv.command.Renewal;
 import io.lockstep.kv.command.RestoreBatch;
@@ -99,6 +102,13 @@ public final class TreeGenerator {
               identities,
               Stream.generate(this::restore).limit(random.nextInt(4)).toList()));
     }
+    if (random.nextInt(10) == 0) {
+      return new ImportNodes(
+          new ImportBatch(
+              "10.0.0.1",
+              identities,
+              Stream.generate(this::imported).limit(random.nextInt(4)).toList()));
+    }
     List<TreeWrite> writes = Stream.generate(this::write).limit(random.nextInt(1, 5)).toList();
     return new Command.WriteTree(client.session(), client.connection(), identities, writes);
   }
@@ -164,6 +174,27 @@ public final class TreeGenerator {
     return new SessionOrigin("10.0.0.1:" + random.nextInt(10_000), "n1");
   }
 
+  /** Most nodes repeat, so that imports also find their own copies. */
+  private ImportedNode imported() {
+    String path = random.nextInt(3) == 0 ? any(NAMES) : recent(created, 8) + any(NAMES);
+    created.add(path);
+    Identity owner = path.endsWith("/b") ? CLIENTS.getFirst() : Identity.ANYONE;
+    return new ImportedNode(
+        random.nextInt(20) == 0 ? path + "/" : path,
+        Bytes.utf8(random.nextInt(5) == 0 ? "other" : "copy"),
+        List.of(new AclEntry(AclEntry.ALL, owner)),
+        0,
+        random.nextInt(20) == 0 ? Long.MAX_VALUE : 1,
+        0,
+        2,
+        3,
+        4,
+        5,
+        random.nextInt(3),
+        6,
+        false);
+  }
+
   private TreeWrite write() {
     int steps = random.nextInt(4) == 0 ? random.nextInt(4) : 1;
     return new TreeWrite(Stream.generate(this::step).limit(steps).toList());
@@ -195,7 +226,8 @@ public final class TreeGenerator {
   }
 
   private @Nullable Bytes data() {
-    return random.nextInt(5) == 0 ? null : Bytes.utf8("x".repeat(random.nextInt(20)));
+    int bytesMax = random.nextInt(10) == 0 ? 50_000 : 20; // Large data reaches the quota.
+    return random.nextInt(5) == 0 ? null : Bytes.utf8("x".repeat(random.nextInt(bytesMax)));
   }
 
   private List<AclEntry> acl() {
