@@ -29,6 +29,10 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper-jute</artifactId>
+    </dependency>
     <!-- Before the phase package, the client's classes do not include their copy of HttpCore yet. -->
     <dependency>
       <groupId>org.apache.httpcomponents.core5</groupId>

@@ -30,6 +30,7 @@ public final class ApiDescription {
           "gates",
           "shards",
           "tree",
+          "tree-import",
           "sequences",
           "lists",
           "watches",

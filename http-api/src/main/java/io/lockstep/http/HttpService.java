@@ -63,6 +63,7 @@ import io.lockstep.http.server.RetainedStateLimit;
 import io.lockstep.http.server.ServerContext;
 import io.lockstep.http.shards.ShardsResource;
 import io.lockstep.http.tree.HoldersResource;
+import io.lockstep.http.tree.ImportResource;
 import io.lockstep.http.tree.NodeChangesResource;
 import io.lockstep.http.tree.NodeRevertResource;
 import io.lockstep.http.tree.NodesResource;
@@ -372,6 +373,8 @@ public final class HttpService {
   private static void addTreeRoutes(Router router, Mutations mutations, Reads reads) {
     router
         .prefix(NodesResource.PREFIX, new NodesResource(reads))
+        .exact(ImportResource.IMPORT, new ImportResource(ImportResource.IMPORT, mutations, reads))
+        .exact(ImportResource.COMPARE, new ImportResource(ImportResource.COMPARE, mutations, reads))
         .prefix(SizesResource.PREFIX, new SizesResource(reads))
         .prefix(HoldersResource.PREFIX, new HoldersResource(reads))
         .prefix(NodeChangesResource.PREFIX, new NodeChangesResource(reads))

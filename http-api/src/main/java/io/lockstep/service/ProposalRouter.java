@@ -20,6 +20,7 @@ import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
 import io.lockstep.kv.command.Command.GiveBackShards;
+import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -178,7 +179,7 @@ final class ProposalRouter {
       case JoinGroup _, ReleaseShards _, ResizeGroup _, RemoveWorker _, DeleteGroup _ -> null;
       case GiveBackShards _, DrainWorkers _ -> null;
       case ServerAlive _, ServerGone _, AnnounceAddress _, PublishKey _, FirstQuota _ -> null;
-      case RemoveSession _, RevertNodes _ -> null;
+      case RemoveSession _, RevertNodes _, ImportNodes _ -> null;
       case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> null;
       case ClaimBackup _, ReportBackup _, RetireBackups _ -> null;
       case Compact _, EtcdCompact _, SetLimits _, SetQuota _ -> null;

@@ -55,6 +55,7 @@ import io.lockstep.cli.run.LockCommand;
 import io.lockstep.cli.run.OnceCommand;
 import io.lockstep.cli.run.SemaphoreCommand;
 import io.lockstep.cli.run.ShardCommand;
+import io.lockstep.cli.zookeeper.ImportZooKeeperCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -147,6 +148,7 @@ final class Commands {
           command("backup verify", BackupCommands.Verify.class),
           command("backup extract", BackupCommands.Extract.class),
           command("import-etcd", ImportEtcdCommand.class),
+          command("import-zookeeper", ImportZooKeeperCommand.class),
           group("user", "Manage users."),
           command("user list", UserCommands.ListAll.class),
           command("user get", UserCommands.Get.class),

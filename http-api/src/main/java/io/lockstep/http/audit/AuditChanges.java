@@ -25,6 +25,7 @@ import io.lockstep.kv.command.Command.EtcdCompact;
 import io.lockstep.kv.command.Command.FinishOnce;
 import io.lockstep.kv.command.Command.FirstQuota;
 import io.lockstep.kv.command.Command.GiveBackShards;
+import io.lockstep.kv.command.Command.ImportNodes;
 import io.lockstep.kv.command.Command.JoinGroup;
 import io.lockstep.kv.command.Command.LeaseGrant;
 import io.lockstep.kv.command.Command.LeaseRevoke;
@@ -107,6 +108,7 @@ public final class AuditChanges {
       case RetireBackups(String schedule) -> change("retire_backups", "schedule", schedule);
       case RemoveSession(long id) ->
           change("remove_session", "session", "0x" + Long.toHexString(id));
+      case ImportNodes nodes -> change("import_nodes", "nodes", nodes.batch().nodes().size());
       case RevertNodes(RestoreBatch revert) ->
           change("revert_nodes", "nodes", revert.nodes().size());
       case OpenSession _, ResumeSession _, CloseSession _, WriteTree _ -> null;

@@ -192,6 +192,10 @@ public enum ProblemCode {
       409,
       "Not caught up",
       "The learner has not replicated the leader's log yet, so it cannot become a voter."),
+  IMPORT_REFUSED(
+      409,
+      "Import refused",
+      "A node of the import is invalid, or differs from the tree. No node was written."),
   LEVEL_TOO_LOW(
       409,
       "Level too low",

@@ -126,6 +126,7 @@ public final class Problems {
           Problem.of(ProblemCode.KEY_NOT_FOUND, "the key does not exist");
       case Failure.NoLeaseToKeep none -> noLeaseToKeep();
       case Failure.ConditionFailed failed -> ofCondition(failed, condition);
+      case Failure.ImportRefused refused -> ImportProblems.of(refused);
       case Failure.SessionRefused _ ->
           Problem.of(ProblemCode.SESSION_NOT_FOUND, "the session has ended, or has never existed");
       case Failure.KeyWithoutLease none ->

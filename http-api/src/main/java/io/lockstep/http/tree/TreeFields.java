@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes nodes and sessions as JSON. It writes no digest, and no hash of a password. */
 final class TreeFields {
   /** In the order of the bits of {@link AclEntry#rights}. */
-  private static final List<String> RIGHTS = List.of("read", "write", "create", "delete", "admin");
+  static final List<String> RIGHTS = List.of("read", "write", "create", "delete", "admin");
 
   private TreeFields() {}
 

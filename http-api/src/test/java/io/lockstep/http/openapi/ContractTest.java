@@ -445,7 +445,8 @@ class ContractTest {
                     operation ->
                         operation.method().equals("GET")
                             || hasTag(operation, "watches")
-                            || List.of("signShard", "revertNodes").contains(operation.id())
+                            || List.of("signShard", "revertNodes", "compareNodes")
+                                .contains(operation.id())
                             || hasTag(operation, "users")
                             || operation.id().equals("upgradeCluster"))
                 .toList();
@@ -480,7 +481,7 @@ class ContractTest {
       List<Operation> writes = new ArrayList<>();
       for (Operation operation : operationsWithStatus(504)) {
         if (hasParameter(operation, "Idempotency-Key")
-            || List.of("raiseRevision", "compactHistory").contains(operation.id())
+            || List.of("raiseRevision", "compactHistory", "importNodes").contains(operation.id())
             || operation.path().startsWith("/v1/quotas/")) {
           writes.add(operation);
         }

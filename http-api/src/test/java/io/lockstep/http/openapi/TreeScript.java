@@ -41,7 +41,16 @@ final class TreeScript {
     revert(client, good);
     request(200, "DELETE", "sessions/" + client.id(), "");
     request(404, "DELETE", "sessions/0x0", "");
+    for (String route : List.of("compare", "import")) {
+      request(200, "POST", route, "{\"nodes\":[{\"path\":\"/copy\",\"data\":\"1\"}]}");
+      request(400, "POST", route, "{}");
+      request(422, "POST", route, "{\"nodes\":[" + "{},".repeat(1_000) + "{}]}");
+    }
+    request(403, "POST", "import", "{\"nodes\":[{\"path\":\"/app/secret/copy\"}]}");
+    request(409, "POST", "import", "{\"nodes\":[{\"path\":\"/app\"}]}");
     client.close();
+    Compaction.setQuota(node, 1);
+    request(507, "POST", "import", "{\"nodes\":[{\"path\":\"/more\"}]}");
   }
 
   private void revert(TreeWriter client, long good) throws IOException {

@@ -20,8 +20,10 @@ public final class Progress implements AutoCloseable {
 
   private final CountDownLatch closed = new CountDownLatch(1);
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+  private final Runnable erase;
 
   Progress(Supplier<String> message, Consumer<String> err, boolean terminal) {
+    erase = terminal ? () -> err.accept(ERASE_LINE) : () -> {};
     Thread thread = new Thread(() -> report(message, err, terminal), "lockstep-progress");
     thread.setDaemon(true);
     thread.start();
@@ -47,6 +49,11 @@ public final class Progress implements AutoCloseable {
     } finally {
       ended.complete(true);
     }
+  }
+
+  /** Makes room for a message on a terminal. The next change shows the progress again. */
+  public void erase() {
+    erase.run();
   }
 
   /** Returns when the last report is written, so that it cannot mix with later output. */

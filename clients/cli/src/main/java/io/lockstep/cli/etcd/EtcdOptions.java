@@ -2,6 +2,7 @@ package io.lockstep.cli.etcd;
 
 import io.lockstep.cli.common.CommandException;
 import io.lockstep.cli.common.SmallFiles;
+import io.lockstep.cli.common.SourceTls;
 import io.lockstep.client.ClientSettings;
 import io.lockstep.client.Json;
 import io.lockstep.client.Lockstep;
@@ -59,9 +60,9 @@ final class EtcdOptions {
     Lockstep.Builder builder =
         Lockstep.builder().environment(Map.of()).withoutLogging().endpoints(url).timeout(timeout);
     ClientSettings checked = builder.settings();
-    return tls
-        ? builder.sslContext(EtcdTls.context(authority, certificate, key)).build()
-        : checked.connect();
+    SourceTls.Settings files =
+        new SourceTls.Settings("etcd", authority, certificate, key, null, null);
+    return tls ? builder.sslContext(SourceTls.context(files)).build() : checked.connect();
   }
 
   /** The body of {@code auth/authenticate}; null without a user. */

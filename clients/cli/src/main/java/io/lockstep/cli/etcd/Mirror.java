@@ -1,8 +1,8 @@
 package io.lockstep.cli.etcd;
 
 import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.RevisionRaise;
 import io.lockstep.cli.common.Text;
-import io.lockstep.client.ApiRequest;
 import io.lockstep.client.Bytes;
 import io.lockstep.client.HttpApi;
 import io.lockstep.client.Json;
@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes a range of Lockstep equal to that of etcd, and keeps it so. For one thread. */
 final class Mirror implements AutoCloseable {
-  /** Lockstep continues at least this far above etcd, so that etcd cannot catch up meanwhile. */
-  private static final long REVISION_MARGIN = 1_000_000_000;
-
   private static final int PASSES_MAX = 5;
   private static final Duration BATCH_TIME = Duration.ofMillis(100);
   private static final Duration LEASE_UPDATE_TIME = Duration.ofSeconds(10);
@@ -87,7 +84,7 @@ final class Mirror implements AutoCloseable {
       leases.update(range.isEverything());
       Json count = range.count(etcd);
       long revision = Gateway.revision(count);
-      raiseRevisionAbove(revision);
+      RevisionRaise.above(api, revision);
       try {
         return compare(activity, revision, Gateway.number(count, "count"), this::repair);
       } catch (GatewayException e) {
@@ -97,13 +94,6 @@ final class Mirror implements AutoCloseable {
         writer.flush();
       }
     }
-  }
-
-  /** Rounds up, so that a repeated import usually keeps Lockstep's history. */
-  private void raiseRevisionAbove(long etcdRevision) {
-    long target = (etcdRevision / REVISION_MARGIN + 2) * REVISION_MARGIN;
-    Json body = Json.object().put("at_least", target);
-    api.call(ApiRequest.post("/v1/cluster/revision").body(body).retry(ApiRequest.Retry.REPEATABLE));
   }
 
   /** Deletes a copy before it writes the key, so that the key also gets a new create revision. */

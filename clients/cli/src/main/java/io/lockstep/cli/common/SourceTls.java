@@ -1,10 +1,9 @@
-package io.lockstep.cli.etcd;
+package io.lockstep.cli.common;
 
-import io.lockstep.cli.common.CommandException;
-import io.lockstep.cli.common.SmallFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -19,6 +18,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,10 +28,10 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the PEM files that etcdctl takes. kubeadm writes keys in PKCS #1 and cfssl in SEC 1, but
- * Java reads only PKCS #8.
+ * The certificates for the source of an import, from PEM files or key stores. kubeadm writes keys
+ * in PKCS #1 and cfssl in SEC 1, but Java reads only PKCS #8.
  */
-final class EtcdTls {
+public final class SourceTls {
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\s]*)-----END");
   private static final Pattern KEY =
@@ -41,33 +41,86 @@ final class EtcdTls {
   private static final byte OCTET_STRING = 0x04;
   private static final byte[] VERSION_0 = {0x02, 1, 0};
 
-  private EtcdTls() {}
+  /**
+   * The files that the user has given. A key store replaces the PEM files for the same purpose.
+   *
+   * @param source the name of the server in messages
+   */
+  public record Settings(
+      String source,
+      @Nullable Path authority,
+      @Nullable Path certificate,
+      @Nullable Path key,
+      @Nullable Store trustStore,
+      @Nullable Store keyStore) {}
 
-  static SSLContext context(
-      @Nullable Path authority, @Nullable Path certificate, @Nullable Path key) throws IOException {
+  /** A file in the format JKS or PKCS #12, and the file with its password. */
+  public record Store(Path file, @Nullable Path passwordFile) {
+    private char[] password() throws IOException {
+      return passwordFile == null
+          ? NO_PASSWORD
+          : SmallFiles.read(passwordFile).lines().findFirst().orElse("").toCharArray();
+    }
+  }
+
+  private SourceTls() {}
+
+  public static SSLContext context(Settings files) throws IOException {
     try {
-      KeyStore authorities = null;
-      if (authority != null) {
-        authorities = emptyStore();
-        for (Certificate trusted : certificates(authority)) {
-          authorities.setCertificateEntry("ca" + authorities.size(), trusted);
-        }
-      }
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(authorities);
-      KeyStore identity = emptyStore();
-      if (certificate != null && key != null) {
-        Certificate[] chain = certificates(certificate);
-        identity.setKeyEntry("client", key(key, chain[0].getPublicKey()), NO_PASSWORD, chain);
-      }
+      trust.init(authorities(files));
       KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
-      keys.init(identity, NO_PASSWORD);
+      keys.init(identity(files), files.keyStore == null ? NO_PASSWORD : files.keyStore.password());
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw CommandException.usage("cannot use the certificates for etcd: " + e.getMessage());
+      throw CommandException.usage(
+          "cannot use the certificates for " + files.source + ": " + e.getMessage());
     }
+  }
+
+  /** Null stands for the authorities of Java. */
+  private static @Nullable KeyStore authorities(Settings files)
+      throws IOException, GeneralSecurityException {
+    if (files.authority == null) {
+      return files.trustStore == null ? null : open(files.trustStore);
+    }
+    KeyStore authorities = emptyStore();
+    for (Certificate trusted : certificates(files.authority)) {
+      authorities.setCertificateEntry("ca" + authorities.size(), trusted);
+    }
+    return authorities;
+  }
+
+  private static KeyStore identity(Settings files) throws IOException, GeneralSecurityException {
+    if (files.keyStore != null) {
+      return open(files.keyStore);
+    }
+    KeyStore identity = emptyStore();
+    if (files.certificate != null && files.key != null) {
+      Certificate[] chain = certificates(files.certificate);
+      identity.setKeyEntry("client", key(files.key, chain[0].getPublicKey()), NO_PASSWORD, chain);
+    }
+    return identity;
+  }
+
+  private static KeyStore open(Store store) throws IOException, GeneralSecurityException {
+    byte[] bytes = Files.readAllBytes(store.file);
+    char[] password = store.passwordFile == null ? null : store.password();
+    KeyStore opened = KeyStore.getInstance("PKCS12"); // This type also reads JKS.
+    try {
+      opened.load(new ByteArrayInputStream(bytes), password);
+    } catch (IOException e) {
+      throw CommandException.usage(
+          store.file + " is not in the format JKS or PKCS #12, or its password is wrong");
+    }
+    for (String alias : Collections.list(opened.aliases())) {
+      if (opened.getCertificate(alias) != null) {
+        return opened;
+      }
+    }
+    throw CommandException.usage(store.file + " shows no certificate: give its password");
   }
 
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
@@ -104,7 +157,7 @@ final class EtcdTls {
       return KeyFactory.getInstance(publicKey.getAlgorithm())
           .generatePrivate(new PKCS8EncodedKeySpec(der));
     } catch (InvalidKeySpecException e) {
-      throw CommandException.usage(file + " is not the key of --etcd-cert: check both paths");
+      throw CommandException.usage(file + " is not the key of the certificate: check both paths");
     }
   }
 

@@ -1,0 +1,126 @@
+package io.lockstep.cli.zookeeper;
+
+import io.lockstep.cli.common.CommandException;
+import io.lockstep.cli.common.SmallFiles;
+import io.lockstep.cli.common.SourceTls;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The address of ZooKeeper and the credentials for it. */
+final class ZooKeeperOptions {
+  /** The most that Lockstep accepts in a request. */
+  private static final int CREDENTIALS_MAX = 8;
+
+  @Parameters(
+      paramLabel = "CONNECT-STRING",
+      description = "ZooKeeper's servers, separated by commas. A chroot may follow.")
+  String connectString = "";
+
+  @Option(
+      names = "--zookeeper-digest-file",
+      paramLabel = "FILE",
+      description = "Digest credentials: up to 8 lines with user:password.")
+  @Nullable Path digestFile;
+
+  @Option(
+      names = "--zookeeper-tls",
+      description = "Use TLS. Each option for a certificate or a store implies it.")
+  boolean tls;
+
+  @Option(
+      names = "--zookeeper-cacert",
+      paramLabel = "FILE",
+      description = "The authority that signed ZooKeeper's certificate. Default: those of Java.")
+  @Nullable Path authority;
+
+  @Option(
+      names = "--zookeeper-cert",
+      paramLabel = "FILE",
+      description = "A client certificate for ZooKeeper, in PEM.")
+  @Nullable Path certificate;
+
+  @Option(
+      names = "--zookeeper-key",
+      paramLabel = "FILE",
+      description = "The key of that certificate.")
+  @Nullable Path key;
+
+  @Option(
+      names = "--zookeeper-truststore",
+      paramLabel = "FILE",
+      description = "The authorities, in JKS or PKCS #12.")
+  @Nullable Path trustStore;
+
+  @Option(
+      names = "--zookeeper-truststore-password-file",
+      paramLabel = "FILE",
+      description = "A file with the password of the trust store.")
+  @Nullable Path trustStorePassword;
+
+  @Option(
+      names = "--zookeeper-keystore",
+      paramLabel = "FILE",
+      description = "The client certificate and its key, in JKS or PKCS #12.")
+  @Nullable Path keyStore;
+
+  @Option(
+      names = "--zookeeper-keystore-password-file",
+      paramLabel = "FILE",
+      description = "A file with the password of the key store.")
+  @Nullable Path keyStorePassword;
+
+  /** Each is {@code user:password}. No message quotes them. */
+  List<String> credentials() throws IOException {
+    if (digestFile == null) {
+      return List.of();
+    }
+    List<String> lines = SmallFiles.read(digestFile).lines().map(String::strip).toList();
+    for (int i = 0; i < lines.size(); i++) {
+      if (!lines.get(i).isEmpty() && !lines.get(i).contains(":")) {
+        throw CommandException.usage(
+            "line " + (i + 1) + " of " + digestFile + " has no colon: write user:password");
+      }
+    }
+    List<String> credentials = lines.stream().filter(line -> !line.isEmpty()).distinct().toList();
+    if (credentials.isEmpty() || credentials.size() > CREDENTIALS_MAX) {
+      throw CommandException.usage(
+          digestFile + " must have 1 to " + CREDENTIALS_MAX + " lines with user:password");
+    }
+    return credentials;
+  }
+
+  /** Null without TLS. */
+  @Nullable SSLContext tlsContext() throws IOException {
+    if ((certificate == null) != (key == null)) {
+      throw CommandException.usage("give both --zookeeper-cert and --zookeeper-key");
+    }
+    if (authority != null && trustStore != null) {
+      throw CommandException.usage("give either --zookeeper-cacert or --zookeeper-truststore");
+    }
+    if (certificate != null && keyStore != null) {
+      throw CommandException.usage("give either --zookeeper-cert or --zookeeper-keystore");
+    }
+    SourceTls.Store trusted = store("--zookeeper-truststore", trustStore, trustStorePassword);
+    SourceTls.Store own = store("--zookeeper-keystore", keyStore, keyStorePassword);
+    if (!tls && Stream.of(authority, certificate, trustStore, keyStore).allMatch(Objects::isNull)) {
+      return null;
+    }
+    return SourceTls.context(
+        new SourceTls.Settings("ZooKeeper", authority, certificate, key, trusted, own));
+  }
+
+  private static SourceTls.@Nullable Store store(
+      String option, @Nullable Path file, @Nullable Path passwordFile) {
+    if (file == null && passwordFile != null) {
+      throw CommandException.usage(option + "-password-file needs " + option);
+    }
+    return file == null ? null : new SourceTls.Store(file, passwordFile);
+  }
+}
