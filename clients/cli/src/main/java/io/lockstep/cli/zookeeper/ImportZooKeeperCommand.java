@@ -39,7 +39,7 @@ public final class ImportZooKeeperCommand extends ClusterCommand {
   protected int run() throws IOException, InterruptedException {
     ConnectString servers = ConnectString.parse(options.connectString);
     String top = servers.resolve(path);
-    List<String> credentials = options.credentials();
+    List<String> credentials = options.digests.credentials();
     try (Ensemble source =
         new Ensemble(servers.hosts(), options.tlsContext(), credentials, settings().timeout())) {
       TreeImport passes = new TreeImport(source, new NodeBatches.Target(api(), credentials), top);

@@ -2,13 +2,13 @@ package io.lockstep.cli.zookeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lockstep.cli.common.DigestOption;
 import io.lockstep.client.ApiRequest;
 import io.lockstep.client.ApiResponse;
 import io.lockstep.client.HttpApi;
 import io.lockstep.client.Json;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -77,10 +77,9 @@ final class NodeBatches {
         ApiRequest.post(route)
             .body(body.toByteArray())
             .retry(route.equals(COMPARE) ? ApiRequest.Retry.READ : ApiRequest.Retry.REPEATABLE);
-    for (String one : target.credentials) {
-      request.header("Lockstep-Digest", Base64.getEncoder().encodeToString(one.getBytes(UTF_8)));
-    }
-    inFlight = new InFlight(paths, target.api.callAsync(request));
+    inFlight =
+        new InFlight(
+            paths, target.api.callAsync(DigestOption.present(target.credentials, request)));
     paths = new ArrayList<>();
     body.reset();
   }

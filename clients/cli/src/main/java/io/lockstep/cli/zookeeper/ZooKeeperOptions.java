@@ -1,33 +1,26 @@
 package io.lockstep.cli.zookeeper;
 
 import io.lockstep.cli.common.CommandException;
-import io.lockstep.cli.common.SmallFiles;
+import io.lockstep.cli.common.DigestOption;
 import io.lockstep.cli.common.SourceTls;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The address of ZooKeeper and the credentials for it. */
 final class ZooKeeperOptions {
-  /** The most that Lockstep accepts in a request. */
-  private static final int CREDENTIALS_MAX = 8;
-
   @Parameters(
       paramLabel = "CONNECT-STRING",
       description = "ZooKeeper's servers, separated by commas. A chroot may follow.")
   String connectString = "";
 
-  @Option(
-      names = "--zookeeper-digest-file",
-      paramLabel = "FILE",
-      description = "Digest credentials: up to 8 lines with user:password.")
-  @Nullable Path digestFile;
+  @Mixin DigestOption digests = new DigestOption();
 
   @Option(
       names = "--zookeeper-tls",
@@ -75,26 +68,6 @@ final class ZooKeeperOptions {
       paramLabel = "FILE",
       description = "A file with the password of the key store.")
   @Nullable Path keyStorePassword;
-
-  /** Each is {@code user:password}. No message quotes them. */
-  List<String> credentials() throws IOException {
-    if (digestFile == null) {
-      return List.of();
-    }
-    List<String> lines = SmallFiles.read(digestFile).lines().map(String::strip).toList();
-    for (int i = 0; i < lines.size(); i++) {
-      if (!lines.get(i).isEmpty() && !lines.get(i).contains(":")) {
-        throw CommandException.usage(
-            "line " + (i + 1) + " of " + digestFile + " has no colon: write user:password");
-      }
-    }
-    List<String> credentials = lines.stream().filter(line -> !line.isEmpty()).distinct().toList();
-    if (credentials.isEmpty() || credentials.size() > CREDENTIALS_MAX) {
-      throw CommandException.usage(
-          digestFile + " must have 1 to " + CREDENTIALS_MAX + " lines with user:password");
-    }
-    return credentials;
-  }
 
   /** Null without TLS. */
   @Nullable SSLContext tlsContext() throws IOException {
