@@ -9,15 +9,19 @@ import io.lockstep.client.Lockstep;
 import io.lockstep.junit.LockstepNode;
 import io.lockstep.system.harness.Program;
 import io.lockstep.system.harness.ProgressWait;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +31,9 @@ public class ReferenceExamplesIT {
 
   /** A worker runs until an interrupt, so such an example is only compiled. */
   private static final Pattern ENDLESS = Pattern.compile("(?m)^ls\\.shards\\([^;]*\\.run\\(");
+
+  /** Marks an example for ZooKeeper's protocol, which needs Curator in place of the client. */
+  private static final String CURATOR = "CuratorFramework";
 
   private static final String PROGRAM =
       """
@@ -54,6 +61,30 @@ public class ReferenceExamplesIT {
     try (LockstepNode node = LockstepNode.start()) {
       runExamples(node, folder);
     }
+  }
+
+  @Test
+  void exampleForCuratorCompiles(@TempDir Path folder) throws IOException {
+    Path docs = Path.of(System.getProperty("lockstep.home"), "docs");
+    Matcher example =
+        EXAMPLE.matcher(Files.readString(docs.resolve("how-to/use-zookeeper-clients.md")));
+    assertTrue(example.find() && example.group(1).contains(CURATOR));
+    String program =
+        """
+        import org.apache.curator.framework.*;
+        import org.apache.curator.retry.*;
+
+        class Example { void run() throws Exception { %s } }
+        """
+            .formatted(example.group(1));
+    Path source = Files.writeString(folder.resolve("Example.java"), program);
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+
+    int status =
+        ToolProvider.getSystemJavaCompiler()
+            .run(null, null, errors, "-proc:none", source.toString());
+
+    assertEquals(0, status, errors.toString(StandardCharsets.UTF_8));
   }
 
   private static void runExamples(LockstepNode node, Path folder) throws Exception {
@@ -124,6 +155,7 @@ public class ReferenceExamplesIT {
           .matcher(Files.readString(page))
           .results()
           .map(example -> example.group(1))
+          .filter(code -> !code.contains(CURATOR))
           .map(code -> (ENDLESS.matcher(code).find() ? "if (false) {\n" : "{\n") + code + "}\n")
           .forEach(blocks::append);
     }
