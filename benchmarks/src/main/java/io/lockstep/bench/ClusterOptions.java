@@ -4,6 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.lockstep.bench.cluster.Cluster;
 import io.lockstep.bench.cluster.EtcdCluster;
 import io.lockstep.bench.cluster.LockstepCluster;
+import io.lockstep.bench.cluster.LockstepZookeeperCluster;
 import io.lockstep.bench.cluster.ZookeeperCluster;
 import io.lockstep.bench.compare.Comparison;
 import io.lockstep.bench.compare.Effort;
@@ -75,6 +76,11 @@ final class ClusterOptions {
   /** Three nodes with TLS, which can run beside those without. */
   LockstepCluster lockstepWithTls(Path certificates) throws IOException {
     return LockstepCluster.withTls(home, basePort + 50, certificates);
+  }
+
+  LockstepZookeeperCluster lockstepForZookeeperClients(int nodes) {
+    return new LockstepZookeeperCluster(
+        LockstepCluster.of(home, basePort + 20, nodes), basePort + 40);
   }
 
   EtcdCluster etcd(String program, int nodes) {

@@ -72,17 +72,28 @@ final class CompareCommand implements Callable<Integer> {
       names = "--without",
       split = ",",
       paramLabel = "PRODUCT",
-      description = "the products to leave out: etcd, ZooKeeper")
+      description =
+          "the products to leave out: etcd, ZooKeeper, zookeeper-port (ZooKeeper's client on Lockstep)")
   private List<String> without = List.of();
 
   @Override
   public Integer call() throws IOException {
     List<IntFunction<Cluster>> others = new ArrayList<>();
-    others.add(nodes -> options.etcd(etcd, nodes));
-    others.add(options::zookeeper);
-    others.removeIf(other -> without.stream().anyMatch(other.apply(1).product()::equalsIgnoreCase));
+    if (includes("zookeeper-port")) {
+      others.add(options::lockstepForZookeeperClients);
+    }
+    if (includes("etcd")) {
+      others.add(nodes -> options.etcd(etcd, nodes));
+    }
+    if (includes("ZooKeeper")) {
+      others.add(options::zookeeper);
+    }
     List<Work> rows = requireNonNullElse(only, quick ? Work.MAIN : List.of(Work.values()));
     return options.compare(others, rows, effort());
+  }
+
+  private boolean includes(String product) {
+    return without.stream().noneMatch(product::equalsIgnoreCase);
   }
 
   Effort effort() {

@@ -29,7 +29,10 @@ final class LibrariesCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     return options.compare(
-        List.of(nodes -> options.etcd(etcd, nodes), options::zookeeper),
+        List.of(
+            options::lockstepForZookeeperClients,
+            nodes -> options.etcd(etcd, nodes),
+            options::zookeeper),
         List.of(
             Work.JAVA_LOCK_1,
             Work.JAVA_LOCKS,

@@ -28,26 +28,33 @@ public final class ZookeeperClient implements ClusterClient {
   private static final String WATCHED = "/watched";
   private static final int SESSION_MILLIS = 30_000;
 
+  /** What the server promises of a plain read. */
+  public enum Reads {
+    MAY_BE_STALE,
+    LINEARIZABLE
+  }
+
   private final Context loop;
   private final String node;
   private final ZooKeeper zookeeper;
   private final byte[] value;
-  private final SplittableRandom random;
+  private final Reads reads;
+  private final SplittableRandom random = new SplittableRandom();
   private @Nullable CuratorFramework curator;
 
   private ZookeeperClient(
-      Context loop, String node, ZooKeeper zookeeper, int valueBytes, long seed) {
+      Context loop, String node, ZooKeeper zookeeper, int valueBytes, Reads reads) {
     this.loop = loop;
     this.node = node;
     this.zookeeper = zookeeper;
     this.value = new byte[valueBytes];
-    this.random = new SplittableRandom(seed);
+    this.reads = reads;
     random.nextBytes(value);
   }
 
   /** Connects to {@code node}, {@code host:port}. */
   public static Future<ClusterClient> connect(
-      Context loop, String node, int valueBytes, long seed) {
+      Context loop, String node, int valueBytes, Reads reads) {
     Promise<ClusterClient> connected = Promise.promise();
     Promise<ZooKeeper> session = Promise.promise();
     Watcher events =
@@ -60,7 +67,7 @@ public final class ZookeeperClient implements ClusterClient {
                         .onSuccess(
                             opened ->
                                 connected.tryComplete(
-                                    new ZookeeperClient(loop, node, opened, valueBytes, seed))));
+                                    new ZookeeperClient(loop, node, opened, valueBytes, reads))));
           }
         };
     try {
@@ -125,7 +132,9 @@ public final class ZookeeperClient implements ClusterClient {
   @Override
   public Future<Void> get() {
     String path = key();
-    zookeeper.sync(path, (code, ignored, context) -> {}, null);
+    if (reads == Reads.MAY_BE_STALE) {
+      zookeeper.sync(path, (code, ignored, context) -> {}, null);
+    }
     return read(path);
   }
 

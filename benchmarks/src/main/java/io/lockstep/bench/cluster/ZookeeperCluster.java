@@ -100,24 +100,31 @@ public final class ZookeeperCluster implements Cluster {
   @Override
   public Future<ClusterClient> connect(Vertx vertx, int node, int valueBytes) {
     return ZookeeperClient.connect(
-        vertx.getOrCreateContext(), "127.0.0.1:" + (port + node), valueBytes, System.nanoTime());
+        vertx.getOrCreateContext(),
+        "127.0.0.1:" + (port + node),
+        valueBytes,
+        ZookeeperClient.Reads.MAY_BE_STALE);
   }
 
   @Override
   public Future<Boolean> isLeader(Vertx vertx, int node) {
-    return status(vertx, node).map(text -> text.contains("Mode: leader"));
+    return status(vertx, clientPort(node)).map(text -> text.contains("Mode: leader"));
+  }
+
+  @Override
+  public Future<?> acceptsClients(Vertx vertx, int node) {
+    return requireServing(vertx, clientPort(node));
   }
 
   /** ZooKeeper's client waits for up to a second between attempts, which would count as start. */
-  @Override
-  public Future<?> acceptsClients(Vertx vertx, int node) {
-    return status(vertx, node).expecting(text -> text.contains("Mode: "));
+  static Future<?> requireServing(Vertx vertx, int port) {
+    return status(vertx, port).expecting(text -> text.contains("Mode: "));
   }
 
-  private Future<String> status(Vertx vertx, int node) {
+  private static Future<String> status(Vertx vertx, int port) {
     return vertx
         .createNetClient()
-        .connect(port + node, "127.0.0.1")
+        .connect(port, "127.0.0.1")
         .compose(
             socket -> {
               Promise<String> answered = Promise.promise();

@@ -2,6 +2,7 @@ package io.lockstep.bench.compare;
 
 import io.lockstep.bench.cluster.Cluster;
 import io.lockstep.bench.cluster.LockstepCluster;
+import io.lockstep.bench.cluster.LockstepZookeeperCluster;
 import io.lockstep.bench.cluster.NodeProcesses;
 import io.lockstep.bench.cluster.RunningCluster;
 import java.io.IOException;
@@ -80,7 +81,7 @@ public final class Comparison {
     }
     if (works.contains(Work.START)) {
       // A start is short, and contains a random election timeout, so it gets more rounds.
-      inRounds("start", products.apply(1), 3 * effort.rounds() + 1, rounds::start);
+      inRounds("start", servers(products.apply(1)), 3 * effort.rounds() + 1, rounds::start);
     }
     if (works.contains(Work.EXPIRY) && clusters.getFirst() instanceof LockstepCluster lockstep) {
       report.attempt("mass expiry", () -> measureExpiry(lockstep));
@@ -185,6 +186,11 @@ public final class Comparison {
     }
   }
 
+  /** One cluster of each server. A start does not depend on the protocol of the clients. */
+  private static List<Cluster> servers(List<Cluster> clusters) {
+    return clusters.stream().filter(each -> !(each instanceof LockstepZookeeperCluster)).toList();
+  }
+
   private void inRounds(String subject, List<Cluster> measured, int count, Round step) {
     for (int round = 0; round < count; round++) {
       for (Cluster cluster : Workload.inTurn(measured, round)) {
@@ -210,7 +216,7 @@ public final class Comparison {
     /** Starts and prepares one cluster after the other. The result omits those that failed. */
     Map<Cluster, RunningCluster> prepareEach(Consumer<RunningCluster> preparation) {
       Map<Cluster, RunningCluster> prepared = new LinkedHashMap<>();
-      for (Cluster cluster : clusters) {
+      for (Cluster cluster : servers(clusters)) {
         report.attempt(
             "restarts of " + cluster.product(),
             () -> {

@@ -9,8 +9,8 @@ import java.util.Map;
 final class ComparisonPlot {
   private static final int PANELS_ACROSS = 2;
   private static final int PANEL_WIDTH = 440;
-  private static final int BAR_LEFT = 112;
-  private static final int BAR_WIDTH_MAX = 260;
+  private static final int BAR_LEFT = 180;
+  private static final int BAR_WIDTH_MAX = 200;
   private static final int LINE_HEIGHT = 17;
 
   private final ComparisonTable table;

@@ -2,6 +2,7 @@ package io.lockstep.bench.compare;
 
 import io.lockstep.bench.client.ClusterClient;
 import io.lockstep.bench.cluster.EtcdCluster;
+import io.lockstep.bench.cluster.LockstepZookeeperCluster;
 import io.lockstep.bench.cluster.RunningCluster;
 import io.lockstep.bench.cluster.RunningCluster.Clients;
 import io.lockstep.bench.load.Measurement;
@@ -25,6 +26,7 @@ record OwnApiWorkloads(RunningCluster running, PythonLibraries python) implement
   @Override
   public @Nullable Workload create(Work work) {
     boolean jetcd = running.cluster instanceof EtcdCluster; // It belongs to the column of gRPC.
+    boolean hasStaleReads = !(running.cluster instanceof LockstepZookeeperCluster);
     return switch (work) {
       case PUT -> clients(64, ClusterClient::put);
       case PUT_256 -> clients(256, ClusterClient::put);
@@ -32,7 +34,7 @@ record OwnApiWorkloads(RunningCluster running, PythonLibraries python) implement
       case PUT_RATE -> fixedRate();
       case GET -> clients(64, ClusterClient::get);
       case GET_256 -> clients(256, ClusterClient::get);
-      case STALE_GET -> clients(64, ClusterClient::staleGet);
+      case STALE_GET -> hasStaleReads ? clients(64, ClusterClient::staleGet) : null;
       case MIX -> clients(64, mixed());
       case LOCK_1 -> clients(1, client -> client.lock(Workloads.ownLock(client)));
       case LOCKS -> clients(64, client -> client.lock(Workloads.ownLock(client)));

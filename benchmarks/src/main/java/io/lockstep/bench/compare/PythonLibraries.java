@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import io.lockstep.bench.cluster.Cluster;
 import io.lockstep.bench.cluster.Commands;
 import io.lockstep.bench.cluster.LockstepCluster;
+import io.lockstep.bench.cluster.LockstepZookeeperCluster;
 import io.lockstep.bench.cluster.RunningCluster;
 import io.lockstep.bench.cluster.ZookeeperCluster;
 import io.lockstep.bench.load.Measurement;
@@ -84,7 +85,9 @@ public final class PythonLibraries {
   /** Threads that share one client, and use {@code locks} locks. Null without a library. */
   @Nullable Workload create(RunningCluster running, int threads, int locks) {
     Cluster cluster = running.cluster;
-    boolean kazoo = hasKazoo && cluster instanceof ZookeeperCluster;
+    boolean kazoo =
+        hasKazoo
+            && (cluster instanceof ZookeeperCluster || cluster instanceof LockstepZookeeperCluster);
     if (command.isEmpty() || !(kazoo || cluster instanceof LockstepCluster)) {
       return null;
     }
